@@ -1,5 +1,6 @@
 package io.quorate.wire;
 
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.regex.Pattern;
@@ -11,24 +12,17 @@ import java.util.regex.Pattern;
  * connection.
  *
  * @param host a DNS name, an IPv4 address, or an IPv6 address without brackets
- * @param port 1 to 65,535
+ * @param port 1 to 65,535; or 0 for a listener whose port the system chooses, which {@link #parse}
+ *     refuses
  */
 public record Address(String host, int port) {
 
-    /** The highest possible port. */
-    private static final int PORT_MAX = 65_535;
+    private static final int PORT_DIGITS_MAX = 5;
 
     /** The longest DNS name (RFC 1035, section 2.3.4) with brackets, colon and port. */
     private static final int CHARACTERS_MAX = 300;
 
-    private static final Pattern DIGITS_AND_DOTS = Pattern.compile("[0-9.]+");
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9.-]+");
-
-    /** An IPv6 address; a link-local one may name its network interface. */
-    private static final Pattern SIX =
-            Pattern.compile("(?<six>[0-9A-Fa-f:.]*:[0-9A-Fa-f:.]*)(%[A-Za-z0-9]+)?");
-
-    private static final Pattern PORT = Pattern.compile("[0-9]{1,5}");
 
     /**
      * Reads {@code host:port}, {@code 1.2.3.4:port} or {@code [::1]:port}.
@@ -36,10 +30,11 @@ public record Address(String host, int port) {
      * @throws IllegalArgumentException if nobody can dial it; the message says why
      */
     public static Address parse(String text) {
-        int colon = text.lastIndexOf(':');
-        if (colon <= 0) throw unfit(text, "it is not host:port");
-        if (text.length() > CHARACTERS_MAX) throw unfit(text, "it is too long");
-        var address = new Address(host(text, text.substring(0, colon)), port(text, colon));
+        AddressSyntax syntax = AddressSyntax.of(text);
+        if (syntax.kind() != AddressSyntax.HostKind.MISSING && text.length() > CHARACTERS_MAX) {
+            throw unfit(text, "it is too long");
+        }
+        var address = new Address(host(text, syntax), port(text, syntax));
         if (!address.isSix() && !isHostOfUri(address)) {
             throw unfit(
                     text,
@@ -58,38 +53,26 @@ public record Address(String host, int port) {
         }
     }
 
-    private static String host(String text, String host) {
-        if (host.startsWith("[") && host.endsWith("]")) {
-            var six = SIX.matcher(host.substring(1, host.length() - 1));
-            if (six.matches() && isLiteral(six.group("six"))) return six.group();
-            throw unfit(text, "there is no IPv6 address in its brackets");
-        }
-        if (host.indexOf(':') >= 0) {
-            throw unfit(text, "an IPv6 address stands in brackets: [::1]:7101");
-        }
-        if (DIGITS_AND_DOTS.matcher(host).matches()) {
-            boolean hasFour = host.chars().filter(c -> c == '.').count() == 3;
-            if (hasFour && isLiteral(host)) return host;
-            throw unfit(text, "its host is neither an IPv4 address nor a name");
-        }
-        if (!NAME.matcher(host).matches()) throw unfit(text, "a host has no such character");
-        return host;
+    private static String host(String text, AddressSyntax syntax) {
+        return switch (syntax.kind()) {
+            case IPV4, IPV6 -> syntax.host();
+            case NAME -> {
+                if (NAME.matcher(syntax.host()).matches()) yield syntax.host();
+                throw unfit(text, "a host has no such character");
+            }
+            case MISSING -> throw unfit(text, "it is not host:port");
+            case INVALID_IPV4 ->
+                    throw unfit(text, "its host is neither an IPv4 address nor a name");
+            case INVALID_IPV6 -> throw unfit(text, "there is no IPv6 address in its brackets");
+            case UNBRACKETED_IPV6 ->
+                    throw unfit(text, "an IPv6 address stands in brackets: [::1]:7101");
+        };
     }
 
-    private static int port(String text, int colon) {
-        String digits = text.substring(colon + 1);
-        int port = PORT.matcher(digits).matches() ? Integer.parseInt(digits) : 0;
-        if (port < 1 || port > PORT_MAX) throw unfit(text, "a port is 1 to 65535");
-        return port;
-    }
-
-    /** Whether the text is an IP address. Does no DNS lookup. */
-    private static boolean isLiteral(String host) {
-        try {
-            return !IpLiteral.parse(host).getHostAddress().isEmpty();
-        } catch (IllegalArgumentException none) {
-            return false;
-        }
+    private static int port(String text, AddressSyntax syntax) {
+        int port = syntax.port().orElse(0);
+        if (port > 0 && syntax.portText().length() <= PORT_DIGITS_MAX) return port;
+        throw unfit(text, "a port is 1 to 65535");
     }
 
     /** gRPC reads a name as the authority of a URI, and throws if the URI has no host. */
@@ -113,13 +96,47 @@ public record Address(String host, int port) {
 
     /** Whether the host is an IP address that means the same on every machine. */
     public boolean isLiteral() {
-        return isSix() ? host.indexOf('%') < 0 : DIGITS_AND_DOTS.matcher(host).matches();
+        return isSix() ? host.indexOf('%') < 0 : AddressSyntax.isNumeric(host);
     }
 
     /** Whether the address always means the machine that dials it. */
     public boolean isLoopback() {
         if (host.equals("localhost") || host.endsWith(".localhost")) return true;
         return isLiteral() && IpLiteral.parse(host).isLoopbackAddress();
+    }
+
+    /** Whether this stands for every interface of the machine, so that nobody can connect to it. */
+    public boolean isWildcard() {
+        return host.equals("0.0.0.0") || canonicalHost().equals("0:0:0:0:0:0:0:0");
+    }
+
+    /** The same port with another host. */
+    public Address withHost(String another) {
+        return new Address(another, port);
+    }
+
+    /** Whether two listeners cannot use these addresses at the same time. */
+    public boolean collidesWith(Address other) {
+        if (port != other.port || port == 0) return false;
+        return isWildcard() || other.isWildcard() || canonical().equals(other.canonical());
+    }
+
+    /**
+     * One spelling for all spellings of an address, {@code localhost} included. Does not resolve
+     * names. A cluster's id is computed from it, so it must not change.
+     */
+    public String canonical() {
+        return canonicalHost() + ":" + port;
+    }
+
+    private String canonicalHost() {
+        if (host.equals("localhost")) return "127.0.0.1";
+        return isSix() && isLiteral() ? IpLiteral.parse(host).getHostAddress() : host;
+    }
+
+    /** For binding or dialling; asks the resolver. Unresolved if the name is not known. */
+    public InetSocketAddress toSocketAddress() {
+        return new InetSocketAddress(host, port);
     }
 
     /** The target for gRPC, which looks the name up again whenever a connection has failed. */

@@ -1,27 +1,14 @@
 package io.quorate.boot;
 
-import io.quorate.adapter.grpc.LocalGroups;
-import io.quorate.adapter.grpc.ServedGroup;
-import io.quorate.adapter.grpc.dynamo.ServedRing;
-import io.quorate.adapter.metrics.GroupSample;
-import io.quorate.adapter.metrics.NodeStats;
-import io.quorate.adapter.metrics.RingSample;
 import io.quorate.adapter.rocks.RocksStats;
-import io.quorate.adapter.rocks.StoreListener;
 import io.quorate.boot.storage.FileDescriptorBudget;
 import io.quorate.boot.storage.GroupStorage;
 import io.quorate.boot.storage.ResourceBudgets;
 import io.quorate.boot.storage.RosterFile;
-import io.quorate.core.NodeId;
 import io.quorate.core.command.Route;
-import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.GroupId;
-import io.quorate.core.engine.Members;
-import io.quorate.core.placement.Zones;
-import io.quorate.core.swim.SwimStatus;
 import io.quorate.replica.journal.JournalCorruptException;
-import io.quorate.replica.node.GroupReconciler;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,43 +17,36 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
- * Hosts the replicas of all groups and rings on this node. A thread of its own stores each new
- * directory, and then opens and closes replicas until they match it. Any thread may call this.
+ * Opens and closes the replicas of all groups and rings on this node. A thread of its own stores
+ * each new directory, and then opens and closes replicas until they match it. Any thread may call
+ * this.
  */
-final class GroupHost implements GroupReconciler.Host, LocalGroups {
+final class GroupHost {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupHost.class);
 
     /** How long to wait after the disk has refused something, or for the work of an ended group. */
     private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
 
-    private final Supplier<NodeContext> node;
+    private final NodeContext node;
+    private final ReplicaRegistry replicas;
     private final ScheduledThreadPoolExecutor thread =
             new ScheduledThreadPoolExecutor(
                     1,
                     Thread.ofPlatform().name("hosting").factory(),
                     new ThreadPoolExecutor.DiscardPolicy());
-    private final Map<GroupId, HostedReplica> replicas = new ConcurrentSkipListMap<>();
 
     /** The replicas that are unregistered, but not closed yet. */
     private final Queue<HostedReplica> closing = new ConcurrentLinkedQueue<>();
@@ -74,42 +54,32 @@ final class GroupHost implements GroupReconciler.Host, LocalGroups {
     private final AtomicBoolean isRetryScheduled = new AtomicBoolean();
     private final HistoryAlarm historyAlarm = new HistoryAlarm();
 
-    private final NodeHealth health;
-
     /**
      * The groups that found no file descriptors at the start. They may have records in the journal,
      * which only a start reads, and must not begin anew without their votes.
      */
     private final Set<GroupId> unopened = new TreeSet<>();
 
-    /** All groups that are closed for lack of descriptors. */
-    private final Set<GroupId> withoutDescriptors = new ConcurrentSkipListSet<>();
-
-    private volatile RosterFile wanted;
     private RosterFile stored;
 
-    /**
-     * @param node called only after the node has all its parts, some of which need this one
-     */
-    GroupHost(RosterFile stored, Supplier<NodeContext> node) {
-        this.stored = stored;
-        this.wanted = stored;
+    GroupHost(NodeContext node, RosterFile stored) {
         this.node = node;
-        this.health = new NodeHealth(this, node);
+        this.replicas = node.threads().replicas();
+        this.stored = stored;
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
     /** Opens all replicas of the stored roster, before the journal's thread and the loop start. */
-    void start(HostedGroup first, GroupStorage.LogSource log)
-            throws IOException, JournalCorruptException {
-        host(GroupId.FIRST, first);
+    void start(GroupStorage.LogSource log) throws IOException, JournalCorruptException {
+        replicas.onRosterChange(() -> thread.execute(this::reconcile));
+        node.loop().run(replicas.first()::register);
         boolean areDeleted = deleteEnded();
         for (KeyspaceLocation location : stored.directory().locations()) {
             if (reserveDescriptors(location)) host(location, log);
             else unopened.add(location.group());
         }
         if (!areDeleted) scheduleRetry();
-        node.get().metrics().watchHistory(historyAlarm::isRaised);
+        node.metrics().watchHistory(historyAlarm::isRaised);
         long period = HistoryAlarm.PERIOD.toNanos();
         var _ = thread.scheduleWithFixedDelay(this::checkHistory, 0, period, TimeUnit.NANOSECONDS);
     }
@@ -118,7 +88,7 @@ final class GroupHost implements GroupReconciler.Host, LocalGroups {
         File disk = dataDir().toFile();
         if (disk.getTotalSpace() == 0) return;
         long bytes =
-                replicas(HostedGroup.class)
+                replicas.ofKind(HostedGroup.class)
                         .flatMap(group -> group.storeStats().stream())
                         .mapToLong(RocksStats::historyBytes)
                         .sum();
@@ -126,23 +96,12 @@ final class GroupHost implements GroupReconciler.Host, LocalGroups {
     }
 
     private Path dataDir() {
-        return node.get().config().node().dataDir();
-    }
-
-    @Override
-    public void follow(Directory directory, long epoch) {
-        wanted = new RosterFile(directory, epoch);
-        thread.execute(this::reconcile);
-    }
-
-    @Override
-    public Map<NodeId, String> announcedZones() {
-        return node.get().peers().directory().zones();
+        return node.config().node().dataDir();
     }
 
     private void reconcile() {
         try {
-            RosterFile next = wanted;
+            RosterFile next = replicas.roster();
             if (!next.equals(stored)) next.write(dataDir());
             stored = next;
             unregisterEnded();
@@ -153,7 +112,7 @@ final class GroupHost implements GroupReconciler.Host, LocalGroups {
             LOG.error("cannot store or close a group, and tries again: {}", refused.toString());
             scheduleRetry();
         } catch (JournalCorruptException | RuntimeException | Error failure) {
-            if (!thread.isShutdown()) node.get().fatal().accept(failure);
+            if (!thread.isShutdown()) node.fatal().accept(failure);
         }
     }
 
@@ -168,12 +127,12 @@ final class GroupHost implements GroupReconciler.Host, LocalGroups {
     }
 
     private void unregisterEnded() {
-        for (GroupId group : List.copyOf(replicas.keySet())) {
+        for (GroupId group : replicas.ids()) {
             if (!stored.directory().hasEnded(group)) continue;
             HostedReplica ended = replicas.remove(group);
             closing.add(ended);
-            CompletableFuture.runAsync(ended::unregister, node.get().loop()::run).join();
-            node.get().journal().removeGroup(group);
+            CompletableFuture.runAsync(ended::unregister, node.loop()::run).join();
+            node.threads().journal().removeGroup(group);
             LOG.info("group={} has ended", group.value());
         }
     }
@@ -199,7 +158,7 @@ final class GroupHost implements GroupReconciler.Host, LocalGroups {
 
     private void openNew() throws JournalCorruptException {
         for (KeyspaceLocation location : stored.directory().locations()) {
-            if (replicas.containsKey(location.group()) || thread.isShutdown()) continue;
+            if (replicas.find(location.group()).isPresent() || thread.isShutdown()) continue;
             if (unopened.contains(location.group())) continue;
             if (!reserveDescriptors(location)) {
                 scheduleRetry();
@@ -219,14 +178,13 @@ final class GroupHost implements GroupReconciler.Host, LocalGroups {
 
     /** Moves descriptors from clients to one more store. Returns false if there are none. */
     private boolean reserveDescriptors(KeyspaceLocation location) {
-        FileDescriptorBudget descriptors = node.get().budgets().descriptors();
+        FileDescriptorBudget descriptors = node.budgets().descriptors();
         int stores = replicas.size() + closing.size() + 1;
         if (stores <= descriptors.storesOpenedMax()) {
             divideDescriptors(stores);
-            if (node.get().servers().connections() <= descriptors.clientConnections(stores))
-                return true;
+            if (node.servers().connections() <= descriptors.clientConnections(stores)) return true;
         }
-        if (withoutDescriptors.add(location.group())) {
+        if (replicas.markWithoutDescriptors(location.group())) {
             LOG.error(
                     "cannot open group {} of keyspace {}, because this process may open only {}"
                             + " files: raise its limit (ulimit -n) and restart it",
@@ -238,8 +196,8 @@ final class GroupHost implements GroupReconciler.Host, LocalGroups {
     }
 
     private void divideDescriptors(int stores) {
-        ResourceBudgets budgets = node.get().budgets();
-        node.get().servers().limitConnections(budgets.descriptors().clientConnections(stores));
+        ResourceBudgets budgets = node.budgets();
+        node.servers().limitConnections(budgets.descriptors().clientConnections(stores));
         budgets.stores().limitOpenFiles(budgets.descriptors().storeFiles(stores));
     }
 
@@ -248,133 +206,42 @@ final class GroupHost implements GroupReconciler.Host, LocalGroups {
         for (GroupId group : List.copyOf(unopened)) {
             if (!stored.directory().hasEnded(group)) continue;
             unopened.remove(group);
-            node.get().journal().removeGroup(group);
+            node.threads().journal().removeGroup(group);
         }
-        withoutDescriptors.removeIf(stored.directory()::hasEnded);
+        replicas.unmarkEnded(stored.directory());
         divideDescriptors(replicas.size() + closing.size());
     }
 
     private void host(KeyspaceLocation location, GroupStorage.LogSource log)
             throws IOException, JournalCorruptException {
-        host(location.group(), open(location, log));
+        HostedReplica replica = open(location, log);
+        node.loop().run(replica::register);
+        replicas.add(location.group(), replica);
         LOG.info("group={} keyspace={}", location.group().value(), location.keyspace().name());
     }
 
     private HostedReplica open(KeyspaceLocation location, GroupStorage.LogSource log)
             throws IOException, JournalCorruptException {
-        NodeContext context = node.get();
-        StoreListener listener = MetricsWiring.store(context.metrics());
+        var opener =
+                new GroupStorage.Opener(
+                        node.config(), node.budgets(), MetricsWiring.store(node.metrics()), log);
+        long epoch = stored.epoch();
         return switch (location.route()) {
-            case Route.OnRing _ ->
-                    HostedRing.open(context, listener, location, stored.epoch(), log);
+            case Route.OnRing _ -> new HostedRing(node, location, epoch, opener.ring(location));
             case Route.InGroup route ->
                     new HostedGroup(
-                            context,
+                            node,
                             location.group(),
                             route.engine(),
-                            GroupStorage.open(
-                                    context.config(),
-                                    context.budgets(),
-                                    listener,
-                                    location,
-                                    route,
-                                    stored.epoch(),
-                                    log));
+                            opener.group(location, route, epoch));
         };
-    }
-
-    private void host(GroupId group, HostedReplica replica) {
-        node.get().loop().run(replica::register);
-        replicas.put(group, replica);
-        withoutDescriptors.remove(group);
-    }
-
-    /** The groups and rings that stay closed, because this process may open too few files. */
-    Set<GroupId> withoutDescriptors() {
-        return Collections.unmodifiableSet(withoutDescriptors);
-    }
-
-    @Override
-    public Directory directory() {
-        return node.get().reconciler().directory();
-    }
-
-    @Override
-    public Zones zones() {
-        return node.get().reconciler().zones();
-    }
-
-    @Override
-    public List<ServedGroup> groups() {
-        return replicas(HostedGroup.class).map(HostedGroup::served).toList();
-    }
-
-    @Override
-    public List<ServedRing> rings() {
-        return replicas(HostedRing.class).map(HostedRing::served).toList();
-    }
-
-    /** Reads the statistics of all replicas whose keyspaces exist. On the loop. */
-    NodeStats nodeStats(SwimStatus liveness) {
-        var groups = new ArrayList<GroupSample>();
-        var rings = new ArrayList<RingSample>();
-        if (replicas.get(GroupId.FIRST) instanceof HostedGroup first) groups.add(first.stats(""));
-        for (KeyspaceLocation location : wanted.directory().locations()) {
-            String keyspace = location.keyspace().name();
-            HostedReplica replica = replicas.get(location.group());
-            if (replica instanceof HostedGroup group) groups.add(group.stats(keyspace));
-            if (replica instanceof HostedRing ring) rings.add(ring.stats());
-        }
-        return new NodeStats(groups, rings, liveness);
-    }
-
-    NodeHealth health() {
-        return health;
-    }
-
-    @Override
-    public List<String> problems() {
-        return health.problems();
-    }
-
-    /** The replica of a group or ring, if this node holds it. */
-    Optional<HostedReplica> find(GroupId group) {
-        return Optional.ofNullable(replicas.get(group));
-    }
-
-    /** Where a keyspace lives, unless that is group 1. */
-    Optional<KeyspaceLocation> locationOf(String keyspace) {
-        return wanted.directory().named(keyspace);
-    }
-
-    /** The replicas of one kind, ascending by group. */
-    <T extends HostedReplica> Stream<T> replicas(Class<T> kind) {
-        return replicas.values().stream().filter(kind::isInstance).map(kind::cast);
-    }
-
-    @Override
-    public boolean canWrite() {
-        return node.get().loop().scheduler().canWrite();
-    }
-
-    @Override
-    public boolean haveSyncedMembers(Members cluster) {
-        return directory().locations().stream()
-                        .map(KeyspaceLocation::group)
-                        .allMatch(replicas::containsKey)
-                && replicas.values().stream()
-                        .allMatch(replica -> replica.hasSyncedMembers(cluster));
-    }
-
-    boolean isStoppedByQuota() {
-        return replicas.values().stream().anyMatch(HostedReplica::isStoppedByQuota);
     }
 
     /** Follows no more directories, and transfers all leaderships, so that no group has a pause. */
     void transferLeaderships(Duration timeout) {
         thread.close();
         var all =
-                replicas(HostedGroup.class)
+                replicas.ofKind(HostedGroup.class)
                         .map(HostedGroup::transferLeadership)
                         .toArray(CompletableFuture<?>[]::new);
         boolean isInTime =
@@ -387,7 +254,7 @@ final class GroupHost implements GroupReconciler.Host, LocalGroups {
 
     /** Begins no more work on the disk. */
     void stopWork() {
-        replicas.values().forEach(HostedReplica::stopWork);
+        replicas.all().forEach(HostedReplica::stopWork);
     }
 
     /**
@@ -396,7 +263,7 @@ final class GroupHost implements GroupReconciler.Host, LocalGroups {
      * @return false if work on one of them takes longer than the timeout
      */
     boolean close(Duration timeout) throws IOException {
-        closing.addAll(replicas.values());
+        closing.addAll(replicas.all());
         return closeUnregistered(timeout);
     }
 }

@@ -62,7 +62,8 @@ final class HostedGroup implements HostedReplica {
     private final CatchUpCheck catchUp;
     private final DigestMetrics.OfGroup digests;
 
-    HostedGroup(NodeContext node, GroupId id, EngineKind kind, GroupStorage storage) {
+    HostedGroup(
+            NodeContext node, GroupId id, EngineKind kind, GroupStorage<KeyValueMachine> storage) {
         this.node = node;
         this.id = id;
 
@@ -83,7 +84,7 @@ final class HostedGroup implements HostedReplica {
         var watches =
                 new WatchHub(
                         state,
-                        new WatchReadPool(node.pool(), mailbox, node.fatal()),
+                        new WatchReadPool(node.threads().pool(), mailbox, node.fatal()),
                         WatchLimits.defaults(),
                         shares.watches());
         this.digests = node.metrics().digests().ofNewGroup();
@@ -94,7 +95,7 @@ final class HostedGroup implements HostedReplica {
         StateWorker work = states.work();
         var ports =
                 new ReplicaPorts(
-                        node.journalPort(),
+                        node.threads().journalPort(),
                         node.peers().of(id),
                         work,
                         work,
@@ -105,7 +106,7 @@ final class HostedGroup implements HostedReplica {
         this.replica =
                 new Replica(
                         self, id, engine, state, ports, node.budgets().limits(), shares.quotas());
-        this.status = new LoopValue<>(node.eventLoop(), replica::status);
+        this.status = new LoopValue<>(node.threads().eventLoop(), replica::status);
         this.catchUp = new CatchUpCheck(replica, engine.view(), mailbox::post);
         this.served =
                 new ServedGroup(
@@ -116,7 +117,7 @@ final class HostedGroup implements HostedReplica {
                         state,
                         watches,
                         new StateThreadSnapshots(states),
-                        node.diskStats().of(id, state));
+                        node.threads().diskStats().of(id, state));
     }
 
     /** Any thread may call this. */
@@ -158,19 +159,19 @@ final class HostedGroup implements HostedReplica {
     public void register() {
         node.loop().scheduler().register(id, replica);
         node.reconciler().register(id, engine, served.state());
-        node.gate().register(served.watches());
+        node.network().gate().register(served.watches());
         node.servers().serve(served);
     }
 
     @Override
     public void unregister() {
         node.servers().drop(id);
-        node.gate().unregister(served.watches());
+        node.network().gate().unregister(served.watches());
         node.reconciler().unregister(id);
         node.loop().scheduler().unregister(id);
         shares.release();
         node.peers().removeGroup(id);
-        node.diskStats().remove(id);
+        node.threads().diskStats().remove(id);
     }
 
     @Override

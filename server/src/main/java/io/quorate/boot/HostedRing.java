@@ -5,29 +5,22 @@ import io.quorate.adapter.grpc.dynamo.ServedRing;
 import io.quorate.adapter.metrics.RingSample;
 import io.quorate.adapter.rocks.RocksStats;
 import io.quorate.adapter.rocks.RocksStores;
-import io.quorate.adapter.rocks.StoreListener;
 import io.quorate.boot.storage.GroupStorage;
-import io.quorate.boot.storage.RosterFile;
 import io.quorate.core.causal.RingSettings;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.dynamo.api.RingLimits;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
-import io.quorate.core.engine.RecoveredState;
+import io.quorate.core.store.Store;
 import io.quorate.replica.dynamo.RingPorts;
 import io.quorate.replica.dynamo.RingReplica;
-import io.quorate.replica.dynamo.RingStore;
-import io.quorate.replica.journal.JournalCorruptException;
 import io.quorate.replica.node.CatchUpCheck;
 import io.quorate.replica.node.StartupGate.Progress;
-import io.quorate.replica.storage.StateDirectories;
-import io.quorate.replica.storage.StateKind;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;
@@ -45,44 +38,18 @@ final class HostedRing implements HostedReplica {
     private final RingReplica replica;
     private final ServedRing served;
 
-    static HostedRing open(
-            NodeContext node,
-            StoreListener listener,
-            KeyspaceLocation location,
-            long epoch,
-            GroupStorage.LogSource log)
-            throws IOException, JournalCorruptException {
-        Path path = RosterFile.statePath(node.config().node().dataDir(), location.group());
-        var stores = new RocksStores(path, node.budgets().stores(), listener);
-        StateDirectories directories =
-                StateDirectories.open(RosterFile.openStates(path), stores, StateKind.RING);
-        try {
-            RecoveredState recovered =
-                    log.after(
-                            location.group(), RingStore.applied(directories.live()), Members.NONE);
-            return new HostedRing(node, location, epoch, stores, directories, recovered);
-        } catch (IOException | JournalCorruptException refused) {
-            directories.close();
-            throw refused;
-        }
-    }
-
-    private HostedRing(
-            NodeContext node,
-            KeyspaceLocation location,
-            long epoch,
-            RocksStores stores,
-            StateDirectories directories,
-            RecoveredState recovered) {
+    HostedRing(
+            NodeContext node, KeyspaceLocation location, long epoch, GroupStorage<Store> storage) {
         this.node = node;
         this.id = location.group();
-        this.stores = stores;
+        this.stores = storage.stores();
 
         this.states =
-                new StateThread(directories, input -> node.loop().post(id, input), node.fatal());
+                new StateThread(
+                        storage.directories(), input -> node.loop().post(id, input), node.fatal());
         var ports =
                 new RingPorts(
-                        node.journalPort(),
+                        node.threads().journalPort(),
                         node.peers().of(id),
                         states.work(),
                         change -> node.reconciler().rings().requestChange(id, change),
@@ -94,8 +61,8 @@ final class HostedRing implements HostedReplica {
                         node.config().id(),
                         id,
                         location.ring().orElseThrow(),
-                        directories.live(),
-                        recovered,
+                        storage.state(),
+                        storage.recovered(),
                         ports,
                         RingLimits.defaults(),
                         node.budgets().rings().another(),
@@ -150,7 +117,7 @@ final class HostedRing implements HostedReplica {
         node.loop().scheduler().unregister(id);
         node.reconciler().rings().unregister(id);
         node.peers().removeGroup(id);
-        node.diskStats().remove(id);
+        node.threads().diskStats().remove(id);
     }
 
     @Override

@@ -1,48 +1,23 @@
 package io.quorate.boot;
 
-import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
-import io.quorate.adapter.file.DiskReserve;
-import io.quorate.adapter.file.JournalThread;
-import io.quorate.adapter.grpc.GrpcServers;
-import io.quorate.adapter.grpc.ServiceContext;
-import io.quorate.adapter.grpc.client.InternalClient;
-import io.quorate.adapter.grpc.digest.DigestCodec;
-import io.quorate.adapter.grpc.dynamo.DynamoCodec;
-import io.quorate.adapter.grpc.memory.CallMemory;
-import io.quorate.adapter.grpc.peer.GrpcPeers;
-import io.quorate.adapter.grpc.peer.LocalNodeInfo;
-import io.quorate.adapter.grpc.snapshot.SnapshotCodec;
 import io.quorate.adapter.http.HttpLimits;
 import io.quorate.adapter.http.HttpServer;
-import io.quorate.adapter.loop.LoopValue;
-import io.quorate.adapter.loop.NodeLoop;
 import io.quorate.adapter.metrics.NodeMetrics;
 import io.quorate.adapter.metrics.NodeSample;
-import io.quorate.adapter.metrics.NodeStats;
 import io.quorate.boot.config.AdvertisedAddresses;
-import io.quorate.boot.config.HostPort;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.config.KvdVersion;
-import io.quorate.boot.console.ClusterConsole;
 import io.quorate.boot.console.RecentEvents;
 import io.quorate.boot.exit.StartupException;
 import io.quorate.boot.log.Logging;
 import io.quorate.boot.storage.GroupStorage;
 import io.quorate.boot.storage.NodeStorage;
-import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
-import io.quorate.core.directory.Directory;
-import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
-import io.quorate.replica.ReplicaLimits;
 import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaMailbox;
 import io.quorate.replica.api.ReplicaStatus;
 import io.quorate.replica.journal.JournalCorruptException;
-import io.quorate.replica.node.GroupMailbox;
-import io.quorate.replica.node.GroupReconciler;
-import io.quorate.replica.node.JournalBatcher;
-import io.quorate.replica.node.LostDiskGuard;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,15 +26,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A running node. It connects the adapters that its groups share. It starts the disk first, then
- * the groups on its loop, then the servers, and stops them in the reverse order.
+ * A running node. It is built in stages, each from those before it: storage, threads, network,
+ * groups, console. It starts the disk first, then the groups on its loop, then the servers, and
+ * stops them in the reverse order.
  */
 public final class Node implements AutoCloseable {
 
@@ -75,25 +48,11 @@ public final class Node implements AutoCloseable {
     private static final int TRANSFER_ELECTION_TIMEOUTS = 4;
 
     private final NodeStorage storage;
-    private final EventLoopGroup loops;
-    private final NodeLoop loop;
-    private final JournalThread journal;
-    private final JournalBatcher journalBatcher;
-    private final GroupHost groupHost;
-    private final NodeContext context;
-    private final HostedGroup first;
-    private final SwimWiring swim;
-    private final LoopValue<NodeStats> nodeStats;
-    private final ExecutorService pool;
-    private final GrpcPeers peers;
-    private final GrpcServers servers;
-    private final EventLoop eventLoop;
+    private final NodeThreads threads;
+    private final NodeNetwork network;
+    private final NodeGroups groups;
+    private final NodeConsole console;
     private final NodeMetrics metrics;
-
-    private final RecentEvents events = new RecentEvents();
-    private final EventLoopGroup consoleLoops = EventLoops.one("console");
-    private final InternalClient ownClient;
-    private final ClusterConsole console;
     private final Duration transferTimeout;
     private Optional<HttpServer> http = Optional.empty();
     private boolean isListening;
@@ -131,117 +90,36 @@ public final class Node implements AutoCloseable {
         this.metrics = metrics;
         this.transferTimeout =
                 config.consensus().electionTimeout().multipliedBy(TRANSFER_ELECTION_TIMEOUTS);
-        this.loops = EventLoops.one("loop");
-        this.pool = ReadPool.start(loops::isShuttingDown, fatal);
-        this.eventLoop = loops.next();
-        this.loop =
-                new NodeLoop(
-                        eventLoop,
-                        ReplicaLimits.defaults().requestsMax(),
-                        metrics::turnTook,
-                        fatal);
-        this.groupHost = new GroupHost(storage.roster(), this::context);
-        Directory directory = storage.roster().directory();
-        var reconciler = new GroupReconciler(config.id(), directory, loop.scheduler(), groupHost);
-        var diskStats = new DiskStatsTracker(storage.journal(), directory);
-        this.journal =
-                new JournalThread(
-                        storage.journal(),
-                        DiskReserve.of(storage.directory().path(), this::isStoppedByQuota),
-                        new JournalWiring(loop, diskStats, metrics, fatal));
-        this.journalBatcher = new JournalBatcher(journal::post, loop.scheduler()::hasTurnsLeft);
-        var gate = new ServingGate(config, storage, loop.scheduler(), eventLoop, events);
-        LostDiskGuard lostDiskGuard = gate.lostDiskGuard();
-
-        this.peers =
-                new GrpcPeers(
-                        eventLoop,
-                        identity(config, storage),
-                        new GroupMailbox(loop, GroupId.FIRST, this::status),
-                        storage.state()::clusterVersion,
-                        new DynamoCodec(
-                                new DigestCodec(
-                                        new SnapshotCodec(
-                                                PaxosFactory.codec(RaftFactory.codec())))),
-                        new KnownPeersAdapter(storage.directory().knownPeers()),
-                        lostDiskGuard,
-                        MetricsWiring.peers(metrics),
-                        movedTo(config));
-        this.servers =
-                new GrpcServers(
-                        new ServiceContext(
-                                eventLoop,
-                                peers,
-                                groupHost,
-                                CallMemory.ofProcess(),
-                                pool,
-                                storage.budgets().backups(),
-                                MetricsWiring.calls(metrics),
-                                loop::pausedNanos,
-                                loop.scheduler()::refusal),
-                        config.addresses().clientListen().toSocketAddress(),
-                        config.addresses().peerListen().toSocketAddress(),
-                        reconciler.rings().intercept(loop, peers),
-                        storage.budgets().descriptors().clientConnections(1));
-        this.context =
+        var events = new RecentEvents();
+        this.threads = NodeThreads.create(storage, metrics, fatal);
+        this.network = NodeNetwork.create(config, storage, threads, metrics, events);
+        var context =
                 new NodeContext(
-                        config,
-                        storage.budgets(),
-                        eventLoop,
-                        loop,
-                        reconciler,
-                        journal,
-                        loop.scheduler().watched(journalBatcher),
-                        diskStats,
-                        peers,
-                        servers,
-                        gate,
-                        pool,
-                        metrics,
-                        events,
-                        fatal);
-        this.first =
-                new HostedGroup(
-                        context,
-                        GroupId.FIRST,
-                        config.consensus().engine(),
-                        GroupStorage.first(storage));
-        this.swim = new SwimWiring(context);
-        this.nodeStats = new LoopValue<>(eventLoop, () -> groupHost.nodeStats(swim.status()));
-        this.ownClient =
-                new InternalClient(
-                        consoleLoops,
-                        config.cluster().id(),
-                        () -> ownAddress(config.addresses().clientListen()),
-                        groupHost::locationOf);
-        this.console = new ClusterConsole(config, ownClient, metrics, nodeStats, events);
-
-        metrics.watchFaults(loop.scheduler()::isDiskStalled, gate::isRefused);
+                        config, storage.budgets(), threads, network, metrics, events, fatal);
+        this.groups = NodeGroups.create(context, storage);
+        this.console = NodeConsole.create(context, groups);
+        metrics.watchFaults(network.health()::isDiskStalled, network.gate()::isRefused);
         metrics.watch(status().engine().members().ids(), this::status, this::metricsSnapshot);
-    }
-
-    private NodeContext context() {
-        return context;
     }
 
     /** The status of group 1. */
     private ReplicaStatus status() {
-        return first.status();
+        return groups.first().status();
     }
 
     private void openGroups(KvdConfig config) throws StartupException {
         try {
-            groupHost.start(first, GroupStorage.LogSource.in(storage.journal(), config.id()));
+            groups.host().start(GroupStorage.LogSource.in(storage.journal(), config.id()));
         } catch (IOException | JournalCorruptException refused) {
             throw new StartupException(refused.getMessage(), refused);
         } finally {
-            journal.start();
+            threads.journal().start();
         }
     }
 
     private void listen(KvdConfig config) throws StartupException {
         try {
-            servers.start();
+            network.servers().start();
             http =
                     Optional.of(
                             HttpServer.open(
@@ -252,19 +130,23 @@ public final class Node implements AutoCloseable {
         } catch (IOException refused) {
             throw new StartupException(refused.getMessage(), refused);
         }
-        swim.listen();
+        groups.swim().listen();
         isListening = true;
-        loop.start(
-                now -> {
-                    journalBatcher.flush();
-                    context.reconciler().reconcile(now);
-                    groupHost.health().check(now);
-                    peers.flush();
-                });
-        loop.postAll(
-                new ReplicaInput.PeerConnected(
-                        config.id(), storage.directory().incarnation(), ClusterVersion.NEWEST));
-        eventLoop.execute(peers::open);
+        threads.loop()
+                .start(
+                        now -> {
+                            threads.journalBatcher().flush();
+                            network.reconciler().reconcile(now);
+                            network.health().check(now);
+                            network.peers().flush();
+                        });
+        threads.loop()
+                .postAll(
+                        new ReplicaInput.PeerConnected(
+                                config.id(),
+                                storage.directory().incarnation(),
+                                ClusterVersion.NEWEST));
+        threads.eventLoop().execute(network.peers()::open);
         LOG.info(
                 "node={} cluster={} version={} clients={} peers={} http={} data={}",
                 config.id(),
@@ -276,21 +158,15 @@ public final class Node implements AutoCloseable {
                 config.node().dataDir());
     }
 
-    /** The address at which this node reaches itself, whatever address others use. */
-    private String ownAddress(HostPort listen) {
-        HostPort here = listen.isWildcard() ? listen.withHost("localhost") : listen;
-        return here.withPort(servers.clientPort()).toString();
-    }
-
     private HttpServer.Pages pages(KvdConfig config) {
-        var readiness =
-                new ReadinessProbe(first.served().arrivals(), loop::run, groupHost.health());
+        ReplicaMailbox mailbox = groups.first().served().arrivals();
+        var probes = new HealthProbes(mailbox, threads.loop()::run, network.health());
         return new HttpServer.Pages(
-                new LivenessProbe(first.served().arrivals()),
-                readiness,
-                readiness::checkAnyKeyspace,
+                () -> HealthProbes.liveness(mailbox),
+                probes::readiness,
+                probes::readinessForAnyKeyspace,
                 metrics::scrape,
-                console,
+                console.pages(),
                 List.of(
                         config.addresses().httpListen().host(),
                         config.addresses().advertiseClient().host(),
@@ -299,41 +175,20 @@ public final class Node implements AutoCloseable {
 
     /** Whether a store takes no writes until this node is started again. */
     boolean isStoppedByQuota() {
-        return groupHost.isStoppedByQuota();
+        return threads.replicas().isStoppedByQuota();
     }
 
     private NodeSample metricsSnapshot() {
         return new NodeSample(
                 status(),
-                nodeStats.get(),
-                loop.mailboxDepth(),
-                loop.refused() + servers.requestsRefused(),
-                servers.connections(),
-                servers.connectionsRefused() + http.map(HttpServer::refused).orElse(0L),
-                MetricsWiring.calls(servers.calls()),
-                MetricsWiring.disk(first.served().storage(), storage.directory().path()),
-                MetricsWiring.stores(groupHost.replicas(HostedReplica.class)));
-    }
-
-    private static SortedMap<NodeId, String> movedTo(KvdConfig config) {
-        var addresses = new TreeMap<NodeId, String>();
-        config.addresses()
-                .movedTo()
-                .forEach((member, address) -> addresses.put(member, address.toString()));
-        return addresses;
-    }
-
-    private static LocalNodeInfo identity(KvdConfig config, NodeStorage storage) {
-        return new LocalNodeInfo(
-                config.cluster().id(),
-                config.id(),
-                storage.directory().incarnation(),
-                config.addresses().advertiseClient().toString(),
-                config.advertisePeer().toString(),
-                KvdVersion.current(),
-                config.consensus().engine().word(),
-                config.node().zone(),
-                storage.budgets().descriptors().storesCreatedMax());
+                console.stats().get(),
+                threads.loop().mailboxDepth(),
+                threads.loop().refused() + network.servers().requestsRefused(),
+                network.servers().connections(),
+                network.servers().connectionsRefused() + http.map(HttpServer::refused).orElse(0L),
+                MetricsWiring.calls(network.servers().calls()),
+                MetricsWiring.disk(groups.first().served().storage(), storage.directory().path()),
+                MetricsWiring.stores(threads.replicas().ofKind(HostedReplica.class)));
     }
 
     /**
@@ -358,22 +213,24 @@ public final class Node implements AutoCloseable {
      */
     void close(Duration timeout, Duration drainTimeout) {
         LOG.info("stopping");
-        if (isListening) groupHost.transferLeaderships(transferTimeout);
-        servers.stop();
-        loop.stop(drainTimeout);
-        servers.stopNow(drainTimeout.toMillis());
-        eventLoop.execute(peers::close);
+        if (isListening) groups.host().transferLeaderships(transferTimeout);
+        network.servers().stop();
+        threads.loop().stop(drainTimeout);
+        network.servers().stopNow(drainTimeout.toMillis());
+        threads.eventLoop().execute(network.peers()::close);
         // Probes are served as long as clients are. Metrics need the journal and the stores.
         http.ifPresent(HttpServer::close);
-        ownClient.close();
-        var _ = consoleLoops.shutdownGracefully(0, STOP_SECONDS_MAX, TimeUnit.SECONDS);
-        groupHost.stopWork();
+        console.client().close();
+        var _ = console.loops().shutdownGracefully(0, STOP_SECONDS_MAX, TimeUnit.SECONDS);
+        groups.host().stopWork();
         try {
-            journal.close();
-            loops.shutdownGracefully(0, STOP_SECONDS_MAX, TimeUnit.SECONDS).awaitUninterruptibly();
-            pool.close();
+            threads.journal().close();
+            threads.loops()
+                    .shutdownGracefully(0, STOP_SECONDS_MAX, TimeUnit.SECONDS)
+                    .awaitUninterruptibly();
+            threads.pool().close();
             metrics.close();
-            if (!groupHost.close(timeout)) {
+            if (!groups.host().close(timeout)) {
                 LOG.info(
                         "stopped without waiting for a snapshot: the journal has everything that it"
                                 + " lacks");

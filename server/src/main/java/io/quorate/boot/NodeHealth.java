@@ -6,6 +6,7 @@ import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.dynamo.api.ReplicaCondition;
 import io.quorate.core.engine.GroupId;
 import io.quorate.replica.api.ReplicaHealth;
+import io.quorate.replica.node.GroupReconciler;
 import io.quorate.replica.node.GroupScheduler;
 import io.quorate.replica.node.StartupGate;
 import io.quorate.replica.node.StartupGate.Progress;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 
 /**
  * What is wrong with this node in any group or ring, for probes, status and the log. On the loop.
@@ -32,31 +32,35 @@ final class NodeHealth {
 
     static final String DISK_HANGS = "the disk hangs";
 
-    private final GroupHost groupHost;
-    private final Supplier<NodeContext> node;
+    private final ReplicaRegistry replicas;
+    private final GroupReconciler reconciler;
+    private final GroupScheduler scheduler;
+    private final RecentEvents events;
     private final StartupGate gate = new StartupGate();
     private long nowNanos;
     private long nextCheckNanos = Long.MIN_VALUE;
     private boolean wasDiskStalled;
 
-    NodeHealth(GroupHost groupHost, Supplier<NodeContext> node) {
-        this.groupHost = groupHost;
-        this.node = node;
-    }
-
-    private GroupScheduler scheduler() {
-        return node.get().loop().scheduler();
+    NodeHealth(
+            ReplicaRegistry replicas,
+            GroupReconciler reconciler,
+            GroupScheduler scheduler,
+            RecentEvents events) {
+        this.replicas = replicas;
+        this.reconciler = reconciler;
+        this.scheduler = scheduler;
+        this.events = events;
     }
 
     /** Any thread may call this. */
     boolean isDiskStalled() {
-        return scheduler().isDiskStalled();
+        return scheduler.isDiskStalled();
     }
 
     /** The loop calls this after each pass. */
     void check(long now) {
         nowNanos = now;
-        if (wasDiskStalled != scheduler().isDiskStalled()) reportDisk();
+        if (wasDiskStalled != scheduler.isDiskStalled()) reportDisk();
         if (gate.isOpen() || now < nextCheckNanos) return;
         nextCheckNanos = now + CHECK_NANOS;
         updateGate(new TreeMap<>());
@@ -66,7 +70,7 @@ final class NodeHealth {
         wasDiskStalled = !wasDiskStalled;
         if (wasDiskStalled) {
             LOG.error("the disk hangs: the journal has made nothing durable for a second");
-            node.get().events().add(RecentEvents.Kind.ALARM, "this node's disk hangs");
+            events.add(RecentEvents.Kind.ALARM, "this node's disk hangs");
         } else {
             LOG.info("the disk no longer hangs");
         }
@@ -82,20 +86,20 @@ final class NodeHealth {
 
     private void updateGate(SortedMap<GroupId, Progress> all) {
         all.computeIfAbsent(GroupId.FIRST, this::progress);
-        for (KeyspaceLocation location : groupHost.directory().locations())
+        for (KeyspaceLocation location : reconciler.directory().locations())
             all.put(location.group(), progress(location.group()));
         gate.update(nowNanos, all);
         if (gate.isOpen()) LOG.info("caught up in every group and ring that can serve");
     }
 
     private Progress progress(GroupId group) {
-        if (groupHost.withoutDescriptors().contains(group)) return Progress.UNAVAILABLE;
-        return groupHost.find(group).map(HostedReplica::progress).orElse(Progress.BEHIND);
+        if (replicas.withoutDescriptors().contains(group)) return Progress.UNAVAILABLE;
+        return replicas.find(group).map(HostedReplica::progress).orElse(Progress.BEHIND);
     }
 
     /** Why no client should be sent here, whatever group 1 can do; empty if nothing is known. */
     Optional<String> whyNotReady() {
-        if (scheduler().isDiskStalled()) return Optional.of(DISK_HANGS);
+        if (scheduler.isDiskStalled()) return Optional.of(DISK_HANGS);
         if (gate.awaited().isEmpty()) return Optional.empty();
         List<String> names = gate.awaited().stream().map(this::name).toList();
         return Optional.of("this node is catching up in " + String.join(", ", names));
@@ -103,21 +107,21 @@ final class NodeHealth {
 
     /** Whether clients of some keyspace outside group 1 can be served here. */
     boolean servesOtherKeyspace() {
-        if (scheduler().isRefusing() || whyNotReady().isPresent()) return false;
-        return groupHost.directory().locations().stream()
-                .flatMap(location -> groupHost.find(location.group()).stream())
+        if (scheduler.isRefusing() || whyNotReady().isPresent()) return false;
+        return reconciler.directory().locations().stream()
+                .flatMap(location -> replicas.find(location.group()).stream())
                 .anyMatch(HostedReplica::canServe);
     }
 
     /** The words that follow this member's name, one phrase for each problem. */
     List<String> problems() {
         List<String> problems = new ArrayList<>();
-        if (!scheduler().hasSpace()) problems.add(ReplicaHealth.DISK_FULL.predicate());
-        if (scheduler().isDiskStalled()) problems.add(ReplicaHealth.DISK_STALLED.predicate());
-        for (GroupId group : groupHost.withoutDescriptors())
+        if (!scheduler.hasSpace()) problems.add(ReplicaHealth.DISK_FULL.predicate());
+        if (scheduler.isDiskStalled()) problems.add(ReplicaHealth.DISK_STALLED.predicate());
+        for (GroupId group : replicas.withoutDescriptors())
             problems.add("may open too few files for " + name(group));
-        groupHost.replicas(HostedGroup.class).forEach(group -> addProblems(group, problems));
-        groupHost.replicas(HostedRing.class).forEach(ring -> addProblems(ring.stats(), problems));
+        replicas.ofKind(HostedGroup.class).forEach(group -> addProblems(group, problems));
+        replicas.ofKind(HostedRing.class).forEach(ring -> addProblems(ring.stats(), problems));
         for (GroupId group : gate.awaited()) {
             if (!group.isFirst()) problems.add(describe(group, ReplicaHealth.BEHIND));
         }
@@ -138,7 +142,7 @@ final class NodeHealth {
             problems.add(describe(ring.id(), ReplicaHealth.BEHIND));
         if (condition == ReplicaCondition.DAMAGED)
             problems.add(describe(ring.id(), ReplicaHealth.CORRUPT));
-        long up = ring.replicasUp(scheduler().dead());
+        long up = ring.replicasUp(scheduler.dead());
         if (up >= ring.replicasNeeded()) return;
         problems.add(
                 "reaches %d of the %d replicas that %s needs"
@@ -150,7 +154,7 @@ final class NodeHealth {
     }
 
     private String name(GroupId group) {
-        return groupHost
+        return reconciler
                 .directory()
                 .find(group)
                 .filter(location -> location.ring().isPresent())

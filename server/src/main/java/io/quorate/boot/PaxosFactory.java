@@ -1,7 +1,5 @@
 package io.quorate.boot;
 
-import io.quorate.adapter.grpc.paxos.PaxosCodec;
-import io.quorate.adapter.grpc.peer.PeerCodec;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Engine;
@@ -13,7 +11,7 @@ import io.quorate.core.paxos.PaxosEngine;
 import java.security.SecureRandom;
 import java.util.SplittableRandom;
 
-/** The parts for {@code --engine paxos}: the engine and the codec of its messages. */
+/** Creates the engine for {@code --engine paxos}. */
 final class PaxosFactory {
 
     private PaxosFactory() {}
@@ -30,9 +28,5 @@ final class PaxosFactory {
         var paxos = new PaxosConfig(timeout, heartbeat, lease, PaxosConfig.Bounds.DEFAULTS);
         var random = new SplittableRandom(new SecureRandom().nextLong());
         return new PaxosEngine(paxos, self, recovered, random, memory);
-    }
-
-    static PeerCodec codec(PeerCodec others) {
-        return new PaxosCodec(others);
     }
 }

@@ -1,7 +1,5 @@
 package io.quorate.boot;
 
-import io.quorate.adapter.grpc.peer.PeerCodec;
-import io.quorate.adapter.grpc.raft.RaftCodec;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Engine;
@@ -14,7 +12,7 @@ import io.quorate.core.raft.RaftEngine;
 import java.security.SecureRandom;
 import java.util.SplittableRandom;
 
-/** The parts for {@code --engine raft}: the engine and the codec of its messages. */
+/** Creates the engine for {@code --engine raft}. */
 final class RaftFactory {
 
     private RaftFactory() {}
@@ -24,10 +22,6 @@ final class RaftFactory {
         // If members drew the same timeouts, every election would split the votes.
         var random = new SplittableRandom(new SecureRandom().nextLong());
         return new RaftEngine(raftConfig(config), self, recovered, random, memory);
-    }
-
-    static PeerCodec codec() {
-        return new RaftCodec();
     }
 
     private static RaftConfig raftConfig(KvdConfig.Consensus config) {

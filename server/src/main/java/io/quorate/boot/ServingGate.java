@@ -62,7 +62,7 @@ final class ServingGate implements LostDiskGuard.Owner {
                 new LostDiskGuard(
                         config.id(),
                         storage.binding().status(),
-                        storage.recovered().members(),
+                        storage.first().recovered().members(),
                         config.cluster().newClusterWait().toNanos(),
                         this);
         logStatus(lostDiskGuard.status());
@@ -113,7 +113,7 @@ final class ServingGate implements LostDiskGuard.Owner {
                     JournalBinding.FILE,
                     RETRY_SECONDS,
                     e.toString());
-            eventLoop.schedule(() -> write(status), RETRY_SECONDS, TimeUnit.SECONDS);
+            var _ = eventLoop.schedule(() -> write(status), RETRY_SECONDS, TimeUnit.SECONDS);
         }
     }
 

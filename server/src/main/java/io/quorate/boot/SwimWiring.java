@@ -52,7 +52,8 @@ final class SwimWiring implements FailureDetector.Host, ProbeLinks.Prober {
         this.periodNanos = Math.max(PERIOD_NANOS_MIN, heartbeats);
         this.swim = new Swim(config.id(), periodNanos, new SplittableRandom());
         this.detector =
-                new FailureDetector(node.eventLoop(), node.loop()::guard, swim, codec, this);
+                new FailureDetector(
+                        node.threads().eventLoop(), node.loop()::guard, swim, codec, this);
         links.attach(this);
     }
 

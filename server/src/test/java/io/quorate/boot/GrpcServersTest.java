@@ -18,7 +18,6 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.MetadataUtils;
 import io.quorate.adapter.grpc.call.GrpcErrors;
-import io.quorate.boot.config.HostPort;
 import io.quorate.boot.config.KvdCommandLine;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.v1.ErrorDetail;
@@ -28,6 +27,7 @@ import io.quorate.v1.OperationOutcome;
 import io.quorate.v1.PipelineOperation;
 import io.quorate.v1.PipelineRequest;
 import io.quorate.v1.PutRequest;
+import io.quorate.wire.Address;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -64,7 +64,7 @@ final class GrpcServersTest {
         health.cancel("the node serves", null);
     }
 
-    private static ManagedChannel channelTo(HostPort address) {
+    private static ManagedChannel channelTo(Address address) {
         return NettyChannelBuilder.forTarget(address.toString()).usePlaintext().build();
     }
 

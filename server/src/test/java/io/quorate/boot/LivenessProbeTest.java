@@ -40,14 +40,14 @@ class LivenessProbeTest {
                         new Failure.Overloaded("mailbox"),
                         new Failure.ShuttingDown());
         for (Failure refusal : refusals) {
-            var probe = new LivenessProbe(node(read -> read.callback().failed(refusal)));
-            var response = probe.check().toCompletableFuture().join();
+            var probe = HealthProbes.liveness(node(read -> read.callback().failed(refusal)));
+            var response = probe.toCompletableFuture().join();
             assertEquals(new HealthProbe.Result.Yes(), response, refusal::toString);
         }
     }
 
     @Test
     void aStuckLoopDoesNotRespond() {
-        assertFalse(new LivenessProbe(node(_ -> {})).check().toCompletableFuture().isDone());
+        assertFalse(HealthProbes.liveness(node(_ -> {})).toCompletableFuture().isDone());
     }
 }

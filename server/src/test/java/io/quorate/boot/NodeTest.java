@@ -17,7 +17,6 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.quorate.adapter.file.FsyncRecorder;
-import io.quorate.boot.config.HostPort;
 import io.quorate.boot.config.KvdCommandLine;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.exit.StartupException;
@@ -41,6 +40,7 @@ import io.quorate.v1.RangeResponse;
 import io.quorate.v1.WatchGrpc;
 import io.quorate.v1.WatchRequest;
 import io.quorate.v1.WatchResponse;
+import io.quorate.wire.Address;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -230,7 +230,7 @@ final class NodeTest {
             channel.shutdownNow();
             stopping.join();
         }
-        HostPort http = config.addresses().httpListen();
+        Address http = config.addresses().httpListen();
         assertThrows(ConnectException.class, () -> new Socket(http.host(), http.port()).close());
         assertEquals(List.of(), List.copyOf(fatal));
     }

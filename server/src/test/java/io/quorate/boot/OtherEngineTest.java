@@ -144,7 +144,10 @@ final class OtherEngineTest {
         NodeStorage storage = NodeStorage.open(config, StoreListener.NONE);
         Engine engine =
                 PaxosFactory.engine(
-                        config.id(), config.consensus(), storage.recovered(), LogMemory.defaults());
+                        config.id(),
+                        config.consensus(),
+                        storage.first().recovered(),
+                        LogMemory.defaults());
         storage.journal().close();
         storage.close();
         assertEquals(3, engine.status().commitIndex());

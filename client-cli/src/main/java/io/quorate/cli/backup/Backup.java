@@ -8,6 +8,7 @@ import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.MemberStatus;
 import io.quorate.client.core.Reason;
+import io.quorate.wire.BackupFrame;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -65,7 +66,7 @@ final class Backup {
         for (var other : first.otherGroups().entrySet()) {
             Optional<HeldSnapshot> taken = take(first, other.getKey(), other.getValue());
             if (taken.isEmpty()) {
-                BackupFile.writeEnded(out);
+                BackupFrame.writeEnded(out);
                 continue;
             }
             try (HeldSnapshot held = taken.get()) {
@@ -87,7 +88,7 @@ final class Backup {
                 hasLeader ? acknowledged(first, "default") : OptionalLong.empty();
         try (HeldSnapshot held = new GroupBackup(first, "default", asked).take(acknowledged)) {
             checkUpToDate(held);
-            BackupFile.writeHead(out, held.part().otherGroups().keySet());
+            BackupFrame.writeHead(out, held.part().otherGroups().keySet());
             saved.put(Groups.FIRST, held.writeTo(out));
             return held.part();
         }

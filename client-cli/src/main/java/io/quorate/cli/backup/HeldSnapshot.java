@@ -5,6 +5,7 @@ import io.quorate.client.BackupPart;
 import io.quorate.client.Bytes;
 import io.quorate.client.KvException;
 import io.quorate.client.MemberSnapshots;
+import io.quorate.wire.BackupFrame;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -30,20 +31,20 @@ record HeldSnapshot(MemberSnapshots member, BackupPart part, boolean isUpToDate)
 
     /** By this name the member knows the snapshot. */
     private Bytes name() {
-        return Bytes.wrap(SavedSnapshot.sha256().digest(manifest()));
+        return Bytes.wrap(BackupFrame.sha256().digest(manifest()));
     }
 
     /** Writes it as a part of a {@link BackupFile}. */
     SavedSnapshot writeTo(OutputStream out) throws IOException {
         SavedSnapshot snapshot = SavedSnapshot.of(manifest());
-        BackupFile.writeWithHash(out, manifest());
+        BackupFrame.writeWithHash(out, manifest());
         for (int i = 0; i < snapshot.files().size(); i++) copy(i, snapshot.files().get(i), out);
         return snapshot;
     }
 
     private void copy(int index, SavedFile from, OutputStream to) throws IOException {
         Bytes name = name();
-        MessageDigest digest = SavedSnapshot.sha256();
+        MessageDigest digest = BackupFrame.sha256();
         var reads = new ArrayDeque<CompletableFuture<Bytes>>();
         long asked = 0;
         long written = 0;

@@ -1,11 +1,11 @@
 package io.quorate.cli.backup;
 
+import io.quorate.wire.BackupFrame;
+
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -35,16 +35,6 @@ record SavedSnapshot(long term, long index, long revision, List<SavedFile> files
     private static final int VERSION = 1;
     private static final int MANIFEST_MAGIC = 0x51534E50;
 
-    static final int HASH_BYTES = 32;
-
-    static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException everyPlatformHasIt) {
-            throw new IllegalStateException(everyPlatformHasIt);
-        }
-    }
-
     long bytes() {
         return files.stream().mapToLong(SavedFile::bytes).sum();
     }
@@ -66,7 +56,7 @@ record SavedSnapshot(long term, long index, long revision, List<SavedFile> files
                 byte[] name = new byte[from.getShort()];
                 from.get(name);
                 long bytes = from.getLong();
-                byte[] hash = new byte[HASH_BYTES];
+                byte[] hash = new byte[BackupFrame.HASH_BYTES];
                 from.get(hash);
                 if (bytes < 0)
                     throw new CorruptException("its manifest has a file of " + bytes + " bytes");

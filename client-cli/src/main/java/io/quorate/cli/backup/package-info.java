@@ -2,6 +2,6 @@
  * {@code kvctl snapshot}: saves a backup of all groups, and checks a backup file. Of other commands
  * it knows only {@code cli.status}. The server restores backups.
  *
- * <p>Start reading at {@code Backup}. {@code BackupFile} has the format.
+ * <p>Start reading at {@code Backup}. {@code wire.BackupFrame} has the format.
  */
 package io.quorate.cli.backup;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.quorate.cli.KvctlRun;
+import io.quorate.wire.BackupFrame;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,19 +32,19 @@ class SavedSnapshotTest {
         ByteBuffer to = ByteBuffer.allocate(36 + 42 + name.length);
         to.putInt(0x51534E50).putInt(1).putLong(3).putLong(70).putLong(50).putInt(1);
         to.putShort((short) name.length).put(name).putLong(CONTENT.length);
-        to.put(SavedSnapshot.sha256().digest(CONTENT));
+        to.put(BackupFrame.sha256().digest(CONTENT));
         return to.array();
     }
 
     /** Group 3 has ended while the backup was saved. */
     private static byte[] saved(Integer... otherGroups) throws IOException {
         var out = new ByteArrayOutputStream();
-        BackupFile.writeHead(out, List.of(otherGroups));
+        BackupFrame.writeHead(out, List.of(otherGroups));
         for (int group : Stream.concat(Stream.of(1), Stream.of(otherGroups)).toList()) {
             if (group == 3) {
-                BackupFile.writeEnded(out);
+                BackupFrame.writeEnded(out);
             } else {
-                BackupFile.writeWithHash(out, manifest());
+                BackupFrame.writeWithHash(out, manifest());
                 out.write(CONTENT);
             }
         }

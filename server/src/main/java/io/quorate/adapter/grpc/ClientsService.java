@@ -1,6 +1,7 @@
 package io.quorate.adapter.grpc;
 
 import io.grpc.stub.StreamObserver;
+import io.quorate.adapter.grpc.access.GroupContext;
 import io.quorate.adapter.grpc.access.WriteSubmitter;
 import io.quorate.adapter.grpc.call.ResponseHeaders;
 import io.quorate.adapter.grpc.transport.Responses;
@@ -27,9 +28,9 @@ final class ClientsService extends ClientsGrpc.ClientsImplBase {
     private final WriteSubmitter writes;
     private final ResponseHeaders headers;
 
-    ClientsService(WriteSubmitter writes, ResponseHeaders headers) {
-        this.writes = writes;
-        this.headers = headers;
+    ClientsService(GroupContext context) {
+        this.writes = context.writes();
+        this.headers = context.headers();
     }
 
     @Override

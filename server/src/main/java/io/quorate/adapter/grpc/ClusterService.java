@@ -2,6 +2,7 @@ package io.quorate.adapter.grpc;
 
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import io.quorate.adapter.grpc.access.GroupContext;
 import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.call.ResponseHeaders;
 import io.quorate.adapter.grpc.peer.GrpcPeers;
@@ -52,16 +53,14 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
     private final MembershipSafetyChecks checks;
 
     ClusterService(
-            ResponseHeaders headers,
+            GroupContext context,
             StatusBuilder description,
-            ReplicaMailbox arrivals,
-            GrpcErrors failures,
             GrpcPeers peers,
             MembershipSafetyChecks checks) {
-        this.headers = headers;
+        this.headers = context.headers();
         this.description = description;
-        this.arrivals = arrivals;
-        this.failures = failures;
+        this.arrivals = context.arrivals();
+        this.failures = context.failures();
         this.peers = peers;
         this.checks = checks;
     }

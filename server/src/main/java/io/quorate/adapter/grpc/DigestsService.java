@@ -1,6 +1,7 @@
 package io.quorate.adapter.grpc;
 
 import io.grpc.stub.StreamObserver;
+import io.quorate.adapter.grpc.access.GroupContext;
 import io.quorate.adapter.grpc.call.ResponseHeaders;
 import io.quorate.adapter.grpc.transport.Payloads;
 import io.quorate.adapter.grpc.transport.Responses;
@@ -26,9 +27,9 @@ final class DigestsService extends DigestsGrpc.DigestsImplBase {
     private final ReplicaMailbox arrivals;
     private final ResponseHeaders headers;
 
-    DigestsService(ReplicaMailbox arrivals, ResponseHeaders headers) {
-        this.arrivals = arrivals;
-        this.headers = headers;
+    DigestsService(GroupContext context) {
+        this.arrivals = context.arrivals();
+        this.headers = context.headers();
     }
 
     @Override

@@ -4,20 +4,17 @@ import io.grpc.BindableService;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.netty.channel.EventLoop;
+import io.quorate.adapter.grpc.access.GroupContext;
 import io.quorate.adapter.grpc.access.KeyspaceResolver;
-import io.quorate.adapter.grpc.access.ViewReads;
-import io.quorate.adapter.grpc.access.WriteSubmitter;
 import io.quorate.adapter.grpc.call.GroupCalls;
 import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.call.ResponseHeaders;
 import io.quorate.adapter.grpc.kv.HistoricalGets;
 import io.quorate.adapter.grpc.kv.KvService;
 import io.quorate.adapter.grpc.kv.Pipelines;
-import io.quorate.adapter.grpc.kv.RangeReads;
 import io.quorate.adapter.grpc.lock.ElectionsService;
 import io.quorate.adapter.grpc.lock.LockContext;
 import io.quorate.adapter.grpc.lock.LocksService;
-import io.quorate.adapter.grpc.memory.ResponseBudget;
 import io.quorate.adapter.grpc.peer.GrpcPeers;
 import io.quorate.adapter.grpc.relay.ForwardingChannels;
 import io.quorate.adapter.grpc.relay.LeaderForwarder;
@@ -47,7 +44,7 @@ final class GroupServices implements GroupCalls {
         EventLoop loop = node.loop();
         GrpcPeers links = node.links();
         ReplicaMailbox arrivals = group.arrivals();
-        ResponseBudget responseBudget = node.memory().responses();
+
         var failures = new GrpcErrors(links.directory(), group.id());
         var headers = new ResponseHeaders(links.self(), group.id(), node.localGroups()::directory);
         Supplier<Directory> routes =
@@ -58,38 +55,19 @@ final class GroupServices implements GroupCalls {
                         failures,
                         name -> group.keyspace(name, routes.get()),
                         routes);
-        var reads =
-                new ViewReads(
-                        names,
-                        headers,
-                        failures,
-                        node.pool(),
-                        responseBudget,
-                        node.memory().reads());
-        var historicalGets = new HistoricalGets(reads);
-        var ranges = new RangeReads(reads);
-        var writes = new WriteSubmitter(arrivals, failures, node.calls());
-        var lockContext =
-                new LockContext(
-                        arrivals,
-                        writes,
-                        reads,
-                        names,
-                        headers,
-                        failures,
-                        group.watches(),
-                        System::nanoTime);
-        var description = new StatusBuilder(links, headers, group, node.localGroups());
-        pipelines =
-                new Pipelines(
-                        loop,
+        var context =
+                GroupContext.of(
                         arrivals,
                         names,
                         headers,
                         failures,
-                        historicalGets,
                         node.calls(),
+                        node.pool(),
                         node.memory());
+        var historicalGets = new HistoricalGets(context.reads());
+        var lockContext = new LockContext(context, group.watches(), System::nanoTime);
+        var description = new StatusBuilder(links, headers, group, node.localGroups());
+        pipelines = new Pipelines(context, loop, historicalGets, node.calls(), node.memory());
         maintenance =
                 new MaintenanceService(
                         loop,
@@ -108,38 +86,24 @@ final class GroupServices implements GroupCalls {
                         headers.clusterId());
         var groups = new GroupsService(links, node.localGroups());
         var surveyor = new ClusterSurveyor(node, channels, groups, failures);
-        var checks =
-                new MembershipSafetyChecks(group, node.localGroups(), surveyor, headers, failures);
-        var recovery = new RingRecovery(group, names, surveyor, headers, failures);
-        leases = new LeasesService(arrivals, writes, headers, failures);
+        var checks = new MembershipSafetyChecks(context, group, node.localGroups(), surveyor);
+        leases = new LeasesService(context);
         services =
                 List.of(
-                        new KvService(
-                                names,
-                                writes,
-                                headers,
-                                failures,
-                                historicalGets,
-                                ranges,
-                                pipelines),
-                        new KeyspacesService(writes, headers, failures, names, homes, recovery),
-                        new ClientsService(writes, headers),
+                        new KvService(context, historicalGets, pipelines),
+                        new KeyspacesService(
+                                context, homes, new RingRecovery(context, group, surveyor)),
+                        new ClientsService(context),
                         new WatchService(
-                                arrivals,
-                                headers,
-                                failures,
-                                names,
-                                group.watches(),
-                                responseBudget,
-                                events),
+                                context, group.watches(), node.memory().responses(), events),
                         leases,
-                        new HistoryService(writes, headers),
+                        new HistoryService(context),
                         new LocksService(lockContext),
                         new ElectionsService(lockContext),
-                        new ClusterService(headers, description, arrivals, failures, links, checks),
+                        new ClusterService(context, description, links, checks),
                         groups,
                         maintenance,
-                        new DigestsService(arrivals, headers));
+                        new DigestsService(context));
         maintenance.start();
     }
 

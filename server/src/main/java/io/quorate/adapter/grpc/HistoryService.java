@@ -1,6 +1,7 @@
 package io.quorate.adapter.grpc;
 
 import io.grpc.stub.StreamObserver;
+import io.quorate.adapter.grpc.access.GroupContext;
 import io.quorate.adapter.grpc.access.WriteSubmitter;
 import io.quorate.adapter.grpc.call.ResponseHeaders;
 import io.quorate.adapter.grpc.transport.Responses;
@@ -18,9 +19,9 @@ final class HistoryService extends HistoryGrpc.HistoryImplBase {
     private final WriteSubmitter writes;
     private final ResponseHeaders headers;
 
-    HistoryService(WriteSubmitter writes, ResponseHeaders headers) {
-        this.writes = writes;
-        this.headers = headers;
+    HistoryService(GroupContext context) {
+        this.writes = context.writes();
+        this.headers = context.headers();
     }
 
     @Override

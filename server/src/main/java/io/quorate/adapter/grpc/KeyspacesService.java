@@ -1,6 +1,7 @@
 package io.quorate.adapter.grpc;
 
 import io.grpc.stub.StreamObserver;
+import io.quorate.adapter.grpc.access.GroupContext;
 import io.quorate.adapter.grpc.access.KeyspaceResolver;
 import io.quorate.adapter.grpc.access.ReadLevel;
 import io.quorate.adapter.grpc.access.WriteSubmitter;
@@ -49,18 +50,12 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
     private final KeyspacePlacement placement;
     private final RingRecovery recovery;
 
-    KeyspacesService(
-            WriteSubmitter writes,
-            ResponseHeaders headers,
-            GrpcErrors failures,
-            KeyspaceResolver names,
-            KeyspacePlacement placement,
-            RingRecovery recovery) {
+    KeyspacesService(GroupContext context, KeyspacePlacement placement, RingRecovery recovery) {
         this.recovery = recovery;
-        this.writes = writes;
-        this.headers = headers;
-        this.failures = failures;
-        this.names = names;
+        this.writes = context.writes();
+        this.headers = context.headers();
+        this.failures = context.failures();
+        this.names = context.names();
         this.placement = placement;
     }
 

@@ -2,6 +2,7 @@ package io.quorate.adapter.grpc;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.quorate.adapter.grpc.access.GroupContext;
 import io.quorate.adapter.grpc.access.WriteSubmitter;
 import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.call.ResponseHeaders;
@@ -43,15 +44,11 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
     private final GrpcErrors failures;
     private final Set<KeepAliveStream> streams = new LinkedHashSet<>();
 
-    LeasesService(
-            ReplicaMailbox arrivals,
-            WriteSubmitter writes,
-            ResponseHeaders headers,
-            GrpcErrors failures) {
-        this.arrivals = arrivals;
-        this.writes = writes;
-        this.headers = headers;
-        this.failures = failures;
+    LeasesService(GroupContext context) {
+        this.arrivals = context.arrivals();
+        this.writes = context.writes();
+        this.headers = context.headers();
+        this.failures = context.failures();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.quorate.adapter.grpc;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import io.quorate.adapter.grpc.access.GroupContext;
 import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.call.ResponseHeaders;
 import io.quorate.adapter.grpc.transport.Responses;
@@ -46,16 +47,15 @@ final class MembershipSafetyChecks {
     private final GrpcErrors failures;
 
     MembershipSafetyChecks(
+            GroupContext context,
             ServedGroup first,
             LocalGroups localGroups,
-            ClusterSurveyor surveyor,
-            ResponseHeaders headers,
-            GrpcErrors failures) {
+            ClusterSurveyor surveyor) {
         this.first = first;
         this.localGroups = localGroups;
         this.surveyor = surveyor;
-        this.headers = headers;
-        this.failures = failures;
+        this.headers = context.headers();
+        this.failures = context.failures();
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.quorate.adapter.grpc;
 
 import io.grpc.stub.StreamObserver;
+import io.quorate.adapter.grpc.access.GroupContext;
 import io.quorate.adapter.grpc.access.KeyspaceResolver;
 import io.quorate.adapter.grpc.call.FailureCallback;
 import io.quorate.adapter.grpc.call.GrpcErrors;
@@ -39,17 +40,12 @@ final class RingRecovery {
     private final ResponseHeaders headers;
     private final GrpcErrors failures;
 
-    RingRecovery(
-            ServedGroup first,
-            KeyspaceResolver names,
-            ClusterSurveyor surveyor,
-            ResponseHeaders headers,
-            GrpcErrors failures) {
+    RingRecovery(GroupContext context, ServedGroup first, ClusterSurveyor surveyor) {
         this.first = first;
-        this.names = names;
+        this.names = context.names();
         this.surveyor = surveyor;
-        this.headers = headers;
-        this.failures = failures;
+        this.headers = context.headers();
+        this.failures = context.failures();
     }
 
     /** Reads first, so that the directory is current. Throws the call's status. */

@@ -14,9 +14,9 @@ public final class AdvertisedAddresses {
     /** Warnings for the operator; empty if there are none. */
     public static List<String> warnings(KvdConfig config) {
         List<String> warnings = new ArrayList<>();
-        HostPort client = config.addresses().advertiseClient();
-        HostPort peer = config.advertisePeer();
-        if (isLoopback(client) && !isLoopback(peer)) {
+        Address client = config.addresses().advertiseClient();
+        Address peer = config.advertisePeer();
+        if (client.isLoopback() && !peer.isLoopback()) {
             warnings.add(
                     "CLIENTS ON OTHER MACHINES CANNOT REACH THIS NODE: it tells them to dial "
                             + client
@@ -27,7 +27,7 @@ public final class AdvertisedAddresses {
         }
         if (config.isJoining()
                 && config.addresses().peerListen().isWildcard()
-                && isLoopback(peer)) {
+                && peer.isLoopback()) {
             warnings.add(
                     "OTHER MACHINES ARE TOLD THE WRONG ADDRESS FOR THIS NODE: it listens on all"
                             + " interfaces, but tells members to dial "
@@ -37,7 +37,7 @@ public final class AdvertisedAddresses {
                             + ". Set --advertise-peer (KVD_ADVERTISE_PEER) to this node's address"
                             + " in 'kvctl member add'");
         }
-        for (HostPort each : List.of(client, peer)) {
+        for (Address each : List.of(client, peer)) {
             if (!Address.isFit(each.toString())) {
                 warnings.add(
                         "this node tells others to dial "
@@ -55,9 +55,5 @@ public final class AdvertisedAddresses {
                 .filter(id -> members.find(id).isEmpty())
                 .map(id -> "--moved-to names " + id + ", which is not a member: " + members.ids())
                 .toList();
-    }
-
-    private static boolean isLoopback(HostPort address) {
-        return new Address(address.host(), address.port()).isLoopback();
     }
 }

@@ -2,6 +2,7 @@ package io.quorate.boot.config;
 
 import io.quorate.core.NodeId;
 import io.quorate.replica.history.HistoryRetention;
+import io.quorate.wire.Address;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,7 +65,7 @@ final class EffectiveConfig {
                 && config.addresses().advertiseClient().port() == 0;
     }
 
-    private static String members(Map<NodeId, HostPort> addresses) {
+    private static String members(Map<NodeId, Address> addresses) {
         return addresses.entrySet().stream()
                 .map(member -> member.getKey() + "=" + member.getValue())
                 .collect(Collectors.joining(","));
@@ -79,7 +80,7 @@ final class EffectiveConfig {
             case MOVED_TO -> members(config.addresses().movedTo());
             case JOIN ->
                     config.cluster().join().stream()
-                            .map(HostPort::toString)
+                            .map(Address::toString)
                             .collect(Collectors.joining(","));
             case RESTORE_FROM -> config.cluster().restoreFrom().map(Path::toString).orElse("");
             case NEW_CLUSTER_WAIT -> Quantities.format(config.cluster().newClusterWait());

@@ -5,6 +5,7 @@ import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.replica.history.HistoryRetention;
+import io.quorate.wire.Address;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -55,8 +56,8 @@ public record KvdConfig(
     public record Cluster(
             String name,
             long id,
-            SortedMap<NodeId, HostPort> initialMembers,
-            List<HostPort> join,
+            SortedMap<NodeId, Address> initialMembers,
+            List<Address> join,
             Optional<Path> restoreFrom,
             Duration newClusterWait) {
 
@@ -76,11 +77,11 @@ public record KvdConfig(
      * @param movedTo the new peer addresses of members that have moved, perhaps of this one
      */
     public record Addresses(
-            HostPort clientListen,
-            HostPort peerListen,
-            HostPort httpListen,
-            HostPort advertiseClient,
-            SortedMap<NodeId, HostPort> movedTo) {}
+            Address clientListen,
+            Address peerListen,
+            Address httpListen,
+            Address advertiseClient,
+            SortedMap<NodeId, Address> movedTo) {}
 
     /**
      * How the members agree.
@@ -174,7 +175,7 @@ public record KvdConfig(
     }
 
     /** The address at which the other members reach this one. */
-    public HostPort advertisePeer() {
+    public Address advertisePeer() {
         return addresses.movedTo().getOrDefault(id(), cluster.initialMembers().get(id()));
     }
 
@@ -204,9 +205,9 @@ public record KvdConfig(
      * The first eight bytes of the SHA-256 of the cluster's name and its sorted members. So nodes
      * with another list or another name belong to another cluster.
      */
-    static long clusterId(String clusterName, SortedMap<NodeId, HostPort> initialCluster) {
+    static long clusterId(String clusterName, SortedMap<NodeId, Address> initialCluster) {
         var text = new StringBuilder(clusterName);
-        for (Map.Entry<NodeId, HostPort> member : initialCluster.entrySet()) {
+        for (Map.Entry<NodeId, Address> member : initialCluster.entrySet()) {
             text.append('\n').append(member.getKey()).append('=');
             text.append(member.getValue().canonical());
         }

@@ -7,6 +7,8 @@ import io.quorate.core.NodeId;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.Members;
 import io.quorate.replica.history.HistoryRetention;
+import io.quorate.wire.Address;
+import io.quorate.wire.AddressSyntax;
 
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -18,8 +20,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Parses the text of single settings. */
@@ -77,6 +81,13 @@ final class SettingParsers {
      */
     static final Duration NEW_CLUSTER_WAIT_MAX = Duration.ofDays(100 * 365);
 
+    /** The longest DNS name, in characters (RFC 1035, section 2.3.4). */
+    private static final int HOST_CHARACTERS_MAX = 253;
+
+    private static final Pattern HOST_NAME =
+            Pattern.compile(
+                    "[a-z0-9_]([a-z0-9_-]*[a-z0-9_])?(\\.[a-z0-9_]([a-z0-9_-]*[a-z0-9_])?)*");
+
     private SettingParsers() {}
 
     /** Parses one text. */
@@ -99,18 +110,18 @@ final class SettingParsers {
         return text;
     }
 
-    static SortedMap<NodeId, HostPort> members(String text) throws InvalidSettingException {
+    static SortedMap<NodeId, Address> members(String text) throws InvalidSettingException {
         return members(text, MEMBERS_MAX);
     }
 
     /** Members that have moved. They may have joined after the first ones. */
-    static SortedMap<NodeId, HostPort> movedMembers(String text) throws InvalidSettingException {
+    static SortedMap<NodeId, Address> movedMembers(String text) throws InvalidSettingException {
         return members(text, Members.MEMBERS_MAX);
     }
 
-    private static SortedMap<NodeId, HostPort> members(String text, int max)
+    private static SortedMap<NodeId, Address> members(String text, int max)
             throws InvalidSettingException {
-        SortedMap<NodeId, HostPort> members = new TreeMap<>();
+        SortedMap<NodeId, Address> members = new TreeMap<>();
         Map<String, NodeId> owners = new TreeMap<>();
         for (String member : text.split(",", -1)) {
             int equals = member.indexOf('=');
@@ -121,7 +132,7 @@ final class SettingParsers {
                                 + " n1=127.0.0.1:7201,n2=127.0.0.1:7202");
             }
             NodeId id = nodeId(member.substring(0, equals).strip());
-            HostPort address = dialAddress(member.substring(equals + 1).strip());
+            Address address = dialAddress(member.substring(equals + 1).strip());
             if (members.putIfAbsent(id, address) != null)
                 throw new InvalidSettingException("names " + id + " twice");
             NodeId other = owners.putIfAbsent(address.canonical(), id);
@@ -137,8 +148,8 @@ final class SettingParsers {
         return Collections.unmodifiableSortedMap(members);
     }
 
-    static List<HostPort> addresses(String text) throws InvalidSettingException {
-        List<HostPort> addresses = new ArrayList<>();
+    static List<Address> addresses(String text) throws InvalidSettingException {
+        List<Address> addresses = new ArrayList<>();
         for (String address : text.split(",", -1)) addresses.add(dialAddress(address.strip()));
         if (addresses.size() > MEMBERS_MAX) {
             throw new InvalidSettingException(
@@ -165,9 +176,50 @@ final class SettingParsers {
         };
     }
 
+    /** An address to listen on or to connect to, in lower case. Port 0 lets the system choose. */
+    static Address address(String text) throws InvalidSettingException {
+        AddressSyntax syntax = AddressSyntax.of(text.toLowerCase(Locale.ROOT));
+        Optional<String> why =
+                text.contains("/")
+                        ? Optional.of("is not HOST:PORT: leave out the scheme and the path")
+                        : whyNotAddress(syntax);
+        if (why.isEmpty()) return new Address(syntax.host(), syntax.port().orElseThrow());
+        throw new InvalidSettingException(InvalidSettingException.quoted(text) + " " + why.get());
+    }
+
+    private static Optional<String> whyNotAddress(AddressSyntax syntax) {
+        if (syntax.portText().isEmpty()) return Optional.of("has no port: write HOST:PORT");
+        if (syntax.port().isEmpty()) {
+            return Optional.of(
+                    "has a port that is not a number from 0 to " + AddressSyntax.PORT_MAX);
+        }
+        String host = syntax.host();
+        Optional<String> notIpv6 = Optional.of("has no valid IPv6 address in its brackets");
+        Optional<String> notHost =
+                Optional.of("has neither an IPv4 address nor a DNS name as host");
+        return switch (syntax.kind()) {
+            case IPV4 -> Optional.empty();
+            case IPV6 -> host.contains("%") ? notIpv6 : Optional.empty();
+            case NAME ->
+                    host.length() <= HOST_CHARACTERS_MAX && HOST_NAME.matcher(host).matches()
+                            ? Optional.empty()
+                            : notHost;
+            case INVALID_IPV4 -> notHost;
+            case INVALID_IPV6 -> notIpv6;
+            case UNBRACKETED_IPV6 ->
+                    Optional.of(
+                            "is ambiguous: write an IPv6 address in brackets, as in [::1]:7101");
+            case MISSING ->
+                    Optional.of(
+                            "has no host: write 0.0.0.0:"
+                                    + syntax.port().orElseThrow()
+                                    + " for every interface");
+        };
+    }
+
     /** The address for the other members. They have to know its port in advance. */
-    static HostPort peerListen(String text) throws InvalidSettingException {
-        HostPort address = HostPort.parse(text);
+    static Address peerListen(String text) throws InvalidSettingException {
+        Address address = address(text);
         if (address.port() == 0) {
             throw new InvalidSettingException(
                     InvalidSettingException.quoted(text)
@@ -177,8 +229,8 @@ final class SettingParsers {
     }
 
     /** An address to which others connect. */
-    static HostPort dialAddress(String text) throws InvalidSettingException {
-        HostPort address = HostPort.parse(text);
+    static Address dialAddress(String text) throws InvalidSettingException {
+        Address address = address(text);
         if (address.port() == 0) {
             throw new InvalidSettingException(
                     InvalidSettingException.quoted(text) + " has port 0, which nobody can dial");

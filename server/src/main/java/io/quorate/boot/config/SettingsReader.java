@@ -19,7 +19,7 @@ import java.util.TreeMap;
 final class SettingsReader {
 
     private static final String LOOPBACK = "127.0.0.1";
-    private static final HostPort PEER_LISTEN = new HostPort(LOOPBACK, 7201);
+    private static final Address PEER_LISTEN = new Address(LOOPBACK, 7201);
 
     private final Map<Setting, RawSetting> given;
     private final List<String> problems = new ArrayList<>();
@@ -153,7 +153,7 @@ final class SettingsReader {
                         + ": a single lost message could then start an election");
     }
 
-    private void checkMember(NodeId id, SortedMap<NodeId, HostPort> members) {
+    private void checkMember(NodeId id, SortedMap<NodeId, Address> members) {
         if (!given.containsKey(Setting.ID)) {
             addProblem(
                     Setting.ID,
@@ -165,14 +165,14 @@ final class SettingsReader {
     }
 
     /** Checks the addresses of the other members, because this node connects to them. */
-    private void checkDialAddress(NodeId id, SortedMap<NodeId, HostPort> members) {
+    private void checkDialAddress(NodeId id, SortedMap<NodeId, Address> members) {
         members.forEach(
                 (member, address) -> {
                     if (!member.equals(id)) checkDialAddress(Setting.INITIAL_CLUSTER, address);
                 });
     }
 
-    private void checkDialAddress(Setting setting, HostPort address) {
+    private void checkDialAddress(Setting setting, Address address) {
         try {
             var _ = Address.parse(address.toString());
         } catch (IllegalArgumentException invalid) {
@@ -201,22 +201,22 @@ final class SettingsReader {
     }
 
     /** The addresses of this node, and those of the first members. */
-    private record Network(KvdConfig.Addresses addresses, SortedMap<NodeId, HostPort> members) {}
+    private record Network(KvdConfig.Addresses addresses, SortedMap<NodeId, Address> members) {}
 
     private Optional<Network> readNetwork(
             Optional<NodeId> id,
-            Optional<SortedMap<NodeId, HostPort>> members,
-            SortedMap<NodeId, HostPort> moved) {
-        var client = read(Setting.CLIENT_LISTEN, HostPort::parse);
-        var http = read(Setting.HTTP_LISTEN, HostPort::parse);
+            Optional<SortedMap<NodeId, Address>> members,
+            SortedMap<NodeId, Address> moved) {
+        var client = read(Setting.CLIENT_LISTEN, SettingParsers::address);
+        var http = read(Setting.HTTP_LISTEN, SettingParsers::address);
         var peerGiven = read(Setting.PEER_LISTEN, SettingParsers::peerListen);
         var advertisePeer = read(Setting.ADVERTISE_PEER, SettingParsers::dialAddress);
         var advertiseClient = read(Setting.ADVERTISE_CLIENT, SettingParsers::dialAddress);
         if (!problems.isEmpty()) return Optional.empty();
 
         NodeId self = id.orElseThrow();
-        HostPort member = moved.getOrDefault(self, members.map(all -> all.get(self)).orElse(null));
-        HostPort peer = peerGiven.orElse(member == null ? PEER_LISTEN : member);
+        Address member = moved.getOrDefault(self, members.map(all -> all.get(self)).orElse(null));
+        Address peer = peerGiven.orElse(member == null ? PEER_LISTEN : member);
         if (member == null) {
             member = advertisePeer.orElse(peer.isWildcard() ? peer.withHost(LOOPBACK) : peer);
         }
@@ -243,18 +243,18 @@ final class SettingsReader {
         return Optional.of(new Network(addresses, members.orElse(alone)));
     }
 
-    private static HostPort reachable(HostPort listen, HostPort member) {
+    private static Address reachable(Address listen, Address member) {
         return listen.isWildcard() ? listen.withHost(member.host()) : listen;
     }
 
     /** The address to which others connect has to lead to where this node listens. */
     private void checkPeerAddress(
             NodeId self,
-            HostPort peer,
-            HostPort member,
-            Optional<HostPort> advertised,
+            Address peer,
+            Address member,
+            Optional<Address> advertised,
             Setting source) {
-        HostPort here = advertised.orElse(peer);
+        Address here = advertised.orElse(peer);
         String contradiction = here + " contradicts " + source.flag() + ", which says " + member;
         String remedy =
                 source == Setting.MOVED_TO
@@ -269,19 +269,19 @@ final class SettingsReader {
         }
     }
 
-    private void checkListeners(HostPort client, HostPort peer, HostPort http) {
+    private void checkListeners(Address client, Address peer, Address http) {
         checkNoCollision(Setting.PEER_LISTEN, peer, Setting.CLIENT_LISTEN, client);
         checkNoCollision(Setting.HTTP_LISTEN, http, Setting.CLIENT_LISTEN, client);
         checkNoCollision(Setting.HTTP_LISTEN, http, Setting.PEER_LISTEN, peer);
     }
 
     private void checkNoCollision(
-            Setting setting, HostPort one, Setting otherSetting, HostPort other) {
+            Setting setting, Address one, Setting otherSetting, Address other) {
         if (!one.collidesWith(other)) return;
         addProblem(setting, one + " is taken by " + otherSetting.flag() + " " + other);
     }
 
-    private void checkResolves(Setting setting, HostPort address) {
+    private void checkResolves(Setting setting, Address address) {
         if (!address.toSocketAddress().isUnresolved()) return;
         addProblem(setting, "the host '" + address.host() + "' is not known to this machine");
     }

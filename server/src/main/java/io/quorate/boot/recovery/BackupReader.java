@@ -2,24 +2,18 @@ package io.quorate.boot.recovery;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.directory.KeyspaceLocation;
-import io.quorate.core.store.BigEndian;
-import io.quorate.replica.snapshot.ContentHash;
 import io.quorate.replica.snapshot.MalformedManifest;
 import io.quorate.replica.snapshot.Manifest;
 import io.quorate.replica.snapshot.SnapshotFile;
 import io.quorate.replica.storage.StateDirectories;
+import io.quorate.wire.BackupFrame;
 
 import java.io.BufferedInputStream;
-import java.io.DataInputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -40,31 +34,52 @@ final class BackupReader implements AutoCloseable {
         }
     }
 
-    private static final byte[] MAGIC = "QUORATES".getBytes(StandardCharsets.US_ASCII);
-    private static final int VERSION_SINGLE_GROUP = 1;
-    private static final int VERSION_MULTI_GROUP = 2;
+    private record Errors(Path file) implements BackupFrame.Errors {
 
-    /** The list of groups begins with a random name. */
-    private static final int NAME_BYTES = 16;
+        @Override
+        public IOException corrupt(String why) {
+            return new InvalidBackupException(file, why);
+        }
 
-    /** More than the size of the largest manifest. */
-    private static final int MANIFEST_BYTES_MAX = 8 << 20;
+        @Override
+        public IOException notABackup() {
+            return corrupt("it is no snapshot");
+        }
+
+        @Override
+        public IOException unknownVersion(int version) {
+            return corrupt(
+                    "it has version "
+                            + version
+                            + ", and this kvd reads up to version "
+                            + BackupFrame.VERSION_GROUPS);
+        }
+
+        @Override
+        public IOException badLength(String what, int length) {
+            return corrupt("its " + what + " has " + length + " bytes");
+        }
+
+        @Override
+        public IOException extraBytes() {
+            return corrupt("it has extra bytes at its end");
+        }
+    }
 
     private static final int CHUNK_BYTES = 1 << 20;
 
     private final Path file;
-    private final DataInputStream in;
-    private final List<Integer> otherGroups = new ArrayList<>();
+    private final InputStream in;
+    private final BackupFrame.Reader frame;
     private final Manifest first;
     private final Bytes name;
 
-    private BackupReader(Path file, DataInputStream in) throws IOException {
+    private BackupReader(Path file, InputStream in) throws IOException {
         this.file = file;
         this.in = in;
-        Optional<Bytes> contents = readHeader();
-        contents.ifPresent(this::listGroups);
-        this.first = decode(readChecksummed("manifest"));
-        this.name = contents.map(ContentHash::of).orElse(first.id());
+        this.frame = new BackupFrame.Reader(in, new Errors(file));
+        this.first = decode(Bytes.wrap(frame.readManifest()));
+        this.name = frame.name().map(Bytes::wrap).orElse(first.id());
     }
 
     /**
@@ -82,57 +97,13 @@ final class BackupReader implements AutoCloseable {
 
     /** Like {@link #open}, for a file that is already open. */
     static BackupReader read(Path file, InputStream content) throws IOException {
-        var in = new DataInputStream(new BufferedInputStream(content));
+        var in = new BufferedInputStream(content);
         try {
             return new BackupReader(file, in);
         } catch (IOException refused) {
             in.close();
             throw refused;
         }
-    }
-
-    /** Returns the list of groups, if the version has one. */
-    private Optional<Bytes> readHeader() throws IOException {
-        if (!Arrays.equals(in.readNBytes(MAGIC.length), MAGIC)) {
-            throw new InvalidBackupException(file, "it is no snapshot");
-        }
-        int version = readInt();
-        if (version == VERSION_SINGLE_GROUP) return Optional.empty();
-        if (version == VERSION_MULTI_GROUP) return Optional.of(readChecksummed("list of groups"));
-        throw new InvalidBackupException(
-                file,
-                "it has version "
-                        + version
-                        + ", and this kvd reads up to version "
-                        + VERSION_MULTI_GROUP);
-    }
-
-    private void listGroups(Bytes contents) {
-        for (int at = NAME_BYTES; at + Integer.BYTES <= contents.size(); at += Integer.BYTES) {
-            otherGroups.add(BigEndian.getInt(contents.array(), contents.arrayOffset() + at));
-        }
-    }
-
-    private int readInt() throws IOException {
-        try {
-            return in.readInt();
-        } catch (EOFException cut) {
-            throw new InvalidBackupException(file, "it is cut short");
-        }
-    }
-
-    /** Reads bytes that stand between their length and their hash. */
-    private Bytes readChecksummed(String what) throws IOException {
-        int length = readInt();
-        if (length < 0 || length > MANIFEST_BYTES_MAX) {
-            throw new InvalidBackupException(file, "its " + what + " has " + length + " bytes");
-        }
-        Bytes content = Bytes.wrap(in.readNBytes(length));
-        Bytes hash = Bytes.wrap(in.readNBytes(ContentHash.BYTES));
-        if (!ContentHash.of(content).equals(hash)) {
-            throw new InvalidBackupException(file, "its " + what + " is damaged");
-        }
-        return content;
     }
 
     private Manifest decode(Bytes encoded) throws InvalidBackupException {
@@ -155,6 +126,7 @@ final class BackupReader implements AutoCloseable {
 
     /** Checks that a part follows for each group and ring that group 1 lists, in that order. */
     void requireAllGroups(List<KeyspaceLocation> locations) throws InvalidBackupException {
+        List<Integer> otherGroups = frame.otherGroups();
         for (KeyspaceLocation location : locations) {
             if (otherGroups.contains(location.group().value())) continue;
             throw new InvalidBackupException(
@@ -171,13 +143,12 @@ final class BackupReader implements AutoCloseable {
 
     /** The manifest of the next part; empty if that group ended while the backup was saved. */
     Optional<Manifest> next() throws IOException {
-        Bytes encoded = readChecksummed("manifest");
+        Bytes encoded = Bytes.wrap(frame.readManifest());
         return encoded.size() == 0 ? Optional.empty() : Optional.of(decode(encoded));
     }
 
     void requireEnd() throws IOException {
-        if (in.read() != -1)
-            throw new InvalidBackupException(file, "it has extra bytes at its end");
+        frame.requireEnd();
     }
 
     /**
@@ -206,8 +177,8 @@ final class BackupReader implements AutoCloseable {
             throws IOException {
         for (long at = 0; at < next.bytes(); at += CHUNK_BYTES) {
             int length = (int) Math.min(CHUNK_BYTES, next.bytes() - at);
-            byte[] chunk = in.readNBytes(length);
-            if (chunk.length < length) throw new InvalidBackupException(file, "it is cut short");
+            byte[] chunk = new byte[length];
+            frame.readContent(chunk, length);
             if (directories.write(name, index, at, Bytes.wrap(chunk)) != at + length) return false;
         }
         return true;

@@ -1,12 +1,12 @@
 package io.quorate.boot.recovery;
 
 import io.quorate.adapter.grpc.client.ClusterIdFetcher;
-import io.quorate.boot.config.HostPort;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.exit.StartupException;
 import io.quorate.boot.storage.DataDirectory;
 import io.quorate.boot.storage.DataDirectoryException;
 import io.quorate.core.Bytes;
+import io.quorate.wire.Address;
 
 import java.io.IOException;
 import java.util.List;
@@ -44,8 +44,7 @@ public final class ClusterIdResolver {
         try {
             OptionalLong known = DataDirectory.clusterId(config.node().dataDir());
             if (known.isPresent()) return config.withClusterId(known.getAsLong());
-            List<String> members =
-                    config.cluster().join().stream().map(HostPort::toString).toList();
+            List<String> members = config.cluster().join().stream().map(Address::toString).toList();
             return config.withClusterId(
                     ClusterIdFetcher.fetch(members, config.consensus().engine()));
         } catch (IOException refused) {

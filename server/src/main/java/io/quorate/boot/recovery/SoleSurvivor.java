@@ -20,6 +20,7 @@ import io.quorate.core.engine.Member;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.RecoveredState;
 import io.quorate.core.engine.TargetMembership;
+import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.journal.GroupAppend;
 import io.quorate.replica.journal.JournalCorruptException;
 import io.quorate.replica.node.DataDirStatus;
@@ -92,7 +93,9 @@ public final class SoleSurvivor {
             throws IOException, JournalCorruptException, StartupException {
         NodeId self = config.id();
         checkRecoverable(storage);
-        var first = new GroupLog(GroupId.FIRST, config.consensus().engine(), storage.recovered());
+        var first =
+                new GroupLog(
+                        GroupId.FIRST, config.consensus().engine(), storage.first().recovered());
         List<GroupLog> logs = new ArrayList<>(List.of(first));
         List<String> notJoined = new ArrayList<>();
         for (KeyspaceLocation location : storage.roster().directory().locations()) {
@@ -140,15 +143,10 @@ public final class SoleSurvivor {
     private static RecoveredState recovered(
             KvdConfig config, NodeStorage storage, KeyspaceLocation location, Route.InGroup route)
             throws IOException, JournalCorruptException {
-        GroupStorage group =
-                GroupStorage.open(
-                        config,
-                        storage.budgets(),
-                        StoreListener.NONE,
-                        location,
-                        route,
-                        storage.roster().epoch(),
-                        GroupStorage.LogSource.in(storage.journal(), config.id()));
+        var log = GroupStorage.LogSource.in(storage.journal(), config.id());
+        GroupStorage<KeyValueMachine> group =
+                new GroupStorage.Opener(config, storage.budgets(), StoreListener.NONE, log)
+                        .group(location, route, storage.roster().epoch());
         group.directories().close();
         return group.recovered();
     }
@@ -239,7 +237,7 @@ public final class SoleSurvivor {
     }
 
     private static void checkRecoverable(NodeStorage storage) throws StartupException {
-        RecoveredState found = storage.recovered();
+        RecoveredState found = storage.first().recovered();
         if (storage.binding().status() instanceof DataDirStatus.Refused(NodeId by)) {
             throw new StartupException(
                     "this node has lost its data directory ("

@@ -1,5 +1,6 @@
 package io.quorate.boot.storage;
 
+import io.quorate.adapter.file.FileStateDisk;
 import io.quorate.adapter.rocks.RocksStores;
 import io.quorate.adapter.rocks.StoreListener;
 import io.quorate.boot.config.KvdConfig;
@@ -12,23 +13,24 @@ import io.quorate.core.engine.Members;
 import io.quorate.core.engine.RecoveredState;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.table.InitialState;
+import io.quorate.core.store.Store;
+import io.quorate.replica.dynamo.RingStore;
 import io.quorate.replica.journal.Journal;
 import io.quorate.replica.journal.JournalCorruptException;
 import io.quorate.replica.storage.StateDirectories;
+import io.quorate.replica.storage.StateKind;
 
 import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * The opened data of one consensus group.
+ * The opened data of one group or ring.
  *
- * @param recovered what its engine begins with
+ * @param <S> what the replica reads and writes: a state machine, or the store of a ring
+ * @param recovered what its log begins with
  */
-public record GroupStorage(
-        StateDirectories directories,
-        RocksStores stores,
-        KeyValueMachine state,
-        RecoveredState recovered) {
+public record GroupStorage<S>(
+        StateDirectories directories, RocksStores stores, S state, RecoveredState recovered) {
 
     /** What the journal holds of a group. */
     public interface LogSource {
@@ -49,35 +51,75 @@ public record GroupStorage(
         }
     }
 
-    /** The storage of group 1. */
-    public static GroupStorage first(NodeStorage node) {
-        return new GroupStorage(node.directories(), node.stores(), node.state(), node.recovered());
-    }
+    /** Opens the groups and rings of one node. */
+    public record Opener(
+            KvdConfig config, ResourceBudgets budgets, StoreListener listener, LogSource log) {
 
-    /** Opens the data of another group, and creates its initial state if it has none. */
-    public static GroupStorage open(
-            KvdConfig config,
-            ResourceBudgets budgets,
-            StoreListener listener,
-            KeyspaceLocation home,
-            Route.InGroup route,
-            long epoch,
-            LogSource log)
-            throws IOException, JournalCorruptException {
-        Path path = RosterFile.statePath(config.node().dataDir(), home.group());
-        var stores = new RocksStores(path, budgets.stores(), listener);
-        StateDirectories directories = StateDirectories.open(RosterFile.openStates(path), stores);
-        try {
-            if (!InitialState.writeIfAbsent(directories.live(), home, epoch))
-                throw new IOException("the store in " + path + " takes no writes");
-            var state = new KeyValueMachine(directories.live(), budgets.shares().cache());
-            Members members =
-                    state.members().orElse(route.firstMembers(config.id(), config.firstMembers()));
-            return new GroupStorage(
-                    directories, stores, state, log.after(home.group(), state.applied(), members));
-        } catch (IOException | JournalCorruptException refused) {
-            directories.close();
-            throw refused;
+        /** A state, and where its log continues. */
+        private record Loaded<S>(S state, LogId applied, Members members) {}
+
+        private interface Loader<S> {
+            Loaded<S> load(Store live) throws IOException;
+        }
+
+        /** Opens group 1, whose states lie at this path. */
+        GroupStorage<KeyValueMachine> first(Path path) throws IOException, JournalCorruptException {
+            return open(
+                    GroupId.FIRST,
+                    path,
+                    StateKind.KEY_VALUE,
+                    live -> load(live, config.firstMembers()));
+        }
+
+        /** Opens another consensus group, and creates its initial state if it has none. */
+        public GroupStorage<KeyValueMachine> group(
+                KeyspaceLocation location, Route.InGroup route, long epoch)
+                throws IOException, JournalCorruptException {
+            Path path = pathOf(location);
+            return open(
+                    location.group(),
+                    path,
+                    StateKind.KEY_VALUE,
+                    live -> {
+                        if (!InitialState.writeIfAbsent(live, location, epoch))
+                            throw new IOException("the store in " + path + " takes no writes");
+                        return load(live, route.firstMembers(config.id(), config.firstMembers()));
+                    });
+        }
+
+        public GroupStorage<Store> ring(KeyspaceLocation location)
+                throws IOException, JournalCorruptException {
+            return open(
+                    location.group(),
+                    pathOf(location),
+                    StateKind.RING,
+                    live -> new Loaded<>(live, RingStore.applied(live), Members.NONE));
+        }
+
+        private Path pathOf(KeyspaceLocation location) {
+            return RosterFile.statePath(config.node().dataDir(), location.group());
+        }
+
+        private Loaded<KeyValueMachine> load(Store live, Members firstMembers) {
+            var state = new KeyValueMachine(live, budgets.shares().cache());
+            return new Loaded<>(state, state.applied(), state.members().orElse(firstMembers));
+        }
+
+        /** Opens the live store, loads its state, and reads the log that follows it. */
+        private <S> GroupStorage<S> open(GroupId group, Path path, StateKind kind, Loader<S> loader)
+                throws IOException, JournalCorruptException {
+            var stores = new RocksStores(path, budgets.stores(), listener);
+            FileStateDisk disk =
+                    group.isFirst() ? FileStateDisk.open(path) : RosterFile.openStates(path);
+            StateDirectories directories = StateDirectories.open(disk, stores, kind);
+            try {
+                Loaded<S> loaded = loader.load(directories.live());
+                RecoveredState recovered = log.after(group, loaded.applied(), loaded.members());
+                return new GroupStorage<>(directories, stores, loaded.state(), recovered);
+            } catch (IOException | JournalCorruptException refused) {
+                directories.close();
+                throw refused;
+            }
         }
     }
 }

@@ -1,15 +1,10 @@
 package io.quorate.boot.storage;
 
 import io.quorate.adapter.file.FileDisk;
-import io.quorate.adapter.file.FileStateDisk;
 import io.quorate.adapter.rocks.RocksLimits;
-import io.quorate.adapter.rocks.RocksStores;
 import io.quorate.adapter.rocks.StoreListener;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.exit.StartupException;
-import io.quorate.core.engine.GroupId;
-import io.quorate.core.engine.Members;
-import io.quorate.core.engine.RecoveredState;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.journal.ExpectedJournal;
 import io.quorate.replica.journal.Journal;
@@ -17,7 +12,6 @@ import io.quorate.replica.journal.JournalCorruptException;
 import io.quorate.replica.journal.JournalLimits;
 import io.quorate.replica.journal.JournalVersionException;
 import io.quorate.replica.node.DataDirStatus;
-import io.quorate.replica.storage.StateDirectories;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +24,7 @@ import java.util.Optional;
  *
  * @param binding as it is on the disk when the node starts
  * @param roster as it is on the disk when the node starts
- * @param recovered what the engine begins with
+ * @param first the data of group 1
  */
 public record NodeStorage(
         DataDirectory directory,
@@ -38,10 +32,7 @@ public record NodeStorage(
         RosterFile roster,
         ResourceBudgets budgets,
         Journal journal,
-        StateDirectories directories,
-        RocksStores stores,
-        KeyValueMachine state,
-        RecoveredState recovered) {
+        GroupStorage<KeyValueMachine> first) {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeStorage.class);
 
@@ -94,29 +85,16 @@ public record NodeStorage(
         try {
             journal.registerGroups(roster.directory());
             ResourceBudgets budgets = ResourceBudgets.of(config);
-            var stores = new RocksStores(directory.store(), budgets.stores(), listener);
-            StateDirectories directories =
-                    StateDirectories.open(FileStateDisk.open(directory.store()), stores);
-            var state = new KeyValueMachine(directories.live(), budgets.shares().cache());
+            var log = GroupStorage.LogSource.in(journal, config.id());
+            GroupStorage<KeyValueMachine> first =
+                    new GroupStorage.Opener(config, budgets, listener, log)
+                            .first(directory.store());
             try {
-                Members members = state.members().orElse(config.firstMembers());
-                RecoveredState recovered =
-                        GroupStorage.LogSource.in(journal, config.id())
-                                .after(GroupId.FIRST, state.applied(), members);
-                if (recovered.hole().isPresent()) journal.holes().forEach(LOG::error);
+                if (first.recovered().hole().isPresent()) journal.holes().forEach(LOG::error);
                 JournalBinding binding = bindJournal(known, directory, journal);
-                return new NodeStorage(
-                        directory,
-                        binding,
-                        roster,
-                        budgets,
-                        journal,
-                        directories,
-                        stores,
-                        state,
-                        recovered);
-            } catch (IOException | JournalCorruptException refused) {
-                directories.close();
+                return new NodeStorage(directory, binding, roster, budgets, journal, first);
+            } catch (IOException refused) {
+                first.directories().close();
                 throw refused;
             }
         } catch (IOException | JournalCorruptException refused) {
@@ -165,7 +143,7 @@ public record NodeStorage(
 
     /** Closes the state and the directory. The journal's thread closes the journal. */
     public void close() throws IOException {
-        directories.close();
+        first.directories().close();
         directory.close();
     }
 

@@ -30,8 +30,7 @@ import java.util.List;
 final class LeasesServiceTest {
 
     private final ServiceFixture served = new ServiceFixture();
-    private final LeasesService service =
-            new LeasesService(served.turns, served.writes, served.headers, served.failures);
+    private final LeasesService service = new LeasesService(served.context);
     private final FakeCall<LeaseResponse> call = new FakeCall<>();
     private final StreamObserver<KeepLeaseRequest> requests = service.keepAlive(call);
 

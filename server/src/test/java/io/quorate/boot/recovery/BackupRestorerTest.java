@@ -113,21 +113,26 @@ class BackupRestorerTest {
         KvdConfig config = ClusterIdResolver.resolve(restoring("n1"));
         for (int start = 1; start <= 2; start++) {
             NodeStorage storage = NodeStorage.open(config, StoreListener.NONE);
-            LogId base = storage.recovered().base();
+            LogId base = storage.first().recovered().base();
             assertTrue(base.index() > LAST.index() + ABOVE_ALL_GIVEN, base::toString);
             assertEquals(LAST.term(), base.term());
-            assertEquals(LAST.term(), storage.recovered().hardState().round());
-            assertEquals(List.of(), storage.recovered().tail());
-            assertTrue(storage.recovered().tailFollows(), "start " + start);
-            assertEquals(config.firstMembers(), storage.recovered().members());
-            assertEquals(base, storage.state().applied());
-            assertEquals(base.index() - LAST.index(), storage.state().revision() - REVISION);
-            assertEquals(1, storage.state().epoch());
-            assertEquals(Bytes.utf8("value-7"), get(storage.state(), "key-7").value());
-            assertEquals(2, get(storage.state(), "key-0").version());
+            assertEquals(LAST.term(), storage.first().recovered().hardState().round());
+            assertEquals(List.of(), storage.first().recovered().tail());
+            assertTrue(storage.first().recovered().tailFollows(), "start " + start);
+            assertEquals(config.firstMembers(), storage.first().recovered().members());
+            assertEquals(base, storage.first().state().applied());
+            assertEquals(
+                    base.index() - LAST.index(), storage.first().state().revision() - REVISION);
+            assertEquals(1, storage.first().state().epoch());
+            assertEquals(Bytes.utf8("value-7"), get(storage.first().state(), "key-7").value());
+            assertEquals(2, get(storage.first().state(), "key-0").version());
             assertEquals(
                     Optional.of(Bytes.utf8("value-0")),
-                    PastVersions.getAt(storage.state(), Keyspaces.DEFAULT, Bytes.utf8("key-0"), 10)
+                    PastVersions.getAt(
+                                    storage.first().state(),
+                                    Keyspaces.DEFAULT,
+                                    Bytes.utf8("key-0"),
+                                    10)
                             .map(Version::value));
             storage.journal().close();
             storage.close();
@@ -148,8 +153,8 @@ class BackupRestorerTest {
             NodeStorage storage =
                     NodeStorage.open(
                             ClusterIdResolver.resolve(restoring(dataDir)), StoreListener.NONE);
-            digests.add(storage.state().digest());
-            bases.add(storage.recovered().base());
+            digests.add(storage.first().state().digest());
+            bases.add(storage.first().recovered().base());
             storage.journal().close();
             storage.close();
         }
@@ -273,7 +278,7 @@ class BackupRestorerTest {
         assertEquals(
                 List.of("orders"), homes.stream().map(home -> home.keyspace().name()).toList());
         assertEquals(new GroupId(1_003), storage.roster().directory().last());
-        assertEquals(storage.state().directory(), storage.roster().directory());
+        assertEquals(storage.first().state().directory(), storage.roster().directory());
         try (StateDirectories shelf = shelf("n1/groups/2")) {
             var orders = new KeyValueMachine(shelf.live(), 0);
             assertEquals(1, orders.epoch());

@@ -159,13 +159,13 @@ final class NodeStorageTest {
         start(
                 "n1",
                 storage -> {
-                    List<Entry> tail = storage.recovered().tail();
+                    List<Entry> tail = storage.first().recovered().tail();
                     assertEquals(4, tail.size());
                     Members members = Members.of(tail.getLast());
                     assertTrue(members.isOnlyVoter(new NodeId("n1")), "" + members);
                     assertEquals(Set.of(new NodeId("n1")), members.ids());
                     assertTrue(members.isRemoved(N2), "" + members);
-                    assertEquals(5, storage.recovered().hardState().round());
+                    assertEquals(5, storage.first().recovered().hardState().round());
                 });
         assertEquals("n1 is already the only member", SoleSurvivor.recover(config("n1")));
     }
@@ -178,11 +178,13 @@ final class NodeStorageTest {
                 "n1",
                 storage -> {
                     List<Entry> entries = List.of(Entry.noOp(9, 1), Entry.noOp(9, 2));
-                    assertTrue(storage.state().apply(entries).isPresent());
-                    assertTrue(storage.directories().flush());
+                    assertTrue(storage.first().state().apply(entries).isPresent());
+                    assertTrue(storage.first().directories().flush());
                 });
         SoleSurvivor.recover(config("n1"));
-        start("n1", storage -> assertEquals(10, storage.recovered().tail().getLast().term()));
+        start(
+                "n1",
+                storage -> assertEquals(10, storage.first().recovered().tail().getLast().term()));
     }
 
     /** A node that starts reads only the end of a long log, and who the members are before it. */
@@ -194,7 +196,7 @@ final class NodeStorageTest {
         start(
                 "n1",
                 storage -> {
-                    Members members = Members.of(storage.recovered().tail().getLast());
+                    Members members = Members.of(storage.first().recovered().tail().getLast());
                     assertTrue(members.isRemoved(N2), "" + members);
                     assertTrue(members.isRemoved(N4), "" + members);
                 });
@@ -203,7 +205,7 @@ final class NodeStorageTest {
     /** More than is read at a start, behind an entry that puts n4 into the place of n2. */
     private static void removeN2AndWriteMuch(NodeStorage storage) throws IOException {
         var without = new TargetMembership(new TreeMap<>(ADDRESSES), new TreeMap<>());
-        Members now = storage.recovered().members().towards(without).settled();
+        Members now = storage.first().recovered().members().towards(without).settled();
         List<Entry> entries = new ArrayList<>(List.of(now.entry(4, 4)));
         for (int i = 5; i < 45; i++) {
             entries.add(Entry.command(4, i, Bytes.wrap(new byte[1 << 20])));

@@ -1,12 +1,8 @@
 package io.quorate.simulation.check;
 
-import io.quorate.adapter.grpc.digest.DigestCodec;
-import io.quorate.adapter.grpc.dynamo.DynamoCodec;
-import io.quorate.adapter.grpc.paxos.PaxosCodec;
+import io.quorate.adapter.grpc.PeerCodecs;
 import io.quorate.adapter.grpc.peer.MalformedMessage;
 import io.quorate.adapter.grpc.peer.PeerCodec;
-import io.quorate.adapter.grpc.raft.RaftCodec;
-import io.quorate.adapter.grpc.snapshot.SnapshotCodec;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.PeerMessage;
@@ -17,8 +13,7 @@ import java.util.List;
 /** Encodes and decodes some of the messages as the wire does, and demands that nothing changes. */
 public final class CodecCheck {
 
-    private final PeerCodec codec =
-            new DynamoCodec(new DigestCodec(new SnapshotCodec(new PaxosCodec(new RaftCodec()))));
+    private final PeerCodec codec = PeerCodecs.ALL;
     private final int everyNth;
     private long messages;
 

@@ -39,11 +39,6 @@ public final class KeyspaceResolver {
         void serve(KeyValueMachine state, ReplicaPosition position, int keyspace);
     }
 
-    private enum Attempt {
-        FIRST,
-        ONCE_CONFIRMED
-    }
-
     private final Consumer<ReplicaInput> arrivals;
     private final GrpcErrors failures;
     private final Function<String, Optional<Keyspace>> applied;
@@ -124,16 +119,6 @@ public final class KeyspaceResolver {
                         .ifPresentOrElse(caller::refused, () -> caller.failed(why));
     }
 
-    /**
-     * A read of a keyspace that lives elsewhere may fail for what it asks of group 1's revisions.
-     */
-    private Consumer<Failure> confirmOrFail(String name, FailureCallback caller) {
-        return why -> {
-            if (route(name).isPresent()) confirm(name, caller, _ -> caller.failed(why));
-            else caller.failed(why);
-        };
-    }
-
     /** Whether this node knows the keyspaces of a write and of its fence. */
     boolean knows(RequestContext write) {
         return ofWrite(write).isPresent();
@@ -186,42 +171,54 @@ public final class KeyspaceResolver {
             String name,
             FailureCallback caller,
             KeyspaceReader then) {
-        read(request, name, caller, then, Attempt.FIRST);
+        new NamedRead(request, name, caller, then).post();
     }
 
-    private void read(
-            Function<ReadCallback, ReplicaInput.Request> request,
-            String name,
-            FailureCallback caller,
-            KeyspaceReader then,
-            Attempt attempt) {
-        arrivals.accept(
-                request.apply(
-                        callback(
-                                confirmOrFail(name, caller),
-                                (state, position) ->
-                                        find(name)
-                                                .ifPresentOrElse(
-                                                        id -> then.serve(state, position, id),
-                                                        () ->
-                                                                retry(
-                                                                        request, name, caller, then,
-                                                                        attempt)))));
-    }
+    /** One read by name. If the name is unknown, it confirms the name and reads once more. */
+    private final class NamedRead implements ReadCallback {
 
-    private void retry(
-            Function<ReadCallback, ReplicaInput.Request> request,
-            String name,
-            FailureCallback caller,
-            KeyspaceReader then,
-            Attempt attempt) {
-        switch (attempt) {
-            case FIRST ->
-                    confirm(
-                            name,
-                            caller,
-                            _ -> read(request, name, caller, then, Attempt.ONCE_CONFIRMED));
-            case ONCE_CONFIRMED -> caller.refused(notHere(name));
+        private final Function<ReadCallback, ReplicaInput.Request> request;
+        private final String name;
+        private final FailureCallback caller;
+        private final KeyspaceReader reader;
+        private boolean isConfirmed;
+
+        NamedRead(
+                Function<ReadCallback, ReplicaInput.Request> request,
+                String name,
+                FailureCallback caller,
+                KeyspaceReader reader) {
+            this.request = request;
+            this.name = name;
+            this.caller = caller;
+            this.reader = reader;
+        }
+
+        void post() {
+            arrivals.accept(request.apply(this));
+        }
+
+        @Override
+        public void serve(KeyValueMachine state, ReplicaPosition position) {
+            Optional<Integer> keyspace = find(name);
+            if (keyspace.isPresent()) reader.serve(state, position, keyspace.get());
+            else if (isConfirmed) caller.refused(notHere(name));
+            else confirm(name, caller, _ -> retry());
+        }
+
+        private void retry() {
+            isConfirmed = true;
+            post();
+        }
+
+        /**
+         * A read of a keyspace that lives elsewhere may fail for what it asks of group 1's
+         * revisions.
+         */
+        @Override
+        public void failed(Failure why) {
+            if (route(name).isPresent()) confirm(name, caller, _ -> caller.failed(why));
+            else caller.failed(why);
         }
     }
 

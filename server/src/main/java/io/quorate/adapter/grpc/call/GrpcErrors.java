@@ -38,6 +38,9 @@ public final class GrpcErrors {
     /** The longest message of a status, because headers have only 8 KiB. */
     private static final int MESSAGE_CHARACTERS_MAX = 400;
 
+    /** A majority settles most divergences within a comparison or two. */
+    private static final long DIVERGED_RETRY_AFTER_MS = 500;
+
     private final PeerDirectory directory;
     private final GroupId group;
     private final String ofGroup;
@@ -134,7 +137,19 @@ public final class GrpcErrors {
                             Code.RESOURCE_EXHAUSTED,
                             "the leader's disk is full; not done",
                             notDone(ErrorReason.NO_SPACE));
-            case Failure.DigestFailure of -> DigestErrors.of(of);
+            case Failure.StateCorrupt _ ->
+                    status(
+                            Code.UNAVAILABLE,
+                            "this member's data is wrong and is being replaced: ask another member;"
+                                    + " not done",
+                            notDone(ErrorReason.STATE_UNSOUND));
+            case Failure.StatesDiverged _ ->
+                    status(
+                            Code.UNAVAILABLE,
+                            "the members' states differ, and no majority agrees on one, so the"
+                                    + " cluster takes no writes: see 'kvctl digest'; not done",
+                            notDone(ErrorReason.STATES_DIVIDED)
+                                    .setRetryAfterMs(DIVERGED_RETRY_AFTER_MS));
             case Failure.DiskLost(NodeId by) ->
                     status(
                             Code.UNAVAILABLE,
@@ -228,7 +243,7 @@ public final class GrpcErrors {
             case WatchEnd.KeyspaceDeleted() -> KeyspaceErrors.deleted();
             case WatchEnd.NoLeader() -> of(new Failure.NotLeader(Optional.empty()));
             case WatchEnd.TooMany() -> of(new Failure.Overloaded("watches"));
-            case WatchEnd.Corrupt() -> DigestErrors.of(new Failure.StateCorrupt());
+            case WatchEnd.Corrupt() -> of(new Failure.StateCorrupt());
             case WatchEnd.Stopping() -> of(new Failure.ShuttingDown());
         };
     }

@@ -1,48 +1,37 @@
 package io.quorate.adapter.grpc.digest;
 
 import io.quorate.adapter.grpc.peer.MalformedMessage;
-import io.quorate.adapter.grpc.peer.PeerCodec;
+import io.quorate.adapter.grpc.peer.MessageKind;
 import io.quorate.adapter.grpc.transport.Payloads;
 import io.quorate.core.Bytes;
 import io.quorate.core.command.Digest;
 import io.quorate.core.command.DigestReport.Result;
-import io.quorate.core.engine.GroupId;
-import io.quorate.core.engine.PeerMessage;
 import io.quorate.peer.v1.DigestSum;
 import io.quorate.peer.v1.Health;
+import io.quorate.peer.v1.PeerMessage.BodyCase;
 import io.quorate.replica.api.ReplicaHealth;
 import io.quorate.replica.digest.DigestMessage;
 
 import java.util.Optional;
 
-/**
- * Translates the members' digest and health reports. Another codec translates all other messages.
- */
-public final class DigestCodec implements PeerCodec {
+/** Translates the members' digest and health reports. */
+public final class DigestCodec {
 
-    private final PeerCodec others;
+    public static final MessageKind<DigestMessage> DIGEST =
+            new MessageKind<>(
+                    DigestMessage.class,
+                    BodyCase.DIGEST,
+                    (wire, message) -> wire.setDigest(encode(message)),
+                    wire -> decodeDigest(wire.getDigest()));
 
-    /**
-     * @param others translates all other messages
-     */
-    public DigestCodec(PeerCodec others) {
-        this.others = others;
-    }
+    public static final MessageKind<ReplicaHealth.Report> HEALTH =
+            new MessageKind<>(
+                    ReplicaHealth.Report.class,
+                    BodyCase.HEALTH,
+                    (wire, message) -> wire.setHealth(encode(message.health())),
+                    wire -> new ReplicaHealth.Report(decode(wire.getHealth())));
 
-    @Override
-    public io.quorate.peer.v1.PeerMessage encode(GroupId group, PeerMessage message) {
-        if (message instanceof ReplicaHealth.Report(ReplicaHealth health)) {
-            return io.quorate.peer.v1.PeerMessage.newBuilder()
-                    .setGroup(group.value())
-                    .setHealth(encode(health))
-                    .build();
-        }
-        if (!(message instanceof DigestMessage digest)) return others.encode(group, message);
-        return io.quorate.peer.v1.PeerMessage.newBuilder()
-                .setGroup(group.value())
-                .setDigest(encode(digest))
-                .build();
-    }
+    private DigestCodec() {}
 
     private static io.quorate.peer.v1.DigestMessage encode(DigestMessage message) {
         var wire = io.quorate.peer.v1.DigestMessage.newBuilder().setIndex(message.index());
@@ -90,12 +79,8 @@ public final class DigestCodec implements PeerCodec {
                 .build();
     }
 
-    @Override
-    public PeerMessage decode(io.quorate.peer.v1.PeerMessage message) throws MalformedMessage {
-        if (message.hasHealth()) return new ReplicaHealth.Report(decode(message.getHealth()));
-        if (!message.hasDigest()) return others.decode(message);
-        if (message.getGroup() <= 0) throw new MalformedMessage("group " + message.getGroup());
-        var digest = message.getDigest();
+    private static DigestMessage decodeDigest(io.quorate.peer.v1.DigestMessage digest)
+            throws MalformedMessage {
         return new DigestMessage(nonNegative("index", digest.getIndex()), said(digest));
     }
 

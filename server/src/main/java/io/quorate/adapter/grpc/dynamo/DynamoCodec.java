@@ -1,37 +1,36 @@
 package io.quorate.adapter.grpc.dynamo;
 
+import com.google.protobuf.ByteString;
+
 import io.quorate.adapter.grpc.peer.MalformedMessage;
-import io.quorate.adapter.grpc.peer.PeerCodec;
+import io.quorate.adapter.grpc.peer.MessageKind;
 import io.quorate.adapter.grpc.transport.Payloads;
 import io.quorate.core.causal.RingChange;
 import io.quorate.core.dynamo.api.RingEnvelope;
-import io.quorate.core.engine.GroupId;
-import io.quorate.core.engine.PeerMessage;
+import io.quorate.peer.v1.PeerMessage.BodyCase;
 import io.quorate.peer.v1.RingPetition;
 import io.quorate.replica.dynamo.RingEnvelopeCodec;
 import io.quorate.replica.node.RingChangeRequest;
 
-/** Translates the messages of rings. Another codec translates all other messages. */
-public final class DynamoCodec implements PeerCodec {
+/** Translates the messages of rings. */
+public final class DynamoCodec {
 
-    private final PeerCodec others;
+    public static final MessageKind<RingEnvelope> ENVELOPE =
+            new MessageKind<>(
+                    RingEnvelope.class,
+                    BodyCase.LETTER,
+                    (wire, message) ->
+                            wire.setLetter(Payloads.toWire(RingEnvelopeCodec.encode(message))),
+                    wire -> envelope(wire.getLetter()));
 
-    public DynamoCodec(PeerCodec others) {
-        this.others = others;
-    }
+    public static final MessageKind<RingChangeRequest> CHANGE_REQUEST =
+            new MessageKind<>(
+                    RingChangeRequest.class,
+                    BodyCase.PETITION,
+                    (wire, message) -> wire.setPetition(encode(message.change())),
+                    wire -> new RingChangeRequest(change(wire.getPetition())));
 
-    @Override
-    public io.quorate.peer.v1.PeerMessage encode(GroupId group, PeerMessage message) {
-        return switch (message) {
-            case RingEnvelope envelope ->
-                    to(group)
-                            .setLetter(Payloads.toWire(RingEnvelopeCodec.encode(envelope)))
-                            .build();
-            case RingChangeRequest petition ->
-                    to(group).setPetition(encode(petition.change())).build();
-            default -> others.encode(group, message);
-        };
-    }
+    private DynamoCodec() {}
 
     private static RingPetition.Builder encode(RingChange change) {
         return switch (change) {
@@ -41,15 +40,8 @@ public final class DynamoCodec implements PeerCodec {
         };
     }
 
-    private static io.quorate.peer.v1.PeerMessage.Builder to(GroupId ring) {
-        return io.quorate.peer.v1.PeerMessage.newBuilder().setGroup(ring.value());
-    }
-
-    @Override
-    public PeerMessage decode(io.quorate.peer.v1.PeerMessage message) throws MalformedMessage {
-        if (message.hasPetition()) return new RingChangeRequest(change(message.getPetition()));
-        if (!message.hasLetter()) return others.decode(message);
-        return RingEnvelopeCodec.decode(Payloads.fromWire(message.getLetter()))
+    private static RingEnvelope envelope(ByteString letter) throws MalformedMessage {
+        return RingEnvelopeCodec.decode(Payloads.fromWire(letter))
                 .orElseThrow(() -> new MalformedMessage("a ring's letter that cannot be read"));
     }
 

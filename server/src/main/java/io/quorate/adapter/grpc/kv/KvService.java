@@ -2,6 +2,7 @@ package io.quorate.adapter.grpc.kv;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.quorate.adapter.grpc.access.GroupContext;
 import io.quorate.adapter.grpc.access.KeyspaceResolver;
 import io.quorate.adapter.grpc.access.ReadLevel;
 import io.quorate.adapter.grpc.access.WriteSubmitter;
@@ -38,21 +39,14 @@ public final class KvService extends KvGrpc.KvImplBase {
     private final RangeReads ranges;
     private final Pipelines pipelines;
 
-    public KvService(
-            KeyspaceResolver names,
-            WriteSubmitter writes,
-            ResponseHeaders headers,
-            GrpcErrors failures,
-            HistoricalGets historicalGets,
-            RangeReads ranges,
-            Pipelines pipelines) {
-        this.names = names;
-        this.writes = writes;
-        this.headers = headers;
-        this.requests = new KvRequests(names, headers);
-        this.failures = failures;
+    public KvService(GroupContext context, HistoricalGets historicalGets, Pipelines pipelines) {
+        this.names = context.names();
+        this.writes = context.writes();
+        this.headers = context.headers();
+        this.requests = new KvRequests(context.names(), context.headers());
+        this.failures = context.failures();
         this.historicalGets = historicalGets;
-        this.ranges = ranges;
+        this.ranges = new RangeReads(context.reads());
         this.pipelines = pipelines;
     }
 

@@ -4,6 +4,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.quorate.adapter.grpc.access.ClientWrite;
+import io.quorate.adapter.grpc.access.GroupContext;
 import io.quorate.adapter.grpc.access.KeyspaceResolver;
 import io.quorate.adapter.grpc.access.ReadLevel;
 import io.quorate.adapter.grpc.call.CallListener;
@@ -54,20 +55,17 @@ public final class Pipelines {
     private final Set<PipelineStream> streams = new LinkedHashSet<>();
 
     public Pipelines(
+            GroupContext context,
             Executor loop,
-            ReplicaMailbox arrivals,
-            KeyspaceResolver names,
-            ResponseHeaders headers,
-            GrpcErrors failures,
             HistoricalGets historicalGets,
             CallListener calls,
             CallMemory memory) {
         this.loop = loop;
-        this.arrivals = arrivals;
-        this.headers = headers;
-        this.failures = failures;
-        this.names = names;
-        this.requests = new KvRequests(names, headers);
+        this.arrivals = context.arrivals();
+        this.headers = context.headers();
+        this.failures = context.failures();
+        this.names = context.names();
+        this.requests = new KvRequests(context.names(), context.headers());
         this.historicalGets = historicalGets;
         this.calls = calls;
         this.memory = memory;

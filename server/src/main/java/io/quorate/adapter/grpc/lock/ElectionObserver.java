@@ -45,7 +45,8 @@ final class ElectionObserver implements OneShotWatch.Listener {
 
     /** Finds the keyspace, and starts the first check. */
     void begin(String keyspace) {
-        context.names()
+        context.group()
+                .names()
                 .resolve(
                         keyspace,
                         call,
@@ -59,7 +60,8 @@ final class ElectionObserver implements OneShotWatch.Listener {
     private void checkLeader() {
         isDue = false;
         if (call.isCancelled()) return;
-        context.reads()
+        context.group()
+                .reads()
                 .query(
                         queue.keyspace(),
                         call,
@@ -94,11 +96,11 @@ final class ElectionObserver implements OneShotWatch.Listener {
     @Override
     public void ended(WatchEnd why) {
         if (why instanceof WatchEnd.Compacted) checkLeader();
-        else Responses.fail(call, context.failures().of(why));
+        else Responses.fail(call, context.group().failures().of(why));
     }
 
     @Override
     public void failed(Failure why) {
-        Responses.fail(call, context.failures().of(why));
+        Responses.fail(call, context.group().failures().of(why));
     }
 }

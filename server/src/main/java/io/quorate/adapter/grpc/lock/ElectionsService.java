@@ -60,12 +60,14 @@ public final class ElectionsService extends ElectionsGrpc.ElectionsImplBase {
     @Override
     public void proclaim(ProclaimRequest request, StreamObserver<ProclaimResponse> responses) {
         Fence place = request.getFence();
-        context.names()
+        context.group()
+                .names()
                 .resolve(
                         place.getKeyspace(),
                         responses,
                         keyspace ->
-                                context.writes()
+                                context.group()
+                                        .writes()
                                         .command(
                                                 LockCommands.proclaim(
                                                         keyspace,
@@ -77,7 +79,7 @@ public final class ElectionsService extends ElectionsGrpc.ElectionsImplBase {
 
     private ProclaimResponse proclaimed(Outcome outcome, ReplicaPosition position) {
         ResponseHeader header =
-                context.headers().ofChange(position, LockCommands.revision(outcome));
+                context.group().headers().ofChange(position, LockCommands.revision(outcome));
         return ProclaimResponse.newBuilder().setHeader(header).build();
     }
 
@@ -95,13 +97,15 @@ public final class ElectionsService extends ElectionsGrpc.ElectionsImplBase {
 
     @Override
     public void leader(LeaderRequest request, StreamObserver<LeaderResponse> responses) {
-        context.names()
+        context.group()
+                .names()
                 .resolve(
                         request.getContext().getKeyspace(),
                         responses,
                         keyspace -> {
                             LockQueue queue = LockQueue.of(request.getName()).in(keyspace);
-                            context.reads()
+                            context.group()
+                                    .reads()
                                     .query(
                                             keyspace,
                                             responses,

@@ -1,10 +1,9 @@
 package io.quorate.adapter.grpc.lock;
 
 import io.grpc.stub.StreamObserver;
+import io.quorate.adapter.grpc.access.GroupContext;
 import io.quorate.adapter.grpc.access.KeyspaceResolver;
-import io.quorate.adapter.grpc.access.ViewReads;
 import io.quorate.adapter.grpc.access.WriteSubmitter;
-import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.call.ResponseHeaders;
 import io.quorate.adapter.grpc.transport.Responses;
 import io.quorate.core.state.KeyValueMachine;
@@ -12,7 +11,6 @@ import io.quorate.core.state.mvcc.WatchSelector;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReadCallback;
 import io.quorate.replica.api.ReplicaInput;
-import io.quorate.replica.api.ReplicaMailbox;
 import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.replica.watch.WatchHub;
 import io.quorate.v1.Fence;
@@ -26,15 +24,7 @@ import java.util.function.LongSupplier;
  *
  * @param clock monotonic, in nanoseconds
  */
-public record LockContext(
-        ReplicaMailbox arrivals,
-        WriteSubmitter writes,
-        ViewReads reads,
-        KeyspaceResolver names,
-        ResponseHeaders headers,
-        GrpcErrors failures,
-        WatchHub hub,
-        LongSupplier clock) {
+public record LockContext(GroupContext group, WatchHub hub, LongSupplier clock) {
 
     long nanoTime() {
         return clock.getAsLong();
@@ -42,7 +32,7 @@ public record LockContext(
 
     OneShotWatch nextChange(
             WatchSelector interest, long from, long timeoutNanos, OneShotWatch.Listener waiter) {
-        return new OneShotWatch(arrivals, hub, interest, from, timeoutNanos, waiter);
+        return new OneShotWatch(group.arrivals(), hub, interest, from, timeoutNanos, waiter);
     }
 
     /**
@@ -54,6 +44,9 @@ public record LockContext(
             Fence place,
             StreamObserver<R> responses,
             BiFunction<ResponseHeader, Boolean, R> response) {
+        WriteSubmitter writes = group.writes();
+        ResponseHeaders headers = group.headers();
+        KeyspaceResolver names = group.names();
         names.resolve(
                 place.getKeyspace(),
                 responses,
@@ -70,19 +63,21 @@ public record LockContext(
 
     /** Runs a task on the loop. Any thread may call this. */
     void onLoop(StreamObserver<?> call, Runnable what) {
-        arrivals.post(
-                new ReplicaInput.Read(
-                        ReplicaInput.ReadLevel.EVENTUAL,
-                        new ReadCallback() {
-                            @Override
-                            public void serve(KeyValueMachine state, ReplicaPosition position) {
-                                what.run();
-                            }
+        group.arrivals()
+                .post(
+                        new ReplicaInput.Read(
+                                ReplicaInput.ReadLevel.EVENTUAL,
+                                new ReadCallback() {
+                                    @Override
+                                    public void serve(
+                                            KeyValueMachine state, ReplicaPosition position) {
+                                        what.run();
+                                    }
 
-                            @Override
-                            public void failed(Failure failure) {
-                                Responses.fail(call, failures.of(failure));
-                            }
-                        }));
+                                    @Override
+                                    public void failed(Failure failure) {
+                                        Responses.fail(call, group.failures().of(failure));
+                                    }
+                                }));
     }
 }

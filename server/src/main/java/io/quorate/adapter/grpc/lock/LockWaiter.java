@@ -117,7 +117,7 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
 
     /** Takes the place, unless the request names an existing one. */
     void begin() {
-        context.names().resolve(request.keyspace(), call, this::begin);
+        context.group().names().resolve(request.keyspace(), call, this::begin);
     }
 
     private void begin(int keyspace) {
@@ -145,7 +145,8 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
                         else Responses.fail(call, keyIsTaken());
                     }
                 };
-        context.writes()
+        context.group()
+                .writes()
                 .command(
                         LockCommands.enqueue(request.queue(), request.lease(), request.value()),
                         entered,
@@ -160,7 +161,8 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
 
     private void checkRank() {
         if (call.isCancelled()) return;
-        context.reads()
+        context.group()
+                .reads()
                 .query(
                         request.queue().keyspace(),
                         enqueuedCall,
@@ -236,12 +238,12 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
     @Override
     public void ended(WatchEnd why) {
         if (why instanceof WatchEnd.Compacted) checkRank();
-        else enqueuedCall.onError(context.failures().of(why));
+        else enqueuedCall.onError(context.group().failures().of(why));
     }
 
     @Override
     public void failed(Failure why) {
-        enqueuedCall.onError(context.failures().of(why));
+        enqueuedCall.onError(context.group().failures().of(why));
     }
 
     private void respond(ResponseHeader seen, boolean isFirst) {

@@ -1,12 +1,10 @@
 package io.quorate.adapter.grpc.paxos;
 
 import io.quorate.adapter.grpc.peer.MalformedMessage;
-import io.quorate.adapter.grpc.peer.PeerCodec;
+import io.quorate.adapter.grpc.peer.MessageKind;
 import io.quorate.adapter.grpc.peer.WireEntries;
 import io.quorate.core.engine.Entry;
-import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
-import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.paxos.message.PaxosMessage;
 import io.quorate.core.paxos.message.PaxosMessage.Accept;
 import io.quorate.core.paxos.message.PaxosMessage.Accepted;
@@ -33,6 +31,7 @@ import io.quorate.peer.v1.PaxosPromise;
 import io.quorate.peer.v1.PaxosReadIndexReply;
 import io.quorate.peer.v1.PaxosRefused;
 import io.quorate.peer.v1.PaxosValues;
+import io.quorate.peer.v1.PeerMessage.BodyCase;
 import io.quorate.peer.v1.SlotRun;
 import io.quorate.peer.v1.SlotSpan;
 import io.quorate.peer.v1.SlotValues;
@@ -45,30 +44,21 @@ import java.util.OptionalLong;
  * Translates the messages of Paxos. It refuses malformed messages, and the engine checks the
  * numbers.
  */
-public final class PaxosCodec implements PeerCodec {
+public final class PaxosCodec {
 
     /**
      * The longest list in a message: more than a node sends, and few enough for the memory here.
      */
     static final int ITEMS_MAX = 1 << 18;
 
-    private final PeerCodec others;
+    public static final MessageKind<PaxosMessage> KIND =
+            new MessageKind<>(
+                    PaxosMessage.class,
+                    BodyCase.PAXOS,
+                    (wire, message) -> wire.setPaxos(toWire(message)),
+                    wire -> decode(wire.getPaxos()));
 
-    /**
-     * @param others translates all other messages
-     */
-    public PaxosCodec(PeerCodec others) {
-        this.others = others;
-    }
-
-    @Override
-    public io.quorate.peer.v1.PeerMessage encode(GroupId group, PeerMessage message) {
-        if (!(message instanceof PaxosMessage paxos)) return others.encode(group, message);
-        return io.quorate.peer.v1.PeerMessage.newBuilder()
-                .setGroup(group.value())
-                .setPaxos(toWire(paxos))
-                .build();
-    }
+    private PaxosCodec() {}
 
     private static io.quorate.peer.v1.PaxosMessage.Builder toWire(PaxosMessage message) {
         var wire = io.quorate.peer.v1.PaxosMessage.newBuilder();
@@ -149,11 +139,8 @@ public final class PaxosCodec implements PeerCodec {
         return values.isEmpty() ? wire : wire.setFirst(values.getFirst().index());
     }
 
-    @Override
-    public PeerMessage decode(io.quorate.peer.v1.PeerMessage message) throws MalformedMessage {
-        if (!message.hasPaxos()) return others.decode(message);
-        if (message.getGroup() <= 0) throw new MalformedMessage("group " + message.getGroup());
-        var wire = message.getPaxos();
+    private static PaxosMessage decode(io.quorate.peer.v1.PaxosMessage wire)
+            throws MalformedMessage {
         return switch (wire.getBodyCase()) {
             case POLL -> new Poll(wire.getPoll());
             case POLL_REPLY -> {

@@ -3,20 +3,43 @@ package io.quorate.adapter.grpc.peer;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.PeerMessage;
 
-/** Translates the messages of one engine to protobuf and back. Has no state. */
-public interface PeerCodec {
+import java.util.List;
+
+/** Translates peer messages to protobuf and back, by a table of their kinds. Immutable. */
+public final class PeerCodec {
+
+    private final List<MessageKind<?>> kinds;
+
+    /** The table is searched in order, so frequent kinds should come first. */
+    public PeerCodec(MessageKind<?>... kinds) {
+        this.kinds = List.of(kinds);
+    }
 
     /**
      * The wire form of a message, which shares the payloads' arrays.
      *
-     * @throws IllegalArgumentException if the message is not of this codec's engine
+     * @throws IllegalArgumentException if the table lacks the message's kind
      */
-    io.quorate.peer.v1.PeerMessage encode(GroupId group, PeerMessage message);
+    public io.quorate.peer.v1.PeerMessage encode(GroupId group, PeerMessage message) {
+        for (MessageKind<?> kind : kinds) {
+            if (!kind.type().isInstance(message)) continue;
+            var wire = io.quorate.peer.v1.PeerMessage.newBuilder().setGroup(group.value());
+            kind.encode(wire, message);
+            return wire.build();
+        }
+        throw new IllegalArgumentException("no codec for " + message.getClass());
+    }
 
     /**
      * The message of a wire form.
      *
-     * @throws MalformedMessage if it is forged, corrupt or of another engine
+     * @throws MalformedMessage if it is forged, corrupt or of an unknown kind
      */
-    PeerMessage decode(io.quorate.peer.v1.PeerMessage message) throws MalformedMessage;
+    public PeerMessage decode(io.quorate.peer.v1.PeerMessage wire) throws MalformedMessage {
+        if (wire.getGroup() <= 0) throw new MalformedMessage("group " + wire.getGroup());
+        for (MessageKind<?> kind : kinds) {
+            if (kind.body() == wire.getBodyCase()) return kind.decoder().decode(wire);
+        }
+        throw new MalformedMessage("a message of an unknown kind");
+    }
 }

@@ -1,12 +1,10 @@
 package io.quorate.adapter.grpc.raft;
 
 import io.quorate.adapter.grpc.peer.MalformedMessage;
-import io.quorate.adapter.grpc.peer.PeerCodec;
+import io.quorate.adapter.grpc.peer.MessageKind;
 import io.quorate.adapter.grpc.peer.WireEntries;
 import io.quorate.core.engine.Entry;
-import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
-import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.raft.RaftMessage;
 import io.quorate.core.raft.RaftMessage.AppendEntries;
 import io.quorate.core.raft.RaftMessage.AppendEntriesReply;
@@ -19,6 +17,7 @@ import io.quorate.core.raft.RaftMessage.RequestVote;
 import io.quorate.core.raft.RaftMessage.RequestVoteReply;
 import io.quorate.core.raft.RaftMessage.TimeoutNow;
 import io.quorate.peer.v1.LogEntry;
+import io.quorate.peer.v1.PeerMessage.BodyCase;
 
 import java.util.Arrays;
 import java.util.Collections;
@@ -29,7 +28,7 @@ import java.util.List;
  * signed range, unknown kinds, and terms that fall within a log or are higher than the message's.
  * The engine checks the rest.
  */
-public final class RaftCodec implements PeerCodec {
+public final class RaftCodec {
 
     /**
      * The most entries of one message: more than a leader sends, and few enough for the memory
@@ -37,16 +36,14 @@ public final class RaftCodec implements PeerCodec {
      */
     static final int ENTRIES_MAX = 1 << 18;
 
-    @Override
-    public io.quorate.peer.v1.PeerMessage encode(GroupId group, PeerMessage message) {
-        if (!(message instanceof RaftMessage raft)) {
-            throw new IllegalArgumentException("not a message of Raft: " + message.getClass());
-        }
-        return io.quorate.peer.v1.PeerMessage.newBuilder()
-                .setGroup(group.value())
-                .setRaft(encode(raft))
-                .build();
-    }
+    public static final MessageKind<RaftMessage> KIND =
+            new MessageKind<>(
+                    RaftMessage.class,
+                    BodyCase.RAFT,
+                    (wire, message) -> wire.setRaft(encode(message)),
+                    wire -> decode(wire.getRaft()));
+
+    private RaftCodec() {}
 
     private static io.quorate.peer.v1.RaftMessage encode(RaftMessage message) {
         var wire = io.quorate.peer.v1.RaftMessage.newBuilder();
@@ -128,13 +125,6 @@ public final class RaftCodec implements PeerCodec {
                 .setAgreementIndex(reply.agreement().index())
                 .setPromiseNanos(reply.promiseNanos())
                 .build();
-    }
-
-    @Override
-    public PeerMessage decode(io.quorate.peer.v1.PeerMessage message) throws MalformedMessage {
-        if (message.getGroup() <= 0) throw new MalformedMessage("group " + message.getGroup());
-        if (!message.hasRaft()) throw new MalformedMessage("not a message of Raft");
-        return decode(message.getRaft());
     }
 
     private static RaftMessage decode(io.quorate.peer.v1.RaftMessage message)

@@ -3,11 +3,10 @@ package io.quorate.adapter.grpc.snapshot;
 import com.google.protobuf.ByteString;
 
 import io.quorate.adapter.grpc.peer.MalformedMessage;
-import io.quorate.adapter.grpc.peer.PeerCodec;
+import io.quorate.adapter.grpc.peer.MessageKind;
 import io.quorate.adapter.grpc.transport.Payloads;
 import io.quorate.core.Bytes;
-import io.quorate.core.engine.GroupId;
-import io.quorate.core.engine.PeerMessage;
+import io.quorate.peer.v1.PeerMessage.BodyCase;
 import io.quorate.peer.v1.SnapshotChunk;
 import io.quorate.peer.v1.SnapshotEnded;
 import io.quorate.peer.v1.SnapshotNeeded;
@@ -21,26 +20,17 @@ import io.quorate.replica.snapshot.Manifest;
 import io.quorate.replica.snapshot.SnapshotMessage;
 import io.quorate.replica.snapshot.SnapshotMessage.Outcome;
 
-/** Translates the messages of snapshots. The engine's codec translates all others. */
-public final class SnapshotCodec implements PeerCodec {
+/** Translates the messages of snapshots. */
+public final class SnapshotCodec {
 
-    private final PeerCodec engine;
+    public static final MessageKind<SnapshotMessage> KIND =
+            new MessageKind<>(
+                    SnapshotMessage.class,
+                    BodyCase.SNAPSHOT,
+                    (wire, message) -> wire.setSnapshot(encode(message)),
+                    wire -> decode(wire.getSnapshot()));
 
-    /**
-     * @param engine translates the messages of the running engine
-     */
-    public SnapshotCodec(PeerCodec engine) {
-        this.engine = engine;
-    }
-
-    @Override
-    public io.quorate.peer.v1.PeerMessage encode(GroupId group, PeerMessage message) {
-        if (!(message instanceof SnapshotMessage snapshot)) return engine.encode(group, message);
-        return io.quorate.peer.v1.PeerMessage.newBuilder()
-                .setGroup(group.value())
-                .setSnapshot(encode(snapshot))
-                .build();
-    }
+    private SnapshotCodec() {}
 
     private static io.quorate.peer.v1.SnapshotMessage encode(SnapshotMessage message) {
         var wire = io.quorate.peer.v1.SnapshotMessage.newBuilder();
@@ -89,13 +79,6 @@ public final class SnapshotCodec implements PeerCodec {
             case HELD -> SnapshotOutcome.HELD;
             case FAILED -> SnapshotOutcome.FAILED;
         };
-    }
-
-    @Override
-    public PeerMessage decode(io.quorate.peer.v1.PeerMessage message) throws MalformedMessage {
-        if (!message.hasSnapshot()) return engine.decode(message);
-        if (message.getGroup() <= 0) throw new MalformedMessage("group " + message.getGroup());
-        return decode(message.getSnapshot());
     }
 
     private static SnapshotMessage decode(io.quorate.peer.v1.SnapshotMessage message)

@@ -2,6 +2,7 @@ package io.quorate.adapter.grpc.watch;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.quorate.adapter.grpc.access.GroupContext;
 import io.quorate.adapter.grpc.access.KeyspaceResolver;
 import io.quorate.adapter.grpc.access.ReadLevel;
 import io.quorate.adapter.grpc.call.GrpcErrors;
@@ -45,18 +46,15 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
     private final WireEventCache events;
 
     public WatchService(
-            ReplicaMailbox arrivals,
-            ResponseHeaders headers,
-            GrpcErrors failures,
-            KeyspaceResolver names,
+            GroupContext context,
             WatchHub hub,
             ResponseBudget responseBudget,
             WireEventCache events) {
         this.events = events;
-        this.names = names;
-        this.arrivals = arrivals;
-        this.headers = headers;
-        this.failures = failures;
+        this.names = context.names();
+        this.arrivals = context.arrivals();
+        this.headers = context.headers();
+        this.failures = context.failures();
         this.hub = hub;
         this.responseBudget = responseBudget;
     }

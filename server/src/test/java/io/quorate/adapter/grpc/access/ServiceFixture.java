@@ -48,6 +48,8 @@ public final class ServiceFixture {
     public final ViewReads reads =
             new ViewReads(names, headers, failures, Runnable::run, responseBudget, new OpenReads());
     public final WriteSubmitter writes = new WriteSubmitter(turns, failures, CallListener.NO_OP);
+    public final GroupContext context =
+            new GroupContext(turns, names, writes, reads, headers, failures);
 
     public ServiceFixture() {
         turns.drive(state);

@@ -5,8 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.ByteString;
 
+import io.quorate.adapter.grpc.PeerCodecs;
 import io.quorate.adapter.grpc.peer.MalformedMessage;
-import io.quorate.adapter.grpc.raft.RaftCodec;
+import io.quorate.adapter.grpc.peer.PeerCodec;
 import io.quorate.core.command.Digest;
 import io.quorate.core.command.DigestReport.Result;
 import io.quorate.core.engine.GroupId;
@@ -23,7 +24,7 @@ import java.util.Optional;
 
 class DigestCodecTest {
 
-    private static final DigestCodec CODEC = new DigestCodec(new RaftCodec());
+    private static final PeerCodec CODEC = PeerCodecs.ALL;
 
     @Test
     void digestReportsRoundTrip() throws MalformedMessage {

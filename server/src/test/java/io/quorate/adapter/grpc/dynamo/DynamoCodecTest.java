@@ -5,8 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.ByteString;
 
+import io.quorate.adapter.grpc.PeerCodecs;
 import io.quorate.adapter.grpc.peer.MalformedMessage;
-import io.quorate.adapter.grpc.raft.RaftCodec;
+import io.quorate.adapter.grpc.peer.PeerCodec;
 import io.quorate.core.causal.RingChange;
 import io.quorate.core.engine.GroupId;
 import io.quorate.peer.v1.PeerMessage;
@@ -19,7 +20,7 @@ import java.util.List;
 
 final class DynamoCodecTest {
 
-    private final DynamoCodec codec = new DynamoCodec(new RaftCodec());
+    private final PeerCodec codec = PeerCodecs.ALL;
 
     @Test
     void eachPetitionArrivesAsItWasSent() throws MalformedMessage {
@@ -35,8 +36,9 @@ final class DynamoCodecTest {
 
     @Test
     void anEmptyPetitionOrMessageIsMalformed() {
-        var petition = PeerMessage.newBuilder().setPetition(RingPetition.getDefaultInstance());
-        var envelope = PeerMessage.newBuilder().setLetter(ByteString.EMPTY);
+        var petition =
+                PeerMessage.newBuilder().setGroup(2).setPetition(RingPetition.getDefaultInstance());
+        var envelope = PeerMessage.newBuilder().setGroup(2).setLetter(ByteString.EMPTY);
         assertThrows(MalformedMessage.class, () -> codec.decode(petition.build()));
         assertThrows(MalformedMessage.class, () -> codec.decode(envelope.build()));
     }

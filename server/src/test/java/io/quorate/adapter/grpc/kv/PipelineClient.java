@@ -1,8 +1,7 @@
 package io.quorate.adapter.grpc.kv;
 
-import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.quorate.adapter.grpc.transport.FakeCall;
 import io.quorate.v1.ErrorDetail;
 import io.quorate.v1.PipelineOperation;
 import io.quorate.v1.PipelineRequest;
@@ -11,46 +10,38 @@ import io.quorate.v1.PipelineResult;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** A client's end of a stream. */
-final class PipelineClient extends ServerCallStreamObserver<PipelineResponse> {
+final class PipelineClient {
 
-    final List<PipelineResponse> responses = new ArrayList<>();
+    final FakeCall<PipelineResponse> call = new FakeCall<>();
     final StreamObserver<PipelineRequest> requests;
-    Runnable onReady = () -> {};
-    Runnable onCancel = () -> {};
-    private Optional<Throwable> failure = Optional.empty();
-    boolean hasCompleted;
-    boolean isReady = true;
-    boolean isCancelled;
-    private int requested;
 
     PipelineClient(Pipelines pipelines) {
-        requests = pipelines.open(this);
+        requests = pipelines.open(call);
     }
 
     void sends(PipelineOperation... operations) {
-        requested--;
+        call.requested--;
         requests.onNext(PipelineRequest.newBuilder().addAllOperations(List.of(operations)).build());
     }
 
     boolean isMoreRequested() {
-        return requested > 0;
+        return call.requested > 0;
     }
 
     boolean isEnded() {
-        return failure.isPresent() || hasCompleted;
+        return call.failure.isPresent() || call.isCompleted;
     }
 
     ErrorDetail end() {
-        var status = (StatusRuntimeException) failure.orElseThrow();
+        var status = call.failure.orElseThrow().asRuntimeException(call.trailers);
         return PipelineFailures.of(status).getDetail();
     }
 
     List<String> results() {
         List<String> all = new ArrayList<>();
-        for (PipelineResponse response : responses) {
+        for (PipelineResponse response : call.responses) {
             for (PipelineResult result : response.getResultsList()) all.add(text(result));
         }
         return all;
@@ -70,57 +61,5 @@ final class PipelineClient extends ServerCallStreamObserver<PipelineResponse> {
             case FAILURE -> result.getFailure().getDetail().getReason().name();
             case RESULT_NOT_SET -> "not set";
         };
-    }
-
-    @Override
-    public boolean isCancelled() {
-        return isCancelled;
-    }
-
-    @Override
-    public void setOnCancelHandler(Runnable handler) {
-        onCancel = handler;
-    }
-
-    @Override
-    public void setCompression(String compression) {}
-
-    @Override
-    public boolean isReady() {
-        return isReady;
-    }
-
-    @Override
-    public void setOnReadyHandler(Runnable handler) {
-        onReady = handler;
-    }
-
-    @Override
-    public void disableAutoInboundFlowControl() {}
-
-    @Override
-    public void disableAutoRequest() {}
-
-    @Override
-    public void request(int count) {
-        requested += count;
-    }
-
-    @Override
-    public void setMessageCompression(boolean enable) {}
-
-    @Override
-    public void onNext(PipelineResponse response) {
-        responses.add(response);
-    }
-
-    @Override
-    public void onError(Throwable why) {
-        failure = Optional.of(why);
-    }
-
-    @Override
-    public void onCompleted() {
-        hasCompleted = true;
     }
 }

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 
+import io.quorate.adapter.grpc.access.GroupContext;
 import io.quorate.adapter.grpc.access.KeyspaceResolver;
-import io.quorate.adapter.grpc.access.ViewReads;
 import io.quorate.adapter.grpc.call.CallListener;
 import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.call.Requests;
@@ -76,24 +76,15 @@ final class PipelineLookupTest {
                 new KeyspaceResolver(
                         arrivals::add, failures, name -> state.keyspaces().named(name));
         var memory = CallMemory.of(64 << 20, 64 << 20);
-        var past =
-                new HistoricalGets(
-                        new ViewReads(
-                                names,
-                                headers,
-                                failures,
-                                loop::add,
-                                memory.responses(),
-                                memory.reads()));
+        var context =
+                GroupContext.of(
+                        replica, names, headers, failures, CallListener.NO_OP, loop::add, memory);
         client =
                 new PipelineClient(
                         new Pipelines(
+                                context,
                                 loop::add,
-                                replica,
-                                names,
-                                headers,
-                                failures,
-                                past,
+                                new HistoricalGets(context.reads()),
                                 CallListener.NO_OP,
                                 memory));
     }
@@ -140,8 +131,7 @@ final class PipelineLookupTest {
     @Test
     void aClientThatIsGoneWaitsForNoName() {
         client.sends(put("a", "1"));
-        client.isCancelled = true;
-        client.onCancel.run();
+        client.call.cancel();
         apply(create("a"));
         settle();
         assertEquals(1, state.revision());

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 
 import io.quorate.adapter.grpc.access.FakeReplica;
+import io.quorate.adapter.grpc.access.GroupContext;
 import io.quorate.adapter.grpc.access.KeyspaceResolver;
-import io.quorate.adapter.grpc.access.ViewReads;
 import io.quorate.adapter.grpc.call.CallListener;
 import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.call.ResponseHeaders;
@@ -50,16 +50,13 @@ final class PipelineMemoryTest {
         var failures = new GrpcErrors(new PeerDirectory());
         var names =
                 new KeyspaceResolver(turns::post, failures, name -> state.keyspaces().named(name));
-        var reads =
-                new ViewReads(
-                        names, headers, failures, loop::add, memory.responses(), memory.reads());
+        var context =
+                GroupContext.of(
+                        turns, names, headers, failures, CallListener.NO_OP, loop::add, memory);
         return new Pipelines(
+                context,
                 loop::add,
-                turns,
-                names,
-                headers,
-                failures,
-                new HistoricalGets(reads),
+                new HistoricalGets(context.reads()),
                 CallListener.NO_OP,
                 memory);
     }
@@ -116,8 +113,7 @@ final class PipelineMemoryTest {
     }
 
     private static void leave(PipelineClient client) {
-        client.isCancelled = true;
-        client.onCancel.run();
+        client.call.cancel();
     }
 
     private void assertNothingIsHeld() {

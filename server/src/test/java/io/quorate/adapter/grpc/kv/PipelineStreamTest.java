@@ -7,13 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 
 import io.quorate.adapter.grpc.access.FakeReplica;
+import io.quorate.adapter.grpc.access.GroupContext;
 import io.quorate.adapter.grpc.access.KeyspaceResolver;
-import io.quorate.adapter.grpc.access.ViewReads;
 import io.quorate.adapter.grpc.call.CallListener;
 import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.call.ResponseHeaders;
 import io.quorate.adapter.grpc.memory.CallMemory;
-import io.quorate.adapter.grpc.memory.ResponseBudget;
 import io.quorate.adapter.grpc.peer.LocalNodeInfo;
 import io.quorate.adapter.grpc.peer.PeerDirectory;
 import io.quorate.core.NodeId;
@@ -68,16 +67,14 @@ final class PipelineStreamTest {
         var names =
                 new KeyspaceResolver(turns::post, failures, name -> state.keyspaces().named(name));
         var memory = CallMemory.of(64 << 20, 64 << 20);
-        ResponseBudget room = memory.responses();
-        var reads = new ViewReads(names, headers, failures, loop::add, room, memory.reads());
+        var context =
+                GroupContext.of(
+                        turns, names, headers, failures, CallListener.NO_OP, loop::add, memory);
         pipelines =
                 new Pipelines(
+                        context,
                         loop::add,
-                        turns,
-                        names,
-                        headers,
-                        failures,
-                        new HistoricalGets(reads),
+                        new HistoricalGets(context.reads()),
                         CallListener.NO_OP,
                         memory);
     }
@@ -104,7 +101,7 @@ final class PipelineStreamTest {
         assertEquals(1, turns.waiting.size(), "the get waits for the put");
         goOn();
         assertEquals(List.of("done", "k=1"), client.results());
-        assertEquals(2, client.responses.size());
+        assertEquals(2, client.call.responses.size());
     }
 
     @Test
@@ -114,7 +111,7 @@ final class PipelineStreamTest {
         assertEquals(3, turns.waiting.size());
         goOn();
         assertEquals(List.of("done", "done", "done"), client.results());
-        assertEquals(1, client.responses.size());
+        assertEquals(1, client.call.responses.size());
     }
 
     @Test
@@ -284,7 +281,7 @@ final class PipelineStreamTest {
         var client = new PipelineClient(pipelines);
         client.sends(put("large", "x".repeat(MIB)));
         goOn();
-        client.isReady = false;
+        client.call.stopReading();
         var gets = new PipelineOperation[64];
         Arrays.fill(gets, get("large"));
         client.sends(gets);
@@ -294,8 +291,7 @@ final class PipelineStreamTest {
         assertFalse(client.isMoreRequested());
         assertEquals(1, state.revision(), "a write waits for the reads before it");
 
-        client.isReady = true;
-        client.onReady.run();
+        client.call.resumeReading();
         goOn();
         assertEquals(1 + 64 + 2, client.results().size());
         assertEquals("behind=1", client.results().getLast());
@@ -305,7 +301,7 @@ final class PipelineStreamTest {
     void aClientThatDoesNotReadBlocksNoOther() {
         var slow = new PipelineClient(pipelines);
         var other = new PipelineClient(pipelines);
-        slow.isReady = false;
+        slow.call.stopReading();
         slow.sends(puts(PipelineStream.BATCH_OPERATIONS_MAX));
         other.sends(put("k", "1"), get("k"));
         goOn();
@@ -320,15 +316,14 @@ final class PipelineStreamTest {
         client.requests.onCompleted();
         goOn();
         assertEquals(List.of("done", "k=1"), client.results());
-        assertTrue(client.hasCompleted);
+        assertTrue(client.call.isCompleted);
     }
 
     @Test
     void writesNotYetLoggedAreDroppedWhenTheClientLeaves() {
         var client = new PipelineClient(pipelines);
         client.sends(put("k", "1"), get("k"), put("k", "2"));
-        client.isCancelled = true;
-        client.onCancel.run();
+        client.call.cancel();
         goOn();
         assertEquals(0, state.revision());
         assertEquals(List.of(), client.results());

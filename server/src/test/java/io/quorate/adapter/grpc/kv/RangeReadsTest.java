@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 
-import io.grpc.stub.ServerCallStreamObserver;
 import io.quorate.adapter.grpc.access.FakeReplica;
 import io.quorate.adapter.grpc.access.KeyspaceResolver;
 import io.quorate.adapter.grpc.access.ReadLevel;
@@ -35,8 +34,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Ranges of three pages, at a member with so many open views that it closes unused ones. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -69,11 +68,13 @@ class RangeReadsTest {
                             Keyspaces.DEFAULT, Bytes.utf8(key), Bytes.wrap(new byte[VALUE_BYTES]));
             turns.apply(CommandCodec.encode(put));
         }
-        FailureCallback nobody = FailureCallback.of(new Caller(), failures);
+        var others = new FakeCall<RangeResponse>();
+        FailureCallback nobody = FailureCallback.of(others, failures);
         for (int i = 0; i < OTHER_VIEWS; i++) {
             views.begin(ReadLevel.EVENTUAL, "", nobody, (_, _, _) -> {});
         }
         turns.turn();
+        assertEquals(Optional.empty(), others.failure);
         assertTrue(views.isUnderPressure());
     }
 
@@ -89,21 +90,20 @@ class RangeReadsTest {
 
     @Test
     void aRangeGoesOnWithoutALeader() {
-        var caller = new Caller();
-        begin(RangeOrder.RANGE_ORDER_ASCENDING, caller);
+        FakeCall<RangeResponse> caller = begin(RangeOrder.RANGE_ORDER_ASCENDING);
         turns.confirmsReads = false;
-        caller.goOn();
+        caller.resumeReading();
         turns.turn();
-        assertEquals(List.of("a", "b"), caller.keys);
+        assertEquals(List.of("a", "b"), keys(caller));
     }
 
     /** More than may be open at once. */
     @Test
     void aFinishedSortedRangeFreesItsSlot() {
         for (int i = 0; i < 10; i++) {
-            var leaver = new Caller();
-            begin(RangeOrder.RANGE_ORDER_DESCENDING, leaver);
+            FakeCall<RangeResponse> leaver = begin(RangeOrder.RANGE_ORDER_DESCENDING);
             leaver.cancel();
+            assertEquals(Optional.empty(), leaver.failure);
             assertEquals(OTHER_VIEWS, views.open());
             assertEquals(List.of("c", "b", "a"), read(RangeOrder.RANGE_ORDER_DESCENDING));
         }
@@ -122,95 +122,34 @@ class RangeReadsTest {
         assertEquals(0, served.reads.open());
     }
 
-    private void begin(RangeOrder order, Caller caller) {
-        ranges.begin(RangeRequest.newBuilder().setOrder(order).build(), caller);
+    /** Begins a range whose client takes one page at a time. */
+    private FakeCall<RangeResponse> begin(RangeOrder order) {
+        var call = new FakeCall<RangeResponse>();
+        call.readOneAtATime();
+        ranges.begin(RangeRequest.newBuilder().setOrder(order).build(), call);
         turns.turn();
+        return call;
     }
 
     /** The keys of all pages. The member closes its view after each. */
     private List<String> read(RangeOrder order) {
-        var caller = new Caller();
-        begin(order, caller);
-        while (!caller.isLast) {
-            int pages = caller.pages;
+        FakeCall<RangeResponse> call = begin(order);
+        while (!call.responses.getLast().getLast()) {
+            int pages = call.responses.size();
             assertEquals(OTHER_VIEWS, views.open());
-            caller.goOn();
+            call.resumeReading();
             turns.turn();
-            assertEquals(pages + 1, caller.pages);
+            assertEquals(pages + 1, call.responses.size());
         }
-        return caller.keys;
+        return keys(call);
     }
 
-    /** Takes one page at a time. */
-    private static final class Caller extends ServerCallStreamObserver<RangeResponse> {
-
-        final List<String> keys = new ArrayList<>();
-        int pages;
-        boolean isLast;
-        private boolean isReady = true;
-        private Runnable onReady = () -> {};
-        private boolean isCancelled;
-        private Runnable onCancel = () -> {};
-
-        void cancel() {
-            isCancelled = true;
-            onCancel.run();
-        }
-
-        void goOn() {
-            isReady = true;
-            onReady.run();
-        }
-
-        @Override
-        public void onNext(RangeResponse page) {
-            isReady = false;
-            pages++;
-            isLast = page.getLast();
-            page.getKvsList().stream()
-                    .map(KeyValue::getKey)
-                    .map(ByteString::toStringUtf8)
-                    .forEach(keys::add);
-        }
-
-        @Override
-        public void onError(Throwable why) {
-            throw new AssertionError(why);
-        }
-
-        @Override
-        public void onCompleted() {}
-
-        @Override
-        public boolean isReady() {
-            return isReady;
-        }
-
-        @Override
-        public void setOnReadyHandler(Runnable handler) {
-            onReady = handler;
-        }
-
-        @Override
-        public boolean isCancelled() {
-            return isCancelled;
-        }
-
-        @Override
-        public void setOnCancelHandler(Runnable handler) {
-            onCancel = handler;
-        }
-
-        @Override
-        public void setCompression(String compression) {}
-
-        @Override
-        public void disableAutoInboundFlowControl() {}
-
-        @Override
-        public void request(int count) {}
-
-        @Override
-        public void setMessageCompression(boolean enable) {}
+    private static List<String> keys(FakeCall<RangeResponse> call) {
+        assertEquals(Optional.empty(), call.failure);
+        return call.responses.stream()
+                .flatMap(page -> page.getKvsList().stream())
+                .map(KeyValue::getKey)
+                .map(ByteString::toStringUtf8)
+                .toList();
     }
 }

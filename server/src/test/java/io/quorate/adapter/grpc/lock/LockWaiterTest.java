@@ -33,15 +33,7 @@ final class LockWaiterTest {
 
     private final ServiceFixture served = new ServiceFixture();
     private final LockContext locking =
-            new LockContext(
-                    served.turns,
-                    served.writes,
-                    served.reads,
-                    served.names,
-                    served.headers,
-                    served.failures,
-                    served.watches,
-                    () -> served.nowNanos);
+            new LockContext(served.context, served.watches, () -> served.nowNanos);
     private final LocksService service = new LocksService(locking);
     private Fence held;
 

@@ -3,9 +3,9 @@ package io.quorate.adapter.grpc.paxos;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.quorate.adapter.grpc.PeerCodecs;
 import io.quorate.adapter.grpc.peer.MalformedMessage;
 import io.quorate.adapter.grpc.peer.PeerCodec;
-import io.quorate.adapter.grpc.raft.RaftCodec;
 import io.quorate.core.Bytes;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
@@ -36,7 +36,7 @@ import java.util.OptionalLong;
 
 class PaxosCodecTest {
 
-    private final PeerCodec codec = new PaxosCodec(new RaftCodec());
+    private final PeerCodec codec = PeerCodecs.ALL;
 
     @Test
     void everyKindOfMessageSurvivesTheWire() throws MalformedMessage {

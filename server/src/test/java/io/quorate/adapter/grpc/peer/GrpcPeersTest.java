@@ -3,7 +3,7 @@ package io.quorate.adapter.grpc.peer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.netty.channel.EventLoop;
-import io.quorate.adapter.grpc.raft.RaftCodec;
+import io.quorate.adapter.grpc.PeerCodecs;
 import io.quorate.adapter.grpc.transport.TestEventLoop;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Members;
@@ -53,7 +53,7 @@ class GrpcPeersTest {
                         self,
                         new Deaf(),
                         () -> 2,
-                        new RaftCodec(),
+                        PeerCodecs.ALL,
                         (_, _) -> Optional.empty(),
                         new LostDiskGuard(
                                 self.node(),

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.util.MutableHandlerRegistry;
-import io.quorate.adapter.grpc.raft.RaftCodec;
+import io.quorate.adapter.grpc.PeerCodecs;
 import io.quorate.adapter.grpc.transport.TestEventLoop;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
@@ -79,7 +79,7 @@ final class PeerDiscoveryTest {
                             new LocalNodeInfo(7, id, 11, "", address, "", "raft", ""),
                             this,
                             () -> ClusterVersion.NEWEST,
-                            new RaftCodec(),
+                            PeerCodecs.ALL,
                             (_, _) -> Optional.empty(),
                             new LostDiskGuard(
                                     id, new DataDirStatus.Confirmed(), Members.NONE, 0, _ -> {}),

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.quorate.adapter.grpc.raft.RaftCodec;
+import io.quorate.adapter.grpc.PeerCodecs;
 import io.quorate.adapter.grpc.transport.FakeCall;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
@@ -82,7 +82,7 @@ final class PeerServiceTest {
                 new LocalNodeInfo(7, self, incarnation, "h:1", "", "", "raft", ""),
                 new Known(new ReplicaStatus(status, 0, 0, 0, HistoryStatus.WHOLE, NONE)),
                 () -> ClusterVersion.NEWEST,
-                new RaftCodec(),
+                PeerCodecs.ALL,
                 (_, _) -> Optional.empty(),
                 new LostDiskGuard(self, footing, Members.NONE, 0, _ -> {}),
                 PeerListener.NO_OP,

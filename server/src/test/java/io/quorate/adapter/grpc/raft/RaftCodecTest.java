@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 
 import io.quorate.adapter.grpc.peer.MalformedMessage;
+import io.quorate.adapter.grpc.peer.PeerCodec;
 import io.quorate.adapter.grpc.transport.Payloads;
 import io.quorate.core.Bytes;
 import io.quorate.core.engine.Entry;
@@ -33,7 +34,7 @@ import java.util.List;
 /** Every message survives the wire; what stands for none is refused. */
 class RaftCodecTest {
 
-    private static final RaftCodec CODEC = new RaftCodec();
+    private static final PeerCodec CODEC = new PeerCodec(RaftCodec.KIND);
 
     private static final List<RaftMessage> ALL =
             List.of(

@@ -5,8 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.ByteString;
 
+import io.quorate.adapter.grpc.PeerCodecs;
 import io.quorate.adapter.grpc.peer.MalformedMessage;
-import io.quorate.adapter.grpc.raft.RaftCodec;
+import io.quorate.adapter.grpc.peer.PeerCodec;
 import io.quorate.core.Bytes;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
@@ -29,7 +30,7 @@ import java.util.stream.Stream;
 class SnapshotCodecTest {
 
     private static final Bytes ID = Bytes.wrap(new byte[32]);
-    private static final SnapshotCodec CODEC = new SnapshotCodec(new RaftCodec());
+    private static final PeerCodec CODEC = PeerCodecs.ALL;
 
     static Stream<PeerMessage> messages() {
         var manifest =

@@ -1,5 +1,6 @@
 package io.quorate.adapter.grpc.transport;
 
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 
@@ -12,9 +13,11 @@ public final class FakeCall<T> extends ServerCallStreamObserver<T> {
 
     public final List<T> responses = new ArrayList<>();
     public Optional<Status> failure = Optional.empty();
+    public Metadata trailers = new Metadata();
     public boolean isCompleted;
     public int requested;
     private boolean isReady = true;
+    private boolean stopsAfterEach;
     private boolean isCancelled;
     private Runnable onReady = () -> {};
     private Runnable onCancel = () -> {};
@@ -22,6 +25,11 @@ public final class FakeCall<T> extends ServerCallStreamObserver<T> {
     /** The client reads no further. */
     public void stopReading() {
         isReady = false;
+    }
+
+    /** The client reads no further after each response. */
+    public void readOneAtATime() {
+        stopsAfterEach = true;
     }
 
     public void resumeReading() {
@@ -38,12 +46,14 @@ public final class FakeCall<T> extends ServerCallStreamObserver<T> {
     public void onNext(T response) {
         requireOpen();
         responses.add(response);
+        if (stopsAfterEach) stopReading();
     }
 
     @Override
     public void onError(Throwable why) {
         requireOpen();
         failure = Optional.of(Status.fromThrowable(why));
+        trailers = Optional.ofNullable(Status.trailersFromThrowable(why)).orElseGet(Metadata::new);
     }
 
     @Override

@@ -26,10 +26,7 @@ final class WatchStreamTest {
     private final ServiceFixture served = new ServiceFixture();
     private final WatchService service =
             new WatchService(
-                    served.turns,
-                    served.headers,
-                    served.failures,
-                    served.names,
+                    served.context,
                     served.watches,
                     served.responseBudget,
                     new WireEventCache(1 << 20));

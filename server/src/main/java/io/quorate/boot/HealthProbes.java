@@ -2,63 +2,88 @@ package io.quorate.boot;
 
 import static java.util.concurrent.CompletableFuture.completedStage;
 
-import io.quorate.adapter.http.HealthProbe;
+import io.quorate.adapter.http.HealthProbe.Result;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReadCallback;
 import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaInput.ReadLevel;
 import io.quorate.replica.api.ReplicaMailbox;
 import io.quorate.replica.api.ReplicaPosition;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
-/**
- * The readiness probe, {@code /readyz}. Clients should use this node if it serves a linearizable
- * read in group 1, its disk does not hang, and it has caught up after its start.
- */
-final class ReadinessProbe implements HealthProbe {
+/** The liveness and readiness probes. Each posts a read to group 1. */
+final class HealthProbes {
 
     private final ReplicaMailbox mailbox;
     private final Executor loop;
     private final NodeHealth health;
 
-    ReadinessProbe(ReplicaMailbox mailbox, Executor loop, NodeHealth health) {
+    HealthProbes(ReplicaMailbox mailbox, Executor loop, NodeHealth health) {
         this.mailbox = mailbox;
         this.loop = loop;
         this.health = health;
     }
 
-    /** Also says yes without a majority, if the node can serve some other keyspace. */
-    CompletionStage<Result> checkAnyKeyspace() {
-        return CompletableFuture.supplyAsync(health::servesOtherKeyspace, loop)
-                .thenCompose(serves -> serves ? completedStage(new Result.Yes()) : check());
+    /**
+     * {@code /livez}. The process counts as alive if the loop responds to a read, with any result.
+     * A node that is overloaded, is stopping or has its state replaced refuses reads, and recovers
+     * by itself. A restart would only undo its progress.
+     */
+    static CompletionStage<Result> liveness(ReplicaMailbox mailbox) {
+        return read(mailbox, ReadLevel.EVENTUAL, Result.Yes::new, _ -> new Result.Yes());
     }
 
-    @Override
-    public CompletionStage<Result> check() {
+    /**
+     * {@code /readyz}. Clients should use this node if it serves a linearizable read in group 1,
+     * its disk does not hang, and it has caught up after its start.
+     */
+    CompletionStage<Result> readiness() {
         // A read would wait for a disk that hangs.
         if (health.isDiskStalled()) return completedStage(new Result.No(NodeHealth.DISK_HANGS));
-        var result = new CompletableFuture<Result>();
-        mailbox.post(
-                new ReplicaInput.Read(
-                        ReplicaInput.ReadLevel.LINEARIZABLE,
-                        new ReadCallback() {
-                            @Override
-                            public void serve(KeyValueMachine state, ReplicaPosition position) {
-                                health.confirmFirstGroup();
-                                result.complete(
-                                        health.whyNotReady()
-                                                .<Result>map(Result.No::new)
-                                                .orElseGet(Result.Yes::new));
-                            }
+        return read(
+                mailbox,
+                ReadLevel.LINEARIZABLE,
+                this::afterRead,
+                failure -> new Result.No(describe(failure)));
+    }
 
-                            @Override
-                            public void failed(Failure failure) {
-                                result.complete(new Result.No(describe(failure)));
-                            }
-                        }));
+    /** Also says yes without a majority, if the node can serve some other keyspace. */
+    CompletionStage<Result> readinessForAnyKeyspace() {
+        return CompletableFuture.supplyAsync(health::servesOtherKeyspace, loop)
+                .thenCompose(serves -> serves ? completedStage(new Result.Yes()) : readiness());
+    }
+
+    private Result afterRead() {
+        health.confirmFirstGroup();
+        return health.whyNotReady().<Result>map(Result.No::new).orElseGet(Result.Yes::new);
+    }
+
+    /** Both functions run where the read ends, so {@code ifServed} runs on the loop. */
+    private static CompletionStage<Result> read(
+            ReplicaMailbox mailbox,
+            ReadLevel level,
+            Supplier<Result> ifServed,
+            Function<Failure, Result> ifFailed) {
+        var result = new CompletableFuture<Result>();
+        var callback =
+                new ReadCallback() {
+                    @Override
+                    public void serve(KeyValueMachine state, ReplicaPosition position) {
+                        result.complete(ifServed.get());
+                    }
+
+                    @Override
+                    public void failed(Failure failure) {
+                        result.complete(ifFailed.apply(failure));
+                    }
+                };
+        mailbox.post(new ReplicaInput.Read(level, callback));
         return result;
     }
 

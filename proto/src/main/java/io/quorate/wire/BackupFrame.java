@@ -1,0 +1,163 @@
+package io.quorate.wire;
+
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The frame of a backup file; {@code docs/operators/snapshots.md} has the bytes. A head is followed
+ * by one part for each group: a manifest, and the files that it lists. Version 1 has only the part
+ * of group 1. The frame does not look into manifests or files.
+ */
+public final class BackupFrame {
+
+    /** The latest version of the frame. It lists the groups besides group 1. */
+    public static final int VERSION_GROUPS = 2;
+
+    /** The size of a {@link #sha256} hash. */
+    public static final int HASH_BYTES = 32;
+
+    private static final byte[] MAGIC = "QUORATES".getBytes(StandardCharsets.US_ASCII);
+    private static final int VERSION_ONE_GROUP = 1;
+
+    /** The list of groups begins with a random name. */
+    private static final int NAME_BYTES = 16;
+
+    /** More than the size of the largest manifest. */
+    private static final int HASHED_BYTES_MAX = 8 << 20;
+
+    private BackupFrame() {}
+
+    /** The hash of everything in a backup. */
+    public static MessageDigest sha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException everyPlatformHasIt) {
+            throw new IllegalStateException(everyPlatformHasIt);
+        }
+    }
+
+    /**
+     * Writes the head. Two backups with the same state of group 1 differ by a random name in it.
+     */
+    public static void writeHead(OutputStream out, Collection<Integer> otherGroups)
+            throws IOException {
+        out.write(MAGIC);
+        new DataOutputStream(out)
+                .writeInt(otherGroups.isEmpty() ? VERSION_ONE_GROUP : VERSION_GROUPS);
+        if (otherGroups.isEmpty()) return;
+        byte[] name = new byte[NAME_BYTES];
+        new SecureRandom().nextBytes(name);
+        ByteBuffer contents =
+                ByteBuffer.allocate(NAME_BYTES + Integer.BYTES * otherGroups.size()).put(name);
+        otherGroups.forEach(contents::putInt);
+        writeWithHash(out, contents.array());
+    }
+
+    /** Writes bytes, such as a manifest, between their length and their hash. */
+    public static void writeWithHash(OutputStream out, byte[] bytes) throws IOException {
+        new DataOutputStream(out).writeInt(bytes.length);
+        out.write(bytes);
+        out.write(sha256().digest(bytes));
+    }
+
+    /** Writes the part of a group whose keyspace was deleted while the backup was saved. */
+    public static void writeEnded(OutputStream out) throws IOException {
+        writeWithHash(out, new byte[0]);
+    }
+
+    /** Makes the exceptions for a file that is not a whole backup, in the words of one program. */
+    public interface Errors {
+
+        /** The reason is a clause such as "it is cut short". */
+        IOException corrupt(String why);
+
+        IOException notABackup();
+
+        IOException unknownVersion(int version);
+
+        /** A manifest or the list of groups has an impossible length. */
+        IOException badLength(String what, int length);
+
+        IOException extraBytes();
+    }
+
+    /** Reads a backup once, from its beginning to its end. It does not close the stream. */
+    public static final class Reader {
+
+        private final InputStream in;
+        private final Errors errors;
+        private final Optional<byte[]> groupList;
+
+        /** Reads the head. */
+        public Reader(InputStream in, Errors errors) throws IOException {
+            this.in = in;
+            this.errors = errors;
+            if (!Arrays.equals(in.readNBytes(MAGIC.length), MAGIC)) throw errors.notABackup();
+            int version = readInt();
+            this.groupList =
+                    switch (version) {
+                        case VERSION_ONE_GROUP -> Optional.empty();
+                        case VERSION_GROUPS -> Optional.of(readWithHash("list of groups"));
+                        default -> throw errors.unknownVersion(version);
+                    };
+        }
+
+        /** The groups whose parts follow that of group 1, in their order. */
+        public List<Integer> otherGroups() {
+            ByteBuffer list = ByteBuffer.wrap(groupList.orElse(new byte[0]));
+            List<Integer> groups = new ArrayList<>();
+            for (int at = NAME_BYTES; at + Integer.BYTES <= list.limit(); at += Integer.BYTES) {
+                groups.add(list.getInt(at));
+            }
+            return groups;
+        }
+
+        /** The hash of the list of groups, which names the backup. Version 1 has none. */
+        public Optional<byte[]> name() {
+            return groupList.map(list -> sha256().digest(list));
+        }
+
+        /** Begins the next part. The manifest has no bytes if its group ended during the backup. */
+        public byte[] readManifest() throws IOException {
+            return readWithHash("manifest");
+        }
+
+        /** Reads exactly so many bytes of the current part's files. The caller checks them. */
+        public void readContent(byte[] into, int length) throws IOException {
+            if (in.readNBytes(into, 0, length) < length) throw errors.corrupt("it is cut short");
+        }
+
+        /** Checks that nothing follows the last part. */
+        public void requireEnd() throws IOException {
+            if (in.read() >= 0) throw errors.extraBytes();
+        }
+
+        private int readInt() throws IOException {
+            byte[] bytes = new byte[Integer.BYTES];
+            readContent(bytes, bytes.length);
+            return ByteBuffer.wrap(bytes).getInt();
+        }
+
+        private byte[] readWithHash(String what) throws IOException {
+            int length = readInt();
+            if (length < 0 || length > HASHED_BYTES_MAX) throw errors.badLength(what, length);
+            byte[] bytes = in.readNBytes(length);
+            if (!Arrays.equals(sha256().digest(bytes), in.readNBytes(HASH_BYTES))) {
+                throw errors.corrupt("its " + what + " is damaged");
+            }
+            return bytes;
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package io.quorate.adapter.grpc.access;
+
+import io.quorate.adapter.grpc.call.CallListener;
+import io.quorate.adapter.grpc.call.GrpcErrors;
+import io.quorate.adapter.grpc.call.ResponseHeaders;
+import io.quorate.adapter.grpc.memory.CallMemory;
+import io.quorate.replica.api.ReplicaMailbox;
+
+import java.util.concurrent.Executor;
+
+/** What the services of one consensus group share: their ways to its replica, and to respond. */
+public record GroupContext(
+        ReplicaMailbox arrivals,
+        KeyspaceResolver names,
+        WriteSubmitter writes,
+        ViewReads reads,
+        ResponseHeaders headers,
+        GrpcErrors failures) {
+
+    /**
+     * @param pool reads views; must not be the loop
+     */
+    public static GroupContext of(
+            ReplicaMailbox arrivals,
+            KeyspaceResolver names,
+            ResponseHeaders headers,
+            GrpcErrors failures,
+            CallListener calls,
+            Executor pool,
+            CallMemory memory) {
+        var writes = new WriteSubmitter(arrivals, failures, calls);
+        var reads =
+                new ViewReads(names, headers, failures, pool, memory.responses(), memory.reads());
+        return new GroupContext(arrivals, names, writes, reads, headers, failures);
+    }
+}

@@ -1,0 +1,27 @@
+package io.quorate.adapter.grpc.peer;
+
+import io.quorate.core.engine.PeerMessage;
+import io.quorate.peer.v1.PeerMessage.BodyCase;
+
+import java.util.function.BiConsumer;
+
+/**
+ * One row of a {@link PeerCodec}: how the messages of one type become one case of the wire's body.
+ *
+ * @param encoder sets that case; it may share the payloads' arrays
+ */
+public record MessageKind<M extends PeerMessage>(
+        Class<M> type,
+        BodyCase body,
+        BiConsumer<io.quorate.peer.v1.PeerMessage.Builder, M> encoder,
+        Decoder<M> decoder) {
+
+    /** Reads the body of a wire form that has this kind's case. */
+    public interface Decoder<M> {
+        M decode(io.quorate.peer.v1.PeerMessage wire) throws MalformedMessage;
+    }
+
+    void encode(io.quorate.peer.v1.PeerMessage.Builder wire, PeerMessage message) {
+        encoder.accept(wire, type.cast(message));
+    }
+}

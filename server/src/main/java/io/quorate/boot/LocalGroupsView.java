@@ -1,0 +1,58 @@
+package io.quorate.boot;
+
+import io.quorate.adapter.grpc.LocalGroups;
+import io.quorate.adapter.grpc.ServedGroup;
+import io.quorate.adapter.grpc.dynamo.ServedRing;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.engine.Members;
+import io.quorate.core.placement.Zones;
+import io.quorate.replica.node.GroupReconciler;
+import io.quorate.replica.node.GroupScheduler;
+
+import java.util.List;
+
+/** Shows the groups and rings of this node to the services. On the loop. */
+record LocalGroupsView(
+        ReplicaRegistry replicas,
+        GroupReconciler reconciler,
+        GroupScheduler scheduler,
+        NodeHealth health)
+        implements LocalGroups {
+
+    @Override
+    public Directory directory() {
+        return reconciler.directory();
+    }
+
+    @Override
+    public Zones zones() {
+        return reconciler.zones();
+    }
+
+    @Override
+    public List<String> problems() {
+        return health.problems();
+    }
+
+    @Override
+    public List<ServedGroup> groups() {
+        return replicas.ofKind(HostedGroup.class).map(HostedGroup::served).toList();
+    }
+
+    @Override
+    public List<ServedRing> rings() {
+        return replicas.ofKind(HostedRing.class).map(HostedRing::served).toList();
+    }
+
+    @Override
+    public boolean canWrite() {
+        return scheduler.canWrite();
+    }
+
+    @Override
+    public boolean haveSyncedMembers(Members cluster) {
+        return directory().locations().stream()
+                        .allMatch(location -> replicas.find(location.group()).isPresent())
+                && replicas.all().stream().allMatch(replica -> replica.hasSyncedMembers(cluster));
+    }
+}

@@ -1,0 +1,121 @@
+package io.quorate.boot;
+
+import io.quorate.adapter.grpc.GrpcServers;
+import io.quorate.adapter.grpc.PeerCodecs;
+import io.quorate.adapter.grpc.ServiceContext;
+import io.quorate.adapter.grpc.memory.CallMemory;
+import io.quorate.adapter.grpc.peer.GrpcPeers;
+import io.quorate.adapter.grpc.peer.LocalNodeInfo;
+import io.quorate.adapter.loop.NodeLoop;
+import io.quorate.adapter.metrics.NodeMetrics;
+import io.quorate.boot.config.KvdConfig;
+import io.quorate.boot.config.KvdVersion;
+import io.quorate.boot.console.RecentEvents;
+import io.quorate.boot.storage.NodeStorage;
+import io.quorate.boot.storage.RosterFile;
+import io.quorate.core.NodeId;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.engine.GroupId;
+import io.quorate.replica.node.GroupMailbox;
+import io.quorate.replica.node.GroupReconciler;
+import io.quorate.replica.node.GroupScheduler;
+
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The third stage of a node: the links to its peers, its gRPC servers, and what these need to know
+ * about its groups. Nothing listens or dials yet.
+ */
+record NodeNetwork(
+        ServingGate gate,
+        GrpcPeers peers,
+        GroupReconciler reconciler,
+        NodeHealth health,
+        GrpcServers servers) {
+
+    static NodeNetwork create(
+            KvdConfig config,
+            NodeStorage storage,
+            NodeThreads threads,
+            NodeMetrics metrics,
+            RecentEvents events) {
+        NodeLoop loop = threads.loop();
+        GroupScheduler scheduler = loop.scheduler();
+        ReplicaRegistry replicas = threads.replicas();
+        var gate = new ServingGate(config, storage, scheduler, threads.eventLoop(), events);
+        var peers =
+                new GrpcPeers(
+                        threads.eventLoop(),
+                        identity(config, storage),
+                        new GroupMailbox(loop, GroupId.FIRST, () -> replicas.first().status()),
+                        storage.first().state()::clusterVersion,
+                        PeerCodecs.ALL,
+                        new KnownPeersAdapter(storage.directory().knownPeers()),
+                        gate.lostDiskGuard(),
+                        MetricsWiring.peers(metrics),
+                        movedTo(config));
+        var reconciler =
+                new GroupReconciler(
+                        config.id(),
+                        storage.roster().directory(),
+                        scheduler,
+                        new ReconcilerHost(replicas, peers));
+        var health = new NodeHealth(replicas, reconciler, scheduler, events);
+        var services =
+                new ServiceContext(
+                        threads.eventLoop(),
+                        peers,
+                        new LocalGroupsView(replicas, reconciler, scheduler, health),
+                        CallMemory.ofProcess(),
+                        threads.pool(),
+                        storage.budgets().backups(),
+                        MetricsWiring.calls(metrics),
+                        loop::pausedNanos,
+                        scheduler::refusal);
+        var servers =
+                new GrpcServers(
+                        services,
+                        config.addresses().clientListen().toSocketAddress(),
+                        config.addresses().peerListen().toSocketAddress(),
+                        reconciler.rings().intercept(loop, peers),
+                        storage.budgets().descriptors().clientConnections(1));
+        return new NodeNetwork(gate, peers, reconciler, health, servers);
+    }
+
+    private record ReconcilerHost(ReplicaRegistry replicas, GrpcPeers peers)
+            implements GroupReconciler.Host {
+
+        @Override
+        public void follow(Directory directory, long epoch) {
+            replicas.setRoster(new RosterFile(directory, epoch));
+        }
+
+        @Override
+        public Map<NodeId, String> announcedZones() {
+            return peers.directory().zones();
+        }
+    }
+
+    private static SortedMap<NodeId, String> movedTo(KvdConfig config) {
+        var addresses = new TreeMap<NodeId, String>();
+        config.addresses()
+                .movedTo()
+                .forEach((member, address) -> addresses.put(member, address.toString()));
+        return addresses;
+    }
+
+    private static LocalNodeInfo identity(KvdConfig config, NodeStorage storage) {
+        return new LocalNodeInfo(
+                config.cluster().id(),
+                config.id(),
+                storage.directory().incarnation(),
+                config.addresses().advertiseClient().toString(),
+                config.advertisePeer().toString(),
+                KvdVersion.current(),
+                config.consensus().engine().word(),
+                config.node().zone(),
+                storage.budgets().descriptors().storesCreatedMax());
+    }
+}

@@ -1,0 +1,57 @@
+package io.quorate.boot;
+
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.quorate.adapter.file.DiskReserve;
+import io.quorate.adapter.file.JournalThread;
+import io.quorate.adapter.loop.NodeLoop;
+import io.quorate.adapter.metrics.NodeMetrics;
+import io.quorate.boot.storage.NodeStorage;
+import io.quorate.replica.ReplicaLimits;
+import io.quorate.replica.api.JournalPort;
+import io.quorate.replica.node.JournalBatcher;
+
+import java.util.concurrent.ExecutorService;
+import java.util.function.Consumer;
+
+/**
+ * The second stage of a node: its event loop, the journal's thread and the read pool. The loop and
+ * the journal do not run yet.
+ *
+ * @param pool for long reads
+ * @param replicas those that the loop will run; still empty
+ */
+record NodeThreads(
+        EventLoopGroup loops,
+        EventLoop eventLoop,
+        NodeLoop loop,
+        ExecutorService pool,
+        JournalThread journal,
+        JournalBatcher journalBatcher,
+        JournalPort journalPort,
+        DiskStatsTracker diskStats,
+        ReplicaRegistry replicas) {
+
+    static NodeThreads create(NodeStorage storage, NodeMetrics metrics, Consumer<Throwable> fatal) {
+        EventLoopGroup loops = EventLoops.one("loop");
+        ExecutorService pool = ReadPool.start(loops::isShuttingDown, fatal);
+        EventLoop eventLoop = loops.next();
+        var loop =
+                new NodeLoop(
+                        eventLoop,
+                        ReplicaLimits.defaults().requestsMax(),
+                        metrics::turnTook,
+                        fatal);
+        var replicas = new ReplicaRegistry(storage.roster());
+        var diskStats = new DiskStatsTracker(storage.journal(), storage.roster().directory());
+        var journal =
+                new JournalThread(
+                        storage.journal(),
+                        DiskReserve.of(storage.directory().path(), replicas::isStoppedByQuota),
+                        new JournalWiring(loop, diskStats, metrics, fatal));
+        var batcher = new JournalBatcher(journal::post, loop.scheduler()::hasTurnsLeft);
+        JournalPort port = loop.scheduler().watched(batcher);
+        return new NodeThreads(
+                loops, eventLoop, loop, pool, journal, batcher, port, diskStats, replicas);
+    }
+}

@@ -1,0 +1,121 @@
+package io.quorate.boot;
+
+import io.quorate.adapter.metrics.GroupSample;
+import io.quorate.adapter.metrics.NodeStats;
+import io.quorate.adapter.metrics.RingSample;
+import io.quorate.boot.storage.RosterFile;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.swim.SwimStatus;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.stream.Stream;
+
+/**
+ * The replicas that this node holds, and the roster of those that it should hold. {@link GroupHost}
+ * adds and removes them. Parts that are built before the replicas find them here. Any thread may
+ * call this.
+ */
+final class ReplicaRegistry {
+
+    private final Map<GroupId, HostedReplica> replicas = new ConcurrentSkipListMap<>();
+    private final Set<GroupId> withoutDescriptors = new ConcurrentSkipListSet<>();
+    private volatile RosterFile roster;
+    private volatile Runnable rosterListener = () -> {};
+
+    ReplicaRegistry(RosterFile stored) {
+        this.roster = stored;
+    }
+
+    /** The newest roster. It may not be on the disk yet. */
+    RosterFile roster() {
+        return roster;
+    }
+
+    void setRoster(RosterFile newest) {
+        roster = newest;
+        rosterListener.run();
+    }
+
+    void onRosterChange(Runnable listener) {
+        rosterListener = listener;
+    }
+
+    void add(GroupId group, HostedReplica replica) {
+        replicas.put(group, replica);
+        withoutDescriptors.remove(group);
+    }
+
+    /** Removes a replica that this node holds, and returns it. */
+    HostedReplica remove(GroupId group) {
+        return replicas.remove(group);
+    }
+
+    /** The replica of a group or ring, if this node holds it. */
+    Optional<HostedReplica> find(GroupId group) {
+        return Optional.ofNullable(replicas.get(group));
+    }
+
+    /** The replica of group 1, which is added before the loop starts. */
+    HostedGroup first() {
+        return (HostedGroup) replicas.get(GroupId.FIRST);
+    }
+
+    int size() {
+        return replicas.size();
+    }
+
+    List<GroupId> ids() {
+        return List.copyOf(replicas.keySet());
+    }
+
+    List<HostedReplica> all() {
+        return List.copyOf(replicas.values());
+    }
+
+    /** The replicas of one kind, ascending by group. */
+    <T extends HostedReplica> Stream<T> ofKind(Class<T> kind) {
+        return replicas.values().stream().filter(kind::isInstance).map(kind::cast);
+    }
+
+    /** The groups and rings that stay closed, because this process may open too few files. */
+    Set<GroupId> withoutDescriptors() {
+        return Collections.unmodifiableSet(withoutDescriptors);
+    }
+
+    /** Returns false if the group was marked already. */
+    boolean markWithoutDescriptors(GroupId group) {
+        return withoutDescriptors.add(group);
+    }
+
+    void unmarkEnded(Directory directory) {
+        withoutDescriptors.removeIf(directory::hasEnded);
+    }
+
+    /** Whether a store takes no writes until this node is started again. */
+    boolean isStoppedByQuota() {
+        return replicas.values().stream().anyMatch(HostedReplica::isStoppedByQuota);
+    }
+
+    /** Reads the statistics of all replicas whose keyspaces exist. On the loop. */
+    NodeStats nodeStats(SwimStatus liveness) {
+        var groups = new ArrayList<GroupSample>();
+        var rings = new ArrayList<RingSample>();
+        groups.add(first().stats(""));
+        for (KeyspaceLocation location : roster.directory().locations()) {
+            String keyspace = location.keyspace().name();
+            HostedReplica replica = replicas.get(location.group());
+            if (replica instanceof HostedGroup group) groups.add(group.stats(keyspace));
+            if (replica instanceof HostedRing ring) rings.add(ring.stats());
+        }
+        return new NodeStats(groups, rings, liveness);
+    }
+}
