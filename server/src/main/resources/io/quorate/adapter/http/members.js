@@ -66,7 +66,8 @@ function memberRow(member, commit, node) {
   const digest = cell(row, "");
   const code = element("code", "", member.digest.slice(0, 8));
   code.title = `${member.digest} at entry ${whole(member.applied)}`;
-  digest.append(code);
+  // Under load the members answer at different entries, where equal states have different digests.
+  digest.append(code, " ", element("small", "", `at ${whole(member.applied)}`));
   cell(row, milliseconds(member.answerMillis), "n");
   cell(row, member.buildCommit ? `${member.version} (${member.buildCommit})` : member.version);
   return row;
