@@ -4,9 +4,10 @@ set -eu
 
 usage() {
     cat <<'TEXT'
-Usage: playground.sh [--fresh] [--detach] [--port P]
+Usage: playground.sh [--fresh] [--detach] [--relay] [--port P]
        playground.sh --status | --stop  [--port P]
        playground.sh --end N | --start N | --pause N | --resume N  [--port P]
+       playground.sh --isolate N | --cut N M | --heal  [--port P]
 
 Starts a cluster of three nodes on this machine and runs it until Ctrl-C. In a source tree
 it first builds the distribution, if that is missing or older than the sources. It leaves
@@ -17,6 +18,9 @@ running nodes alone, so you can also use it to restart a node that you killed.
   --stop     end the nodes
   --end N    end node N, 1 to 3; --start N starts it again
   --pause N  freeze node N; --resume N continues it
+  --relay    connect the nodes through a proxy, which is slower but can partition them:
+             --isolate N cuts node N off from both others, --cut N M cuts one link, and
+             --heal cuts none. Each of them heals the other links. Clients reach all nodes.
   --fresh    begin with empty data
   --port P   use the ports P+1 to P+3 for clients, P+101 to P+103 for members, and P+201 to
              P+203 for HTTP (default 7100)
@@ -41,14 +45,22 @@ else # in the source tree's deploy/
     root=$here/target/playground
 fi
 
-action=run fresh=no base=7100 node=
+action=run fresh=no relay=no base=7100 node='' other=''
 while (($#)); do
     case $1 in
         --detach) action=detach ;;
         --status) action=status ;;
         --stop) action=stop ;;
         --fresh) fresh=yes ;;
-        --end | --start | --pause | --resume)
+        --relay) relay=yes ;;
+        --heal) action=heal ;;
+        --cut)
+            action='cut' node=${2-} other=${3-}
+            [[ $node$other =~ ^[123]{2}$ && $node == ? && $node != "$other" ]] ||
+                fail "--cut takes two nodes, such as 1 2"
+            shift 2
+            ;;
+        --end | --start | --pause | --resume | --isolate)
             action=${1#--} node=${2-}
             [[ $node =~ ^[123]$ ]] || fail "$1 takes a node: 1, 2 or 3"
             shift
@@ -78,6 +90,8 @@ if [[ $base != 7100 ]]; then
 fi
 
 nodes=(1 2 3)
+# The relay is started, found and ended like a node with this number. Its directory names the cut links.
+readonly RELAY=0
 client_port() { echo $((base + $1)); }
 peer_port() { echo $((base + 100 + $1)); }
 http_port() { echo $((base + 200 + $1)); }
@@ -142,17 +156,58 @@ begin_alone() {
     flock --nonblock 9 || fail "another playground.sh starts nodes in $root at the moment"
 }
 
-start_node() {
-    local i=$1 port
-    for port in $(client_port "$i") $(peer_port "$i") $(http_port "$i"); do
+require_free() {
+    local port
+    for port in "$@"; do
         if listens "$port"; then
             fail "port $port is taken by another program; choose others with --port P"
         fi
     done
+}
+
+start_relay() {
+    local ports=("$(peer_port 1)" "$(peer_port 2)" "$(peer_port 3)")
+    require_free "${ports[@]}"
+    rm -rf -- "$root/n$RELAY"
+    mkdir -- "$root/n$RELAY"
+    setsid "$home/runtime/bin/java" -Xmx64m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData \
+        -cp "$home/lib/kvctl.jar" io.quorate.cli.PlaygroundRelay "$root/n$RELAY" "${ports[@]}" \
+        </dev/null >"$root/relay.log" 2>&1 9>&- &
+    echo $! >"$root/n$RELAY.pid"
+    disown
+    started+=("$RELAY")
+    until listens "${ports[2]}"; do
+        kill -0 $! 2>/dev/null || fail "the relay does not start; see $root/relay.log"
+        sleep 0.05
+    done
+}
+
+# Cuts the links between a node and some others, and heals all other links.
+partition() {
+    local a b
+    running "$RELAY" >/dev/null || fail "only a playground that was started with --relay can be partitioned"
+    for b in "${@:2}"; do touch -- "$root/n$RELAY/$1-$b" "$root/n$RELAY/$b-$1"; done
+    for a in "${nodes[@]}"; do
+        for b in "${nodes[@]}"; do
+            [[ $a == "${1-}" && ${*:2} == *$b* || $b == "${1-}" && ${*:2} == *$a* ]] ||
+                rm -f -- "$root/n$RELAY/$a-$b"
+        done
+    done
+}
+
+start_node() {
+    local i=$1 peer
+    peer=(--peer-listen "127.0.0.1:$(peer_port "$i")")
+    require_free "$(client_port "$i")" "$(http_port "$i")"
+    if running "$RELAY" >/dev/null; then
+        peer=(--peer-listen "127.0.0.2:$(peer_port "$i")" --advertise-peer "${peer[1]}")
+    else
+        require_free "$(peer_port "$i")"
+    fi
     # The node runs in its own session, so that Ctrl-C reaches only this script, which then ends the nodes.
     setsid "$home/bin/kvd" --id "n$i" --data-dir "$root/n$i" \
         --client-listen "127.0.0.1:$(client_port "$i")" \
-        --peer-listen "127.0.0.1:$(peer_port "$i")" \
+        "${peer[@]}" \
         --http-listen "127.0.0.1:$(http_port "$i")" \
         --history-keep "${KVD_HISTORY_KEEP:-24h}" \
         --initial-cluster "$members" </dev/null >>"$root/n$i.log" 2>&1 9>&- &
@@ -267,6 +322,9 @@ case $action in
         ;;
     pause) signal_node STOP "$node" && exit ;;
     resume) signal_node CONT "$node" && exit ;;
+    isolate) partition "$node" "${nodes[@]}"; exit ;;
+    cut) partition "$node" "$other"; exit ;;
+    heal) partition; exit ;;
     start)
         [[ -d $root/n$node ]] || fail "n$node was never started; start all with --detach"
         begin_alone
@@ -283,10 +341,12 @@ case $action in
         ;;
     stop)
         if ! status >/dev/null; then
+            stop_nodes "$RELAY"
             echo "No node is running."
             exit 0
         fi
         stop_nodes "${nodes[@]}"
+        stop_nodes "$RELAY"
         echo "Stopped. The data stays in $root; --fresh starts without it."
         exit 0
         ;;
@@ -302,6 +362,8 @@ for i in "${nodes[@]}"; do
 done
 ((up < 3)) || fail "already running; see --status, end it with --stop"
 [[ $fresh == no || $up == 0 ]] || fail "--fresh while nodes are running; end them first with --stop"
+[[ $relay == no || $up == 0 ]] || fail "--relay while nodes are running; end them first with --stop"
+((up > 0)) || stop_nodes "$RELAY"
 
 build_if_needed
 if [[ $fresh == yes ]]; then rm -rf -- "$root"/n[123] "$root"/n[123].log; fi
@@ -311,6 +373,7 @@ started=()
 trap 'stop_nodes "${started[@]}"' EXIT
 trap 'end 130' INT
 trap 'end 143' TERM HUP
+if [[ $relay == yes ]]; then start_relay; fi
 for i in "${nodes[@]}"; do
     if ! running "$i" >/dev/null; then start_node "$i"; fi
 done

@@ -22,7 +22,8 @@ import java.util.concurrent.Callable;
         name = "playground",
         customSynopsis = {
             "kvctl playground [--detach | --status | --stop] [--fresh] [--port P]",
-            "       kvctl playground --end N | --start N | --pause N | --resume N [--port P]"
+            "       kvctl playground --end N | --start N | --pause N | --resume N [--port P]",
+            "       kvctl playground --isolate N | --cut N M | --heal [--port P]"
         },
         description = "Starts three nodes on this machine, to try Quorate out. Ctrl-C stops them.",
         footer = {
@@ -33,6 +34,7 @@ import java.util.concurrent.Callable;
             "  kvctl playground --stop             stop them",
             "  kvctl playground --fresh            begin with empty data",
             "  kvctl playground --pause 3          freeze node 3 until --resume 3",
+            "  kvctl playground --relay            allow partitions: --isolate, --cut, --heal",
             "  kvctl playground --port 8100        clients connect to ports 8101 to 8103"
         })
 final class PlaygroundCommand implements Callable<Integer>, SharedOption.User {

@@ -19,6 +19,15 @@ public final class Distribution {
         return HOME;
     }
 
+    /** The archive of the distribution. */
+    public static Path archive() throws IOException {
+        try (var files = Files.list(HOME.getParent())) {
+            return files.filter(file -> file.toString().endsWith(".tar.gz"))
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+
     /** The project that the distribution was built from. */
     public static Path project() {
         return HOME.resolve("../../..").normalize();

@@ -67,7 +67,12 @@ class DistributionIT {
         Path elsewhere = Distribution.freshDirectory("distribution").resolve("with a space");
         Files.createDirectory(elsewhere);
         int tar =
-                new ProcessBuilder("tar", "-xzf", archive().toString(), "-C", elsewhere.toString())
+                new ProcessBuilder(
+                                "tar",
+                                "-xzf",
+                                Distribution.archive().toString(),
+                                "-C",
+                                elsewhere.toString())
                         .inheritIO()
                         .start()
                         .waitFor();
@@ -279,13 +284,5 @@ class DistributionIT {
             throw new AssertionError("the playground hangs; see " + log);
         }
         return process.exitValue();
-    }
-
-    private static Path archive() throws IOException {
-        try (var files = Files.list(Distribution.home().getParent())) {
-            return files.filter(file -> file.toString().endsWith(".tar.gz"))
-                    .findFirst()
-                    .orElseThrow();
-        }
     }
 }
