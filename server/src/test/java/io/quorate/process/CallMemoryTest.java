@@ -148,7 +148,7 @@ class CallMemoryTest {
             readers.resumeReading();
             server.await("read on", () -> readers.ended() == 400);
             assertTyped(readers);
-            assertEquals(3 * readers.done(), readers.responds());
+            assertEquals(3 * readers.done(), readers.responses());
         }
     }
 

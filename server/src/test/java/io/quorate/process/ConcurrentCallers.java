@@ -130,7 +130,7 @@ final class ConcurrentCallers implements AutoCloseable {
     }
 
     /** How many responses have come. */
-    long responds() {
+    long responses() {
         return messages.get();
     }
 
@@ -151,6 +151,8 @@ final class ConcurrentCallers implements AutoCloseable {
 
     @Override
     public void close() {
+        // gRPC keeps the buffers of a finished call until they are read or the call is cancelled.
+        waiting.forEach(call -> call.cancel("the test is over", null));
         connections.forEach(ManagedChannel::shutdownNow);
     }
 

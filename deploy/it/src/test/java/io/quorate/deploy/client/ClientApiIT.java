@@ -29,6 +29,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -95,7 +97,18 @@ class ClientApiIT {
 
     private static void assertNoBreak(List<JApiClass> classes) {
         assertTrue(classes.size() > CLASSES_MIN, () -> "only " + classes.size() + " classes");
-        assertEquals(List.of(), classes.stream().flatMap(ClientApiIT::breaks).toList());
+        // No program sees a public type that is nested in one that is not public.
+        Set<String> visible =
+                classes.stream().map(JApiClass::getFullyQualifiedName).collect(Collectors.toSet());
+        assertEquals(
+                List.of(),
+                classes.stream()
+                        .filter(
+                                type ->
+                                        visible.contains(
+                                                type.getFullyQualifiedName().split("\\$", 2)[0]))
+                        .flatMap(ClientApiIT::breaks)
+                        .toList());
     }
 
     @Test
