@@ -115,9 +115,11 @@ final class ScriptParser {
         }
         if (words.isEmpty()) return;
         commands.add(new Command(openedAt, words));
-        if (words.size() == 1 && words.getFirst().matches("(?s)\\w+=.*")) {
-            String[] variable = words.getFirst().split("=", 2);
-            variables.put(variable[0], variable[1]);
+        if (words.stream().allMatch(word -> word.matches("(?s)\\w+=.*"))) {
+            for (String assignment : words) {
+                String[] variable = assignment.split("=", 2);
+                variables.put(variable[0], variable[1]);
+            }
         }
         int script = words.indexOf("-c") + 1;
         if (script > 0 && script < words.size() && words.get(script - 2).equals("sh")) {
