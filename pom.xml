@@ -47,7 +47,7 @@
     <protobuf.version>4.37.1</protobuf.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <micrometer.version>1.18.1</micrometer.version>
-    <opentelemetry.version>1.69.1</opentelemetry.version>
+    <opentelemetry.version>1.68.0</opentelemetry.version>
     <opentelemetry-grpc.version>2.34.0-alpha</opentelemetry-grpc.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>4.7.0</jline.version>

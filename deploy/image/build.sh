@@ -5,8 +5,10 @@ set -eu
 
 home=deploy/target/quorate
 # The build writes the class archives last.
-if [ -f $home/lib/kvctl.jsa ] && $home/bin/kvd --version; then
-    newer=$(find pom.xml proto server client-cli deploy/pom.xml deploy/bin deploy/build \
+if [ -f $home/lib/kvctl.jsa ] && $home/bin/kvd --version &&
+    { [ -z "${QUORATE_COMMIT-}" ] || grep -qsx -- "$QUORATE_COMMIT" $home/lib/commit; }; then
+    newer=$(find pom.xml proto server client-cli docs deploy/pom.xml deploy/bin deploy/build \
+        deploy/archive deploy/playground.sh deploy/systemd \
         -type f -newer $home/lib/kvctl.jsa -print -quit)
     if [ -z "$newer" ]; then exit 0; fi
 fi

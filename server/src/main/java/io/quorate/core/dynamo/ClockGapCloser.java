@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 
 /**
  * Closes the gaps that past incarnations and former replicas leave in the clock, so that it keeps
- * one run for each seat. A write in a closed gap would count as deleted. So every member must have
- * said, for several ticks in a row, that it has none.
+ * one run for each seat, a replica's slot in the ring. A write in a closed gap would count as
+ * deleted. So every member must have said, for several ticks in a row, that it has none.
  */
 final class ClockGapCloser {
 

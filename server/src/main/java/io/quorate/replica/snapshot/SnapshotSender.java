@@ -16,10 +16,10 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Sends snapshots to members that lag too far for the log. When a member needs one, it takes a
- * snapshot and offers it until the member responds. Then it sends the chunks that the member
- * requests, at a bounded rate. One snapshot serves all members that need one, as long as the
- * journal continues from its end.
+ * Sends snapshots to members that lag too far for the log, as Raft's InstallSnapshot does. When a
+ * member needs one, it takes a snapshot and offers it until the member responds. Then it sends the
+ * chunks that the member requests, at a bounded rate. One snapshot serves all members that need
+ * one, as long as the journal continues from its end.
  */
 public final class SnapshotSender {
 

@@ -37,7 +37,7 @@ class LogLayoutTest {
         assertEquals(line.length() - 1, line.indexOf('\n'));
         assertTrue(line.contains("failed | java.lang.IllegalStateException: one two at "), line);
         assertTrue(line.contains(" | caused by java.lang.RuntimeException: deep"), line);
-        assertTrue(line.contains("LogLineTest"), line);
+        assertTrue(line.contains("LogLayoutTest"), line);
     }
 
     @Test
