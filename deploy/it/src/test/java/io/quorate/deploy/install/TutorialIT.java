@@ -28,8 +28,8 @@ class TutorialIT {
 
     private static final Pattern BLOCK = Pattern.compile("(?s)```console\n(.*?)```");
 
-    /** The names of writes, and what the attempts of a command have met. */
-    private static final String VARYING = "(?<=n\\d\\.)\\w+:\\d+|\\(127.*\\)";
+    /** Revisions, the names of writes, and what the attempts of a command have met. */
+    private static final String VARYING = "revision \\d+|(?<=n\\d\\.)\\w+:\\d+|\\(127.*\\)";
 
     /** Prints a command and its exit code as the page does, and stops the nodes at any end. */
     private static final String SCRIPT =
