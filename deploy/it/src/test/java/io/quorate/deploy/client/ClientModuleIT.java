@@ -26,7 +26,8 @@ final class ClientModuleIT {
 
     /** The libraries of kvctl that the client does not bring. */
     private static final String OF_KVCTL =
-            "(picocli|jline|jackson|fastcsv|HdrHistogram|listenablefuture|j2objc|animal).*";
+            "(quorate-checkers|picocli|jline|jackson|fastcsv|HdrHistogram|listenablefuture"
+                    + "|j2objc|animal).*";
 
     private static final String PROGRAM =
             """
