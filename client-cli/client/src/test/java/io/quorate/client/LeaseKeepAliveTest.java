@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
@@ -74,7 +75,9 @@ final class LeaseKeepAliveTest extends ClientCases {
     /** The cluster counts from a moment before its response. */
     @Test
     void aLeaseLastsNoLongerForALateAnswer() {
-        var ttl = Duration.ofSeconds(1);
+        // A grant that is slow, as the first in a JVM is, would be renewed in another way.
+        assertTrue(granted(client(), Duration.ofMinutes(1)).isValid());
+        var ttl = Duration.ofSeconds(2);
         var lease = new CompletableFuture<LeaseKeepAlive>();
         var isCountedOn = new CompletableFuture<Boolean>();
         var late =
