@@ -10,7 +10,9 @@ import java.util.Comparator;
 public final class Distribution {
 
     private static final Path HOME =
-            Path.of(System.getProperty("quorate.distribution", "target/quorate")).toAbsolutePath();
+            Path.of(System.getProperty("quorate.distribution", "target/quorate"))
+                    .toAbsolutePath()
+                    .normalize();
 
     private Distribution() {}
 
