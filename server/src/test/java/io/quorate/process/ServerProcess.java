@@ -1,19 +1,15 @@
 package io.quorate.process;
 
 import io.quorate.testkit.process.FreePorts;
+import io.quorate.testkit.process.NodeProcess;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
@@ -27,7 +23,7 @@ final class ServerProcess implements AutoCloseable {
     private static final Pattern OPTIONS =
             Pattern.compile("-X(mx\\d|X:\\+Use|X:Max|X:\\+Exit)\\S+");
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private static final List<String> CLIENT_RESOURCE_GAUGES =
             List.of(
@@ -41,7 +37,7 @@ final class ServerProcess implements AutoCloseable {
                     "session_reads_waiting");
 
     private final List<String> command = new ArrayList<>();
-    private Process process;
+    private final NodeProcess process;
     private final Path log;
     private final int clientPort = FreePorts.take();
     private final int peerPort = FreePorts.take();
@@ -56,6 +52,7 @@ final class ServerProcess implements AutoCloseable {
      */
     ServerProcess(Path directory, int descriptors, String... flags) {
         log = directory.resolve("log");
+        process = new NodeProcess("n1", "127.0.0.1:" + httpPort, log);
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(launcherOptions());
         command.addAll(
@@ -76,7 +73,7 @@ final class ServerProcess implements AutoCloseable {
 
     /** Kills it, and starts it again with another limit. */
     void restart(int descriptors) {
-        process.destroyForcibly().onExit().join();
+        process.killAndWait();
         start(descriptors);
     }
 
@@ -90,14 +87,12 @@ final class ServerProcess implements AutoCloseable {
                                 "server"));
         limited.addAll(command);
         try {
-            process =
-                    new ProcessBuilder(limited)
-                            .redirectErrorStream(true)
-                            .redirectOutput(log.toFile())
-                            .start();
-        } catch (IOException cannotStart) {
-            throw new UncheckedIOException(cannotStart);
+            // What an earlier start has logged must not satisfy a wait.
+            Files.deleteIfExists(log);
+        } catch (IOException cannotDelete) {
+            throw new UncheckedIOException(cannotDelete);
         }
+        process.start(limited);
         await("leads", () -> log().contains("leader=n1"));
     }
 
@@ -137,45 +132,17 @@ final class ServerProcess implements AutoCloseable {
     }
 
     String log() {
-        try {
-            return Files.readString(log);
-        } catch (IOException unreadable) {
-            throw new UncheckedIOException(unreadable);
-        }
+        return process.log();
     }
 
-    /** A metric without labels. */
+    /** The sum of a metric over all labels; NaN if there is none. */
     double metric(String name) {
-        try (var client = HttpClient.newHttpClient()) {
-            var request =
-                    HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + httpPort + "/metrics"));
-            String page = client.send(request.build(), HttpResponse.BodyHandlers.ofString()).body();
-            return page.lines()
-                    .filter(line -> line.startsWith(name + " "))
-                    .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
-                    .findFirst()
-                    .orElse(Double.NaN);
-        } catch (IOException unanswered) {
-            throw new UncheckedIOException(unanswered);
-        } catch (InterruptedException interrupted) {
-            throw new AssertionError(interrupted);
-        }
+        return process.metric(name).orElse(Double.NaN);
     }
 
     /** Waits for something to hold, as long as the process lives. */
     void await(String what, BooleanSupplier holds) {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (!holds.getAsBoolean()) {
-            if (System.nanoTime() > deadline)
-                throw new AssertionError("not " + what + ": " + log());
-            try {
-                if (process.waitFor(20, TimeUnit.MILLISECONDS)) {
-                    throw new AssertionError("it ended with " + process.exitValue() + ": " + log());
-                }
-            } catch (InterruptedException interrupted) {
-                throw new AssertionError(interrupted);
-            }
-        }
+        process.await(TIMEOUT, what, holds);
     }
 
     /** Close its clients first: this checks that it holds nothing for them any more. */
@@ -186,7 +153,7 @@ final class ServerProcess implements AutoCloseable {
                 await("without " + gauge, () -> metric("quorate_server_" + gauge) == 0);
             }
         } finally {
-            process.destroyForcibly().onExit().join();
+            process.killAndWait();
         }
     }
 }

@@ -2,15 +2,10 @@ package io.quorate.testkit;
 
 import static java.util.stream.Collectors.joining;
 
-import io.quorate.testkit.process.Orphans;
+import io.quorate.testkit.process.NodeProcess;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.lang.ProcessBuilder.Redirect;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -19,9 +14,9 @@ final class ProcessNode extends Node {
 
     private final String peerAddress = freeAddress();
     private final TemporaryDirectory directory = new TemporaryDirectory();
-    private final Path log = directory.path().resolve("log");
+    private final NodeProcess process =
+            new NodeProcess(id(), httpAddress(), directory.path().resolve("log"));
     private List<String> command = List.of();
-    private Optional<Process> process = Optional.empty();
 
     private ProcessNode(String id) {
         super(id);
@@ -52,43 +47,27 @@ final class ProcessNode extends Node {
 
     @Override
     void start() {
-        var builder = new ProcessBuilder(command).redirectErrorStream(true);
-        Process started = started(builder.redirectOutput(Redirect.appendTo(log.toFile())));
-        process = Optional.of(started);
-        Orphans.watch(started);
-    }
-
-    private static Process started(ProcessBuilder builder) {
-        try {
-            return builder.start();
-        } catch (IOException cannotStart) {
-            throw new UncheckedIOException(cannotStart);
-        }
+        process.start(command);
     }
 
     @Override
     void kill() {
-        process.ifPresent(running -> running.destroyForcibly().onExit().join());
+        process.killAndWait();
     }
 
     @Override
     void signal(String name) {
-        String kill = "kill -" + name + " " + process.orElseThrow().pid();
-        started(new ProcessBuilder("sh", "-c", kill)).onExit().join();
+        process.signal(name);
     }
 
     @Override
     boolean isAlive() {
-        return process.filter(Process::isAlive).isPresent();
+        return process.isAlive();
     }
 
     @Override
     String log() {
-        try {
-            return Files.exists(log) ? Files.readString(log) : "";
-        } catch (IOException unreadable) {
-            throw new UncheckedIOException(unreadable);
-        }
+        return process.log();
     }
 
     @Override

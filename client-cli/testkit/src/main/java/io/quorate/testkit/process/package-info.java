@@ -1,5 +1,6 @@
 /**
- * Free ports, and processes that end with the tests. The test kit and Quorate's own tests share
- * these classes. Other programs should not use them: they may change in any release.
+ * Free ports, the process of a node, and processes that end with the tests. The test kit, Quorate's
+ * own tests and its build share these classes. They are not API: other programs should not use
+ * them, as they may change in any release.
  */
 package io.quorate.testkit.process;

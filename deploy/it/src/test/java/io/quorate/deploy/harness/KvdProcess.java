@@ -1,6 +1,6 @@
 package io.quorate.deploy.harness;
 
-import io.quorate.testkit.process.Orphans;
+import io.quorate.testkit.process.NodeProcess;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
@@ -21,9 +20,7 @@ import java.util.regex.Pattern;
 public final class KvdProcess implements AutoCloseable {
 
     private static final Duration START_DEADLINE = Duration.ofMinutes(2);
-    private static final Duration STOP_DEADLINE = Duration.ofSeconds(60);
-    private static final long POLL_NANOS_MIN = Duration.ofMillis(25).toNanos();
-    private static final long POLL_NANOS_MAX = Duration.ofMillis(400).toNanos();
+    private static final Duration PAUSE_MAX = Duration.ofMillis(400);
     private static final Pattern GENERATION_USED =
             Pattern.compile("^(?:DefNew|Tenured) .* used ([0-9]+)K", Pattern.MULTILINE);
 
@@ -33,8 +30,8 @@ public final class KvdProcess implements AutoCloseable {
     private final List<String> moreFlags;
     private final NodeEnvironment environment;
     private final NodeHttpClient http;
+    private final NodeProcess process;
     private Path distribution = Distribution.home();
-    private Optional<Process> process = Optional.empty();
     private boolean hasLongElectionTimeout;
 
     /** A node that keeps its data and log under a directory. Nothing runs yet. */
@@ -50,6 +47,7 @@ public final class KvdProcess implements AutoCloseable {
         this.log = directory.resolve(id + ".log");
         this.environment = environment;
         this.http = new NodeHttpClient(address(environment.httpPort()));
+        this.process = new NodeProcess(id, http.address(), log);
     }
 
     private String address(int port) {
@@ -164,31 +162,25 @@ public final class KvdProcess implements AutoCloseable {
 
     /** Starts the process with exactly these flags. */
     public void startWith(List<String> flags) {
-        if (isAlive()) throw new IllegalStateException(id + " runs already");
         List<String> command = new ArrayList<>(environment.launcher());
         command.add(Distribution.program(distribution, "kvd").toString());
         command.addAll(flags);
         command.addAll(moreFlags);
-        var builder = new ProcessBuilder(command).redirectErrorStream(true);
-        builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-        builder.environment().put("KVD_ENGINE", Distribution.engine());
-        builder.environment().putAll(environment.environment());
-        try {
-            Process started = builder.start();
-            Orphans.watch(started);
-            process = Optional.of(started);
-        } catch (IOException cannotStart) {
-            throw new UncheckedIOException(cannotStart);
-        }
+        process.start(
+                command,
+                variables -> {
+                    variables.put("KVD_ENGINE", Distribution.engine());
+                    variables.putAll(environment.environment());
+                });
     }
 
     /** The process that runs, or ran last. */
     public long pid() {
-        return process.orElseThrow().pid();
+        return process.pid();
     }
 
     public boolean isAlive() {
-        return process.isPresent() && process.get().isAlive();
+        return process.isAlive();
     }
 
     /** Waits until it serves linearizable reads. It catches up under the full load. */
@@ -226,31 +218,27 @@ public final class KvdProcess implements AutoCloseable {
 
     /** Its whole log file, of all its starts. */
     public String log() {
-        try {
-            return Files.exists(log) ? Files.readString(log) : "";
-        } catch (IOException unreadable) {
-            throw new UncheckedIOException(unreadable);
-        }
+        return process.log();
     }
 
     /** SIGSTOP: it stands still, and its connections stay open, until {@link #resume}. */
     public void pause() {
-        signal("-STOP");
+        signal("STOP");
     }
 
     /** SIGCONT. */
     public void resume() {
-        signal("-CONT");
+        signal("CONT");
     }
 
-    private void signal(String signal) {
-        SystemCommands.run("kill", signal, Long.toString(process.orElseThrow().pid()));
+    private void signal(String name) {
+        if (!process.signal(name)) throw new AssertionError("cannot send SIG" + name + " to " + id);
     }
 
     /** What is live on its heap: what a full collection leaves of it, in bytes. */
     public long liveHeapBytes() {
         Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
-        String pid = Long.toString(process.orElseThrow().pid());
+        String pid = Long.toString(pid());
         SystemCommands.run(jcmd.toString(), pid, "GC.run");
         String heap = SystemCommands.run(jcmd.toString(), pid, "GC.heap_info");
         List<Long> used =
@@ -265,7 +253,7 @@ public final class KvdProcess implements AutoCloseable {
 
     /** What it takes of the machine's memory, in bytes. */
     public long residentBytes() {
-        var status = Path.of("/proc", Long.toString(process.orElseThrow().pid()), "status");
+        var status = Path.of("/proc", Long.toString(pid()), "status");
         try {
             for (String line : Files.readAllLines(status)) {
                 if (line.startsWith("VmRSS:")) {
@@ -280,29 +268,19 @@ public final class KvdProcess implements AutoCloseable {
 
     /** SIGKILL, without waiting for the end. */
     public void kill() {
-        process.orElseThrow().destroyForcibly();
+        process.kill();
     }
 
     /**
      * Waits for the end of a process that was killed or ends by itself, and gives its exit code.
      */
     public int awaitEnd() {
-        Process running = process.orElseThrow();
-        try {
-            if (!running.waitFor(STOP_DEADLINE.toSeconds(), TimeUnit.SECONDS)) {
-                throw new AssertionError(
-                        id + " has not ended after " + STOP_DEADLINE + "\n" + logTail());
-            }
-        } catch (InterruptedException stopped) {
-            throw new AssertionError("interrupted while waiting for the end of " + id, stopped);
-        }
-        return running.exitValue();
+        return process.awaitEnd();
     }
 
     /** SIGTERM, and waits for the orderly end. */
     public int terminate() {
-        process.orElseThrow().destroy();
-        return awaitEnd();
+        return process.terminate();
     }
 
     /** Deletes all its data. It must be down. */
@@ -337,39 +315,7 @@ public final class KvdProcess implements AutoCloseable {
      * work.
      */
     public void await(Duration deadline, String description, BooleanSupplier condition) {
-        Process running = process.orElseThrow();
-        long end = System.nanoTime() + deadline.toNanos();
-        try {
-            for (long asked = System.nanoTime();
-                    !condition.getAsBoolean();
-                    asked = System.nanoTime()) {
-                long took = System.nanoTime() - asked;
-                long pause = Math.clamp(4 * took, POLL_NANOS_MIN, POLL_NANOS_MAX);
-                if (running.waitFor(pause, TimeUnit.NANOSECONDS)) {
-                    throw new AssertionError(
-                            id + " ended with " + running.exitValue() + "\n" + logTail());
-                }
-                if (System.nanoTime() - end > 0) {
-                    throw new AssertionError(
-                            "not within "
-                                    + deadline
-                                    + ": "
-                                    + id
-                                    + " "
-                                    + description
-                                    + "\n"
-                                    + logTail());
-                }
-            }
-        } catch (InterruptedException stopped) {
-            throw new AssertionError(
-                    "interrupted while waiting: " + id + " " + description, stopped);
-        }
-    }
-
-    private String logTail() {
-        List<String> lines = log().lines().toList();
-        return String.join("\n", lines.subList(Math.max(0, lines.size() - 40), lines.size()));
+        process.await(deadline, PAUSE_MAX, description, condition);
     }
 
     /** The body of a page, if the status is 200. */

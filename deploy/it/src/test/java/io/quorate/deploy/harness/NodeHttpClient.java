@@ -1,5 +1,7 @@
 package io.quorate.deploy.harness;
 
+import io.quorate.testkit.process.NodeProcess;
+
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -70,11 +72,7 @@ public final class NodeHttpClient implements AutoCloseable {
     }
 
     double metric(String name, Duration timeout) {
-        return page("/metrics", timeout).stream()
-                .flatMap(String::lines)
-                .filter(line -> line.startsWith(name + " ") || line.startsWith(name + "{"))
-                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
-                .sum();
+        return NodeProcess.sum(name, page("/metrics", timeout).orElse("")).orElse(0);
     }
 
     /**
