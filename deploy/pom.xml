@@ -71,6 +71,9 @@
               <executable>java</executable>
               <arguments>
                 <argument>-XX:TieredStopAtLevel=1</argument>
+                <!-- For Training. The kit is built first, since the server's tests depend on it. -->
+                <argument>--class-path</argument>
+                <argument>${project.basedir}/../client-cli/testkit/target/classes</argument>
                 <argument>${project.basedir}/build/Assemble.java</argument>
                 <argument>${project.version}</argument>
                 <argument>${settings.localRepository}</argument>

@@ -1,19 +1,18 @@
 import static java.util.stream.Collectors.joining;
 
+import io.quorate.testkit.process.NodeProcess;
+
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.net.BindException;
-import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Runs the common commands against a cluster of three on loopback, and records which classes each
@@ -23,8 +22,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class Training {
 
-    private static final int DEADLINE_SECONDS = 60;
-    private static final int POLL_MILLIS = 20;
+    private static final Duration START_DEADLINE = Duration.ofSeconds(60);
     private static final int NODES = 3;
 
     /** Below the ports of outgoing connections, which could take the port of a stopped node. */
@@ -80,7 +78,7 @@ final class Training {
             }
             for (Node node : nodes) node.stop();
         } finally {
-            for (Node node : nodes) node.kill();
+            for (Node node : nodes) node.process.killAndWait();
         }
         Files.write(work.resolve("kvd.classlist"), ofServer);
         Files.write(work.resolve("kvctl.classlist"), ofClient);
@@ -96,7 +94,7 @@ final class Training {
                 List.of("sh", "-c", shell, kvctl, script, PATIENCE),
                 "KVCTL_ENDPOINTS",
                 node.clients());
-        fetch(node.http, "/metrics");
+        node.process.page("/metrics");
     }
 
     /** Runs one command in a process of its own, and records its classes. */
@@ -117,13 +115,12 @@ final class Training {
         private final int client = freePort();
         private final int peer = freePort();
         private final int http = freePort();
-        private final Path log;
         private final Path list;
-        private Process process;
+        private final NodeProcess process;
 
         Node(String id) throws IOException {
             this.id = id;
-            this.log = work.resolve(id + ".log");
+            this.process = new NodeProcess(id, "127.0.0.1:" + http, work.resolve(id + ".log"));
             this.list = work.resolve(id + ".classlist");
         }
 
@@ -135,11 +132,11 @@ final class Training {
             return "127.0.0.1:" + peer;
         }
 
-        void start() throws IOException {
+        void start() {
             List<String> members =
                     nodes.stream().map(node -> node.id + "=" + node.peers()).toList();
-            var builder =
-                    new ProcessBuilder(
+            List<String> command =
+                    List.of(
                             home.resolve("bin/kvd").toString(),
                             "--id",
                             id,
@@ -155,33 +152,22 @@ final class Training {
                             "127.0.0.1:" + http,
                             "--journal-segment-size",
                             "8MiB");
-            builder.redirectErrorStream(true).redirectOutput(Redirect.appendTo(log.toFile()));
-            builder.environment().keySet().removeIf(name -> name.startsWith("KV"));
-            builder.environment().put("KVD_JAVA_OPTS", "-XX:TieredStopAtLevel=1 " + dumpTo(list));
-            process = builder.start();
+            process.start(
+                    command,
+                    variables -> {
+                        variables.keySet().removeIf(name -> name.startsWith("KV"));
+                        variables.put("KVD_JAVA_OPTS", "-XX:TieredStopAtLevel=1 " + dumpTo(list));
+                    });
         }
 
-        void awaitReady() throws IOException, InterruptedException {
-            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(DEADLINE_SECONDS);
-            while (!fetch(http, "/readyz")) {
-                if (process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) throw broken("ended");
-                if (System.nanoTime() - end > 0) throw broken("is not ready");
-            }
+        void awaitReady() {
+            process.awaitReady(START_DEADLINE);
         }
 
         /** Stops it by SIGTERM, so that it hands its leadership over. */
-        void stop() throws IOException, InterruptedException {
-            process.destroy();
-            if (!process.waitFor(DEADLINE_SECONDS, TimeUnit.SECONDS)) throw broken("does not stop");
+        void stop() throws IOException {
+            process.terminate();
             add(list, ofServer);
-        }
-
-        void kill() {
-            if (process != null) process.destroyForcibly();
-        }
-
-        private IOException broken(String what) throws IOException {
-            return new IOException("kvd " + id + " " + what + ":\n" + Files.readString(log));
         }
     }
 
@@ -207,17 +193,6 @@ final class Training {
 
     private static String dumpTo(Path list) {
         return "-XX:DumpLoadedClassList=" + list;
-    }
-
-    private static boolean fetch(int port, String path) {
-        try {
-            URI page = URI.create("http://127.0.0.1:" + port + path);
-            var connection = (HttpURLConnection) page.toURL().openConnection();
-            connection.setReadTimeout(2_000);
-            return connection.getResponseCode() == 200;
-        } catch (IOException notThere) {
-            return false;
-        }
     }
 
     private int freePort() throws IOException {
