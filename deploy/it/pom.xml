@@ -199,6 +199,7 @@
               <systemPropertyVariables>
                 <quorate.seed>${quorate.seed}</quorate.seed>
                 <chaos.rounds>20</chaos.rounds>
+                <chaos.kills>15</chaos.kills>
                 <operations.seeds>20</operations.seeds>
                 <operations.steps>10</operations.steps>
                 <quorate.overload.seconds>3600</quorate.overload.seconds>

@@ -57,8 +57,8 @@ final class ChaosCampaign {
                 String.format(
                         "mvn verify -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false"
                                 + " -Dit.test=%s -Dchaos.seed=%d -Dchaos.rounds=1"
-                                + " -Dchaos.members=%d",
-                        test, seed, MEMBERS);
+                                + " -Dchaos.members=%d -Dchaos.kills=%d",
+                        test, seed, MEMBERS, FaultSchedule.KILLS_OF_LEADERS);
         System.out.println(test + ", round of seed " + seed + ": " + replay);
         String name = test + "-" + seed;
         try (ChaosTarget target = factory.create(name, MEMBERS)) {

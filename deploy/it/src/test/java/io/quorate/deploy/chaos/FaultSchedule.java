@@ -13,8 +13,10 @@ import java.util.SplittableRandom;
  */
 final class FaultSchedule {
 
-    private static final int KILLS_OF_LEADERS = 15;
-    private static final int KILLS_OF_FOLLOWERS = 5;
+    /** The nightly tier has 15. */
+    static final int KILLS_OF_LEADERS = Integer.getInteger("chaos.kills", 3);
+
+    private static final int KILLS_OF_FOLLOWERS = Math.ceilDiv(KILLS_OF_LEADERS, 3);
 
     /** Beside those, the leader and a follower are killed together, and all members of a few. */
     static final int KILLS_OF_LEADERS_MIN = KILLS_OF_LEADERS + 2;
