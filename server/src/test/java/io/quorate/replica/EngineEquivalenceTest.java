@@ -30,6 +30,7 @@ import java.util.SplittableRandom;
  * outcome may turn up beside its repetition.
  */
 @Tag("slow")
+@Tag("simulation")
 class EngineEquivalenceTest {
 
     private static final int SEEDS = 200;

@@ -24,6 +24,7 @@ import java.util.Optional;
  * class, so that one JVM compiles the simulator, which takes more than a minute.
  */
 @Tag("slow")
+@Tag("simulation")
 final class SimulationTest {
 
     /** 1,000 with one group, and 500 with several. */

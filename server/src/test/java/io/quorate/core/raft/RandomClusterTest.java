@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** Random clusters under random faults keep Raft's properties (Figure 3), and recover. */
 @Tag("slow")
+@Tag("simulation")
 class RandomClusterTest {
 
     private static final int SEEDS = 200;

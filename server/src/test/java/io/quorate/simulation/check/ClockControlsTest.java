@@ -18,6 +18,7 @@ import java.util.stream.LongStream;
  * simulator must notice a clock that does not.
  */
 @Tag("slow")
+@Tag("simulation")
 final class ClockControlsTest {
 
     private static final long SEEDS = 1_000;

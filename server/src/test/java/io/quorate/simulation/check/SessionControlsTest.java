@@ -18,6 +18,7 @@ import java.util.Optional;
  * is their order.
  */
 @Tag("slow")
+@Tag("simulation")
 final class SessionControlsTest {
 
     private static final long SEEDS = 1_000;

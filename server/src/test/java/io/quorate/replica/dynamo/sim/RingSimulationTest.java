@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 
 /** The simulator of rings in every build. {@link RingCampaign} runs other seeds, and more. */
 @Tag("slow")
+@Tag("simulation")
 class RingSimulationTest {
 
     private static final int SEEDS = 500;
