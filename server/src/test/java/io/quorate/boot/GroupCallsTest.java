@@ -61,6 +61,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /** The calls of a client to a node with several groups, as they are on the wire. */
@@ -83,7 +85,7 @@ final class GroupCallsTest {
         start();
         var cluster = ClusterGrpc.newBlockingStub(channel);
         while (cluster.status(StatusRequest.getDefaultInstance()).getClusterVersion()
-                < ClusterVersion.WITH_GROUPS) {}
+                < ClusterVersion.WITH_GROUPS) pause();
         assertEquals(2, create("orders", "").getGroup());
     }
 
@@ -182,7 +184,7 @@ final class GroupCallsTest {
     private void awaitKeyspaces(int count) {
         var keyspaces = KeyspacesGrpc.newBlockingStub(channel);
         while (keyspaces.list(ListKeyspacesRequest.getDefaultInstance()).getKeyspacesCount()
-                < count) {}
+                < count) pause();
     }
 
     @Test
@@ -281,8 +283,14 @@ final class GroupCallsTest {
                 return call.get();
             } catch (StatusRuntimeException refused) {
                 if (refused.getStatus().getCode() != Status.Code.UNAVAILABLE) throw refused;
+                pause();
             }
         }
+    }
+
+    /** Leaves the processor to the node between two questions. */
+    private static void pause() {
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
     }
 
     private static ErrorDetail refusal(Executable call) {

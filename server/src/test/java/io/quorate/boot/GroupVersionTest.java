@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -49,8 +50,10 @@ final class GroupVersionTest {
     }
 
     private static KvdConfig config(List<String> flags) {
-        return assertInstanceOf(
-                        KvdCommandLine.Action.Run.class, KvdCommandLine.read(flags, Map.of()))
+        // The third member never comes, so the others need not wait long for it.
+        List<String> all = new ArrayList<>(flags);
+        all.add("--new-cluster-wait=1s");
+        return assertInstanceOf(KvdCommandLine.Action.Run.class, KvdCommandLine.read(all, Map.of()))
                 .config();
     }
 }

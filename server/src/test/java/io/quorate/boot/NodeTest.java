@@ -63,6 +63,7 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -138,8 +139,13 @@ final class NodeTest {
         }
     }
 
+    /** Leaves the processor to the node between two questions. */
+    private static void pause() {
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+    }
+
     private void awaitReady() throws IOException {
-        while (statusOf("/readyz") != HttpURLConnection.HTTP_OK) Thread.onSpinWait();
+        while (statusOf("/readyz") != HttpURLConnection.HTTP_OK) pause();
     }
 
     private void put(String key, int bytes) {
@@ -203,7 +209,7 @@ final class NodeTest {
         for (String key : List.of("a", "b", "c")) put(key, VALUE_BYTES);
         List<Reader<?, ?>> readers = openOneOfEach();
         for (Reader<?, ?> reader : readers.subList(0, 2)) reader.first.take();
-        while (gauge("watches") < 2 || gauge("calls") < readers.size()) Thread.onSpinWait();
+        while (gauge("watches") < 2 || gauge("calls") < readers.size()) pause();
         channel.shutdownNow();
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         for (String gauge : GAUGES) {
@@ -218,12 +224,12 @@ final class NodeTest {
         awaitReady();
         for (String key : List.of("a", "b", "c")) put(key, VALUE_BYTES);
         openOneOfEach().getFirst().first.take();
-        while (gauge("watches") < 2) Thread.onSpinWait();
+        while (gauge("watches") < 2) pause();
         Duration timeout = Duration.ofSeconds(TIMEOUT_SECONDS);
         isStopped = true;
         Thread stopping = Thread.ofPlatform().start(() -> node.close(timeout, timeout));
         try {
-            while (statusOf("/readyz") == HttpURLConnection.HTTP_OK) Thread.onSpinWait();
+            while (statusOf("/readyz") == HttpURLConnection.HTTP_OK) pause();
             assertEquals(HttpURLConnection.HTTP_OK, statusOf("/livez"));
             assertTrue(gauge("calls") > 0);
         } finally {

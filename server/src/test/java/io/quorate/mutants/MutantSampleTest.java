@@ -13,10 +13,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.TimeoutException;
 
 /**
  * A few planted bugs in every build, drawn by {@code quorate.seed}. Taken from those that a test
- * found, or few seeds, when all were planted last.
+ * found without waiting for its timeout, or few seeds, when all were planted last.
  */
 @Tag("slow")
 class MutantSampleTest {
@@ -54,6 +55,7 @@ class MutantSampleTest {
     }
 
     private static boolean isQuick(MutantResult verdict) {
+        if (verdict.failure().contains(TimeoutException.class.getName())) return false;
         return verdict.test().isPresent()
                 || verdict.seeds() instanceof MutantResult.Seeds.Needed(long seeds)
                         && seeds <= SEEDS_MAX_THEN;

@@ -16,8 +16,14 @@ import io.quorate.process.ConcurrentCallers.ReadMode;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.PutRequest;
 
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +39,8 @@ import java.util.List;
 import java.util.Set;
 
 /** A server that may open few files, and clients that never close a connection. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(300)
 @Tag("slow")
 class FileDescriptorLimitTest {
@@ -41,6 +49,25 @@ class FileDescriptorLimitTest {
     private static final Bytes KEY = Bytes.utf8("k");
     private static final int PUTS = 100;
     private static final ByteString VALUE = ByteString.copyFrom(new byte[500_000]);
+
+    private ServerProcess idleServer;
+    private Socket silentStranger;
+    private Socket silentClient;
+
+    /** A server bears silence for 50 s. They pass while the other tests run. */
+    @BeforeAll
+    void fallSilent(@TempDir Path directory) throws IOException {
+        idleServer = new ServerProcess(directory, FILES);
+        silentStranger = silent(idleServer.peerPort());
+        silentClient = silent(idleServer.clientPort());
+    }
+
+    @AfterAll
+    void stop() throws IOException {
+        try (var _ = idleServer;
+                var _ = silentStranger;
+                var _ = silentClient) {}
+    }
 
     /** Enough is written for some flushes and a compaction, each of which opens files. */
     @Test
@@ -120,13 +147,10 @@ class FileDescriptorLimitTest {
      * One speaks to the wrong port, the other is gone without a word: neither responds to a ping.
      */
     @Test
-    void unresponsiveClientsLoseTheirConnections(@TempDir Path directory) throws IOException {
-        try (var server = new ServerProcess(directory, FILES);
-                var stranger = silent(server.peerPort());
-                var client = silent(server.clientPort())) {
-            assertEnds(stranger);
-            assertEnds(client);
-        }
+    @Order(Integer.MAX_VALUE)
+    void unresponsiveClientsLoseTheirConnections() throws IOException {
+        assertEnds(silentStranger);
+        assertEnds(silentClient);
     }
 
     /** A connection on which HTTP/2 was begun, and nothing is said after that. */

@@ -117,7 +117,7 @@ class FullDiskTest {
                 var caller = new ConcurrentCallers(server.clientAddress(), 1)) {
             for (int i = 0; i < 10; i++) call(server, caller, put(i));
             assertEquals(10, caller.done());
-            runs("dd if=/dev/zero of=" + volume + "/filler bs=1M status=none");
+            fillDisk();
             while (!caller.outcomes().containsKey("NO_SPACE")) call(server, caller, put(5));
             long puts = caller.done();
             for (int i = 0; i < 10; i++) call(server, caller, get(i));
@@ -134,7 +134,7 @@ class FullDiskTest {
             throws IOException, InterruptedException {
         try (var one = RocksStore.open(volume.resolve("one"));
                 var other = RocksStore.open(volume.resolve("other"))) {
-            runs("dd if=/dev/zero of=" + volume + "/filler bs=1M status=none");
+            fillDisk();
             for (RocksStore store : List.of(one, other)) {
                 StoreBatch batch = store.batch();
                 batch.put(ColumnFamily.LATEST, Bytes.utf8("k"), Bytes.wrap(new byte[8 << 20]));
@@ -149,6 +149,15 @@ class FullDiskTest {
                 }
             }
         }
+    }
+
+    /**
+     * Allocates most of the free space, which writes nothing, and writes until the rest is gone.
+     */
+    private void fillDisk() {
+        long most = volume.toFile().getUsableSpace() - (4 << 20);
+        runs("fallocate -l " + most + " " + volume + "/filler");
+        runs("dd if=/dev/zero bs=1M status=none >> " + volume + "/filler");
     }
 
     /** The size of the store's table files, which may go while they are counted. */

@@ -4,11 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 import java.net.InetAddress;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 
+// Most of the time goes into stack traces, which are short on a thread of their own.
+@Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class IpLiteralTest {
 
     /** Newer JDKs have a reader that asks no resolver; older ones need ours. */

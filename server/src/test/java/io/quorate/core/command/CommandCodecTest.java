@@ -10,6 +10,7 @@ import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 import java.util.Arrays;
 import java.util.List;
@@ -17,6 +18,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 
+// Most of the time goes into stack traces, which are short on a thread of their own.
+@Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class CommandCodecTest {
 
     private static final List<Command> COMMANDS =

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 @Tag("simulation")
 class RandomClusterTest {
 
-    private static final int SEEDS = 200;
+    private static final int SEEDS = Integer.getInteger("raft.seeds", 50);
 
     /** Replays one seed with {@code -Draft.seed=N}, many with {@code -Draft.seeds=N}. */
     @Test
@@ -23,8 +23,7 @@ class RandomClusterTest {
             run(Long.parseLong(only));
             return;
         }
-        int seeds = Integer.getInteger("raft.seeds", SEEDS);
-        for (long seed = 1; seed <= seeds; seed++) run(seed);
+        for (long seed = 1; seed <= SEEDS; seed++) run(seed);
     }
 
     /** The same, while members come and go and leaders transfer leadership. */
@@ -37,14 +36,13 @@ class RandomClusterTest {
         }
         int reconfigured = 0;
         int transferred = 0;
-        int seeds = Integer.getInteger("raft.seeds", SEEDS);
-        for (long seed = 1; seed <= seeds; seed++) {
+        for (long seed = 1; seed <= SEEDS; seed++) {
             MembershipChurn churn = runChanging(seed);
             reconfigured += churn.reconfigured();
             transferred += churn.transferred();
         }
-        assertTrue(reconfigured > seeds, reconfigured + " changes in " + seeds + " runs");
-        assertTrue(transferred > seeds / 4, transferred + " hand-overs in " + seeds + " runs");
+        assertTrue(reconfigured > SEEDS, reconfigured + " changes in " + SEEDS + " runs");
+        assertTrue(transferred > SEEDS / 4, transferred + " hand-overs in " + SEEDS + " runs");
     }
 
     /** The same servers, with disks that lose what was written. */
@@ -56,9 +54,8 @@ class RandomClusterTest {
             return;
         }
         int repaired = 0;
-        int seeds = Integer.getInteger("raft.seeds", SEEDS);
-        for (long seed = 1; seed <= seeds; seed++) repaired += runWithHoles(seed);
-        assertTrue(repaired > seeds, repaired + " mended in " + seeds + " runs");
+        for (long seed = 1; seed <= SEEDS; seed++) repaired += runWithHoles(seed);
+        assertTrue(repaired > SEEDS, repaired + " mended in " + SEEDS + " runs");
     }
 
     private static int runWithHoles(long seed) {

@@ -35,6 +35,7 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 
 /** A link whose peer is not where the log says. */
 @Timeout(60)
@@ -88,7 +89,7 @@ final class MovedPeerTest {
     void stop() throws InterruptedException {
         loop.submit(link::close).sync();
         servers.forEach(Server::shutdownNow);
-        group.shutdownGracefully().sync();
+        group.shutdownGracefully(100, 15_000, TimeUnit.MILLISECONDS).sync();
     }
 
     /** A node that welcomes everybody with the number of its data directory. */

@@ -26,6 +26,7 @@ import org.slf4j.LoggerFactory;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 
 /** A link whose peer has no address, as a container's name while it is down. */
 class PeerLinkTest {
@@ -85,7 +86,7 @@ class PeerLinkTest {
         } finally {
             log.setLevel(level);
             log.detachAppender(threads);
-            group.shutdownGracefully().sync();
+            group.shutdownGracefully(100, 15_000, TimeUnit.MILLISECONDS).sync();
         }
     }
 }

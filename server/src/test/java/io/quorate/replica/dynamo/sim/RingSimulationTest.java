@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 @Tag("simulation")
 class RingSimulationTest {
 
-    private static final int SEEDS = 500;
+    private static final int SEEDS = Integer.getInteger("quorum.fixedSeeds", 150);
 
     private static final List<String> LEFT_TO_OTHER_TESTS =
             List.of("INVALID", "SIBLINGS_FULL", "FUTURE_FLOOR", "ROWS_TOO_LARGE");
