@@ -57,7 +57,7 @@ class MutantSampleTest {
     private static boolean isQuick(MutantResult verdict) {
         if (verdict.failure().contains(TimeoutException.class.getName())) return false;
         return verdict.test().isPresent()
-                || verdict.seeds() instanceof MutantResult.Seeds.Needed(long seeds)
-                        && seeds <= SEEDS_MAX_THEN;
+                || (verdict.seeds() instanceof MutantResult.Seeds.Needed(long seeds)
+                        && seeds <= SEEDS_MAX_THEN);
     }
 }
