@@ -340,6 +340,8 @@
             <configuration>
               <systemPropertyVariables>
                 <quorate.seed>${quorate.seed}</quorate.seed>
+                <raft.seeds>200</raft.seeds>
+                <quorum.fixedSeeds>500</quorum.fixedSeeds>
               </systemPropertyVariables>
             </configuration>
           </plugin>
