@@ -61,6 +61,7 @@ public final class CallMachine {
     private long tried;
     private int rounds;
     private int silences;
+    private boolean hasLeftBalancer;
     private boolean isForwarded;
     private boolean roundGoesOn;
     private boolean pagesArrived;
@@ -327,7 +328,9 @@ public final class CallMachine {
             dueNanos = Math.min(deadlineNanos, timeoutEnds);
             return NOTHING;
         }
-        silences++;
+        // After a balancer the next attempt may reach the same member, so it gets no more time.
+        if (mayReconnect && !hasLeftBalancer) hasLeftBalancer = true;
+        else silences++;
         return abandon();
     }
 

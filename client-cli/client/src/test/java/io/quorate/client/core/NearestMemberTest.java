@@ -80,6 +80,24 @@ final class NearestMemberTest extends CallCases {
     }
 
     @Test
+    void aReadThatABalancerLeadsToTheSilentMemberAgainWaitsNoLongerThanAtFirst() {
+        var balanced = new Routing(List.of("balancer:1"), new SplittableRandom(3));
+        balanced.learnMembers(Map.of("n1", "a:1", "n2", "b:1"));
+        var read = new CallMachine(balanced, CallKind.LOCAL_READ, 60_000 * MILLI);
+        long sentNanos = 0;
+        assertEquals(send(0, "balancer:1"), read.step(sentNanos, STARTED));
+
+        for (int seconds : List.of(1, 1, 2, 4)) {
+            long endNanos = sentNanos + seconds * 1_000 * MILLI;
+            assertEquals(List.of(), read.step(endNanos - 1, SILENT));
+            assertEquals(ABANDON, read.step(endNanos, SILENT));
+            read.step(endNanos, new Input.Broken(Sent.MAYBE, "cancelled"));
+            sentNanos = read.dueNanos();
+            assertEquals(send(0, "balancer:1"), read.step(sentNanos, SILENT));
+        }
+    }
+
+    @Test
     void aSlowReadKeepsItsTimeIfTheOnlyMemberIsBehindAForwardedPort() {
         var forwarded = new Routing(List.of("localhost:1"), new SplittableRandom(3));
         forwarded.learnMembers(Map.of("n1", "a:1"));
