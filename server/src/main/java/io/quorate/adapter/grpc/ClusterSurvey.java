@@ -4,6 +4,8 @@ import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.directory.GroupAvailability;
 import io.quorate.core.directory.RingAvailability;
+import io.quorate.core.dynamo.api.ReplicaCondition;
+import io.quorate.core.dynamo.api.RingStatus;
 import io.quorate.core.engine.GroupId;
 import io.quorate.v1.Group;
 import io.quorate.v1.ListGroupsResponse;
@@ -89,13 +91,23 @@ final class ClusterSurvey {
                                         caughtUp));
     }
 
-    /** A full replica of an older release is assumed to be serving. */
-    RingAvailability of(GroupId id, Ring ring) {
+    /**
+     * An older release does not tell the survey whether it serves a ring. Its full replica is
+     * assumed to, unless it has reported otherwise to this node's replica.
+     *
+     * @param peers the other holders as this node's replica knows them; none if it has no replica
+     */
+    RingAvailability of(GroupId id, Ring ring, List<RingStatus.Peer> peers) {
+        Set<NodeId> assumed = new TreeSet<>(ring.at(Ring.Stage.FULL));
+        for (RingStatus.Peer peer : peers) {
+            if (peer.condition().filter(its -> its != ReplicaCondition.SERVING).isPresent())
+                assumed.remove(peer.node());
+        }
         SortedSet<NodeId> serving =
                 where(
                         (node, response) ->
                                 olderReleases.contains(node)
-                                        ? ring.at(Ring.Stage.FULL).contains(node)
+                                        ? assumed.contains(node)
                                         : response.getServingRingsList().contains(id.value()));
         serving.retainAll(up());
         return new RingAvailability(ring, up(), serving);

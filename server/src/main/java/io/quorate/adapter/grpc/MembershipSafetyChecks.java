@@ -12,6 +12,7 @@ import io.quorate.core.directory.AvailabilityImpact;
 import io.quorate.core.directory.GroupAvailability;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.directory.RingAvailability;
+import io.quorate.core.dynamo.api.RingStatus;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.MembershipChange;
@@ -175,11 +176,19 @@ final class MembershipSafetyChecks {
         for (KeyspaceLocation home : localGroups.directory().locations()) {
             AvailabilityImpact impact =
                     home.ring()
-                            .map(ring -> onRing.apply(survey.of(home.group(), ring)))
+                            .map(ring -> survey.of(home.group(), ring, ringPeers(home.group())))
+                            .map(onRing)
                             .orElseGet(() -> ofGroup.apply(home.group()));
             impacts.add(toWire(home.group(), home.keyspace().name(), impact));
         }
         return impacts;
+    }
+
+    private List<RingStatus.Peer> ringPeers(GroupId id) {
+        return localGroups.rings().stream()
+                .filter(ring -> ring.id().equals(id))
+                .flatMap(ring -> ring.status().get().peers().stream())
+                .toList();
     }
 
     private static KeyspaceImpact toWire(

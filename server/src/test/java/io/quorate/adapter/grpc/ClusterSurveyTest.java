@@ -6,6 +6,8 @@ import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingSettings;
+import io.quorate.core.dynamo.api.ReplicaCondition;
+import io.quorate.core.dynamo.api.RingStatus;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.placement.Zones;
 import io.quorate.v1.Group;
@@ -16,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 final class ClusterSurveyTest {
@@ -64,7 +67,7 @@ final class ClusterSurveyTest {
         ListGroupsResponse full = well.toBuilder().setCannotWrite(true).build();
         var survey = new ClusterSurvey(Map.of(N1, well, N2, full, N3, at(7, 0).build()), Set.of());
         assertEquals(Set.of(N1, N3), survey.of(GroupId.FIRST).orElseThrow().caughtUp());
-        assertEquals(Set.of(N1), survey.of(RING, ring()).serving());
+        assertEquals(Set.of(N1), survey.of(RING, ring(), List.of()).serving());
     }
 
     @Test
@@ -74,6 +77,21 @@ final class ClusterSurveyTest {
                         Map.of(N1, at(7, 2).addServingRings(2).build(), N2, at(8, 0).build()),
                         Set.of(N2));
         assertEquals(2, survey.of(GroupId.FIRST).orElseThrow().writeQuorum());
-        assertEquals(Set.of(N1, N2), survey.of(RING, ring()).serving());
+        assertEquals(Set.of(N1, N2), survey.of(RING, ring(), List.of()).serving());
+    }
+
+    @Test
+    void aReplicaOfAnOlderReleaseDoesNotCountWhileItReportsThatItJoins() {
+        ListGroupsResponse older = at(7, 0).build();
+        var survey =
+                new ClusterSurvey(
+                        Map.of(N1, at(7, 0).addServingRings(2).build(), N2, older, N3, older),
+                        Set.of(N2, N3));
+        List<RingStatus.Peer> peers =
+                List.of(
+                        new RingStatus.Peer(N2, Optional.of(ReplicaCondition.SERVING), 0, false),
+                        new RingStatus.Peer(N3, Optional.of(ReplicaCondition.JOINING), 0, false));
+
+        assertEquals(Set.of(N1, N2), survey.of(RING, ring(), peers).serving());
     }
 }
