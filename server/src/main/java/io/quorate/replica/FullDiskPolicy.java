@@ -45,7 +45,7 @@ final class FullDiskPolicy {
     }
 
     /**
-     * @param inFlight the number of writes that are proposed and not applied
+     * @param inFlight the number of writes that are proposed and not applied, without renewals
      */
     Optional<Failure> whyNot(Bytes command, int inFlight) {
         Need need = need(CommandCodec.decode(command));
@@ -58,6 +58,11 @@ final class FullDiskPolicy {
         if (!fits) return Optional.of(new Failure.NoSpace());
         boolean isTooMany = need == Need.HISTORY && inFlight >= DELETES_IN_FLIGHT_MAX;
         return isTooMany ? Optional.of(new Failure.Overloaded("store")) : Optional.empty();
+    }
+
+    /** Whether a command only keeps a client or a lease. It copies nothing into the history. */
+    boolean isRenewal(Bytes command) {
+        return need(CommandCodec.decode(command)) == Need.ROW;
     }
 
     private long freeBytes() {

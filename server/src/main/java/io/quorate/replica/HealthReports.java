@@ -100,6 +100,15 @@ final class HealthReports implements Timed {
         return healthyPeers().findAny().isPresent();
     }
 
+    /**
+     * Whether an operator may make a member the leader. If no voter is healthy, one full disk may
+     * take over from another, because it may still have the space for a compaction.
+     */
+    boolean mayTakeOver(NodeId member) {
+        boolean bothAreFull = own == ReplicaHealth.DISK_FULL && of(member) == own;
+        return of(member).mayLead() || (bothAreFull && !hasHealthyPeer());
+    }
+
     /** Whether a member is a voter that is healthy, and is not known to be down. */
     boolean isHealthyPeer(NodeId member) {
         return !disconnected.contains(member) && healthyPeers().anyMatch(member::equals);

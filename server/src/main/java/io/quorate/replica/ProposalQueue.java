@@ -49,6 +49,9 @@ final class ProposalQueue implements Timed {
     /** The number of the replica's own commands that are in flight. */
     private int internal;
 
+    /** The renewals in flight that a full disk has taken. They must not keep deletes out. */
+    private int renewals;
+
     ProposalQueue(
             KeyValueMachine state,
             BudgetShare leases,
@@ -164,13 +167,15 @@ final class ProposalQueue implements Timed {
             Optional<Failure> error = isTimed ? logTime.whyNotTimed(nowNanos) : Optional.empty();
             if (isTimed && error.isEmpty()) error = whyNoLease(write.command());
             if (reserve.isPresent() && error.isEmpty())
-                error = reserve.get().whyNot(write.command(), size() + admitted.size());
+                error = reserve.get().whyNot(write.command(), size() + admitted.size() - renewals);
             if (!write.callback().mayPropose()) error = Optional.of(new Failure.OutOfOrder());
             if (error.isPresent()) {
                 observer.failed(error.get(), 1);
                 write.callback().failed(error.get());
             } else {
                 if (isTimed) timed += Math.max(1, CommandCodec.ttlPuts(write.command()));
+                if (reserve.isPresent() && reserve.get().isRenewal(write.command()))
+                    write = countedAsRenewal(write);
                 admitted.add(logTime.forClusterVersion(write));
             }
         }
@@ -178,6 +183,31 @@ final class ProposalQueue implements Timed {
             admitted.addFirst(logTime.now(nowNanos, this::internal));
         }
         return admitted;
+    }
+
+    private ReplicaInput.Write countedAsRenewal(ReplicaInput.Write write) {
+        renewals++;
+        WriteCallback caller = write.callback();
+        return new ReplicaInput.Write(
+                write.command(),
+                new WriteCallback() {
+                    @Override
+                    public void done(Outcome outcome, ReplicaPosition position) {
+                        renewals--;
+                        caller.done(outcome, position);
+                    }
+
+                    @Override
+                    public void failed(Failure failure) {
+                        renewals--;
+                        caller.failed(failure);
+                    }
+
+                    @Override
+                    public void leadershipEnded() {
+                        caller.leadershipEnded();
+                    }
+                });
     }
 
     /** Each group has its own limit on leases and clients, and all share the heap. */

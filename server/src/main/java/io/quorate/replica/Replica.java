@@ -349,7 +349,10 @@ public final class Replica implements GroupReplica {
         updateHealth();
         Optional<NodeId> unhealthy =
                 transfer.to()
-                        .filter(to -> !mayLead(to) && !engineView.leader().equals(transfer.to()));
+                        .filter(
+                                to ->
+                                        !health.mayTakeOver(to)
+                                                && !engineView.leader().equals(transfer.to()));
         if (engineView.leads() && unhealthy.isPresent()) {
             transfer.callback()
                     .failed(

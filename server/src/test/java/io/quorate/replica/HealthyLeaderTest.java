@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.PeerMessage;
 import io.quorate.replica.api.Failure;
@@ -140,6 +142,32 @@ final class HealthyLeaderTest {
         cluster.members().forEach(member -> member.post(new ReplicaInput.JournalSpace(false)));
         cluster.run(20_000);
         assertEquals(term, cluster.leader().status().engine().round());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void ifAllDisksAreFullTheOperatorCanChooseALeaderWithSpaceToCompact(EngineKind kind) {
+        ReplicaCluster cluster = cluster(kind);
+        ReplicaMember chosen = followers(cluster).getFirst();
+        cluster.leader().liveStore().leaveFree(0);
+        chosen.liveStore().leaveFree(1 << 20);
+        cluster.members().forEach(member -> member.post(new ReplicaInput.JournalSpace(false)));
+        cluster.run(2_000);
+        assertEquals(Optional.of(new Failure.NoSpace()), compact(cluster).failure());
+
+        assertTrue(transfer(cluster, Optional.of(chosen.id())).isDone());
+        cluster.run(20_000);
+
+        assertSame(chosen, cluster.leader());
+        assertEquals(Optional.empty(), compact(cluster).failure());
+    }
+
+    private static RecordedWrite compact(ReplicaCluster cluster) {
+        var write = new RecordedWrite();
+        cluster.leader()
+                .post(new ReplicaInput.Write(CommandCodec.encode(new Command.Compact(1)), write));
+        cluster.runUntil("an answer", write::isComplete);
+        return write;
     }
 
     @Test

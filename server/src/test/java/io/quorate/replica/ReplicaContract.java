@@ -287,18 +287,42 @@ abstract class ReplicaContract {
         cluster.putUntilDone("k", "v");
         cluster.leader().post(new ReplicaInput.JournalSpace(false));
         cluster.leader().liveStore().leaveFree(Store.DELETES_FREE_BYTES_MIN);
-        List<RecordedWrite> deletes = new ArrayList<>();
-        for (int i = 0; i < 20; i++) {
-            deletes.add(new RecordedWrite());
-            cluster.leader()
-                    .post(
-                            new ReplicaInput.Write(
-                                    CommandCodec.encode(delete("k")), deletes.getLast()));
-        }
+        List<RecordedWrite> deletes = postMany(cluster.leader(), delete("k"));
         cluster.runUntil("answers", () -> deletes.stream().allMatch(RecordedWrite::isComplete));
         assertEquals(
                 FullDiskPolicy.DELETES_IN_FLIGHT_MAX,
                 deletes.stream().filter(RecordedWrite::isDone).count());
+    }
+
+    @Test
+    void renewalsOnAFullDiskNeitherKeepDeletesOutNorLetMoreIn() {
+        ReplicaCluster cluster = cluster();
+        cluster.putUntilDone("k", "v");
+        assertTrue(write(cluster, new Command.GrantLease(1, 1L << 40)).isDone());
+        ReplicaMember leader = cluster.leader();
+        leader.post(new ReplicaInput.JournalSpace(false));
+        leader.liveStore().leaveFree(Store.DELETES_FREE_BYTES_MIN);
+        for (int round = 0; round < 2; round++) {
+            List<RecordedWrite> renewals = postMany(leader, new Command.KeepAliveLease(1));
+            List<RecordedWrite> deletes = postMany(leader, delete("k"));
+            cluster.runUntil(
+                    "answers",
+                    () ->
+                            renewals.stream().allMatch(RecordedWrite::isDone)
+                                    && deletes.stream().allMatch(RecordedWrite::isComplete));
+            assertEquals(
+                    FullDiskPolicy.DELETES_IN_FLIGHT_MAX,
+                    deletes.stream().filter(RecordedWrite::isDone).count());
+        }
+    }
+
+    private static List<RecordedWrite> postMany(ReplicaMember leader, Command command) {
+        List<RecordedWrite> writes = new ArrayList<>();
+        for (int i = 0; i < 20; i++) {
+            writes.add(new RecordedWrite());
+            leader.post(new ReplicaInput.Write(CommandCodec.encode(command), writes.getLast()));
+        }
+        return writes;
     }
 
     @Test
