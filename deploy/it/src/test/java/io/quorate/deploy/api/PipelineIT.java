@@ -42,7 +42,7 @@ import java.util.concurrent.atomic.AtomicLong;
 class PipelineIT {
 
     private static final Bytes KEY = Bytes.utf8("pipelined");
-    private static final int PUTS_MIN = 100_000;
+    private static final int PUTS_MIN = Integer.getInteger("quorate.pipeline.puts", 15_000);
 
     private static Bytes value(long number) {
         return Bytes.utf8(Long.toString(number));

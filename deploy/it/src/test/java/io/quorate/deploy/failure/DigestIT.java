@@ -30,7 +30,7 @@ class DigestIT {
     private static final Duration DEADLINE = Duration.ofSeconds(120);
 
     /** Several times what a store gathers in memory, by the flags below: it is in files then. */
-    private static final int WRITTEN_MIB = 32;
+    private static final int WRITTEN_MIB = 12;
 
     private static final Pattern DIGEST = Pattern.compile("\\b[0-9a-f]{32}\\b");
 

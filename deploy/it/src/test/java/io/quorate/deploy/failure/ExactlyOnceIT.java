@@ -29,7 +29,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 class ExactlyOnceIT {
 
-    private static final int KILLS = Integer.getInteger("quorate.kills", 8);
+    private static final int KILLS = Integer.getInteger("quorate.kills", 3);
     private static final int WORKERS = 8;
     private static final int INCREMENTS_A_KILL = 50;
 

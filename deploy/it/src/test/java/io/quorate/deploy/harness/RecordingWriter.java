@@ -53,17 +53,23 @@ public final class RecordingWriter implements AutoCloseable {
 
     /** Begins to write to the keyspace of a client, so many keys at a time, and closes it later. */
     public RecordingWriter(KvClient given, int concurrency) {
+        this(given, concurrency, PAUSE);
+    }
+
+    /** The same with another pause between a lane's writes while the test does not wait for any. */
+    public RecordingWriter(KvClient given, int concurrency, Duration pause) {
         this.given = given;
         client = given.with(given.options().withTimeout(CALL_TIMEOUT));
         for (int lane = 0; lane < concurrency; lane++) {
             String prefix = String.format("lane-%02d/", lane);
-            lanes.add(Thread.ofVirtual().start(() -> write(prefix)));
+            lanes.add(Thread.ofVirtual().start(() -> write(prefix, pause)));
         }
     }
 
-    private void write(String prefix) {
+    private void write(String prefix, Duration pause) {
         for (int sequence = 0; !stopped; sequence++) {
-            if (fullSpeedWrites.get() <= 0) LockSupport.parkNanos(PAUSE.toNanos());
+            if (isIdle()) LockSupport.parkNanos(pause.toNanos());
+            if (isIdle()) LoadThrottle.pauseIfThrottled();
             String key = prefix + String.format("%08d", sequence);
             String value = "value of " + key;
             long began = System.nanoTime();
@@ -82,6 +88,10 @@ public final class RecordingWriter implements AutoCloseable {
         }
     }
 
+    private boolean isIdle() {
+        return fullSpeedWrites.get() <= 0 && !stopped;
+    }
+
     private void acknowledge(String key, String value) {
         acknowledged.put(key, value);
         fullSpeedWrites.decrementAndGet();
@@ -92,6 +102,7 @@ public final class RecordingWriter implements AutoCloseable {
     public void awaitAcknowledged(int more) {
         progress.drainPermits();
         fullSpeedWrites.set(more + Math.min(more, FULL_SPEED_EXTRA_WRITES));
+        lanes.forEach(LockSupport::unpark);
         try {
             if (!progress.tryAcquire(more, PROGRESS_DEADLINE.toSeconds(), TimeUnit.SECONDS)) {
                 throw new AssertionError(
@@ -127,6 +138,7 @@ public final class RecordingWriter implements AutoCloseable {
     /** Ends the writing, and waits for the last responses. */
     public void stop() {
         stopped = true;
+        lanes.forEach(LockSupport::unpark);
         try {
             for (Thread lane : lanes) lane.join();
         } catch (InterruptedException broken) {

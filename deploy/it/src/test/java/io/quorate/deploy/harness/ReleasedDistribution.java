@@ -1,11 +1,15 @@
 package io.quorate.deploy.harness;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import java.io.File;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -16,6 +20,8 @@ import java.util.List;
 import java.util.jar.Attributes;
 import java.util.jar.JarFile;
 import java.util.jar.Manifest;
+import java.util.spi.ToolProvider;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -141,24 +147,32 @@ public final class ReleasedDistribution {
                 its.getMainAttributes().put(Attributes.Name.CLASS_PATH, libraries(lib));
             its.write(to);
         }
-        Path jdk = Path.of(System.getProperty("java.home"), "bin");
-        List<String> javac = new ArrayList<>();
-        javac.addAll(List.of(jdk.resolve("javac").toString(), "-proc:none", "-nowarn"));
-        javac.add("-J-XX:TieredStopAtLevel=1");
-        javac.addAll(List.of("-parameters", "-cp", lib + "/*", "-d", classes.toString()));
+        List<String> javac = new ArrayList<>(List.of("-proc:none", "-nowarn", "-parameters"));
+        javac.addAll(List.of("-cp", classPath(lib), "-d", classes.toString()));
         try (Stream<Path> files = Files.walk(main.resolve("java"))) {
             files.map(Path::toString).filter(file -> file.endsWith(".java")).forEach(javac::add);
         }
-        SystemCommands.run(javac);
+        runJdkTool("javac", javac.toArray(String[]::new));
         Files.delete(jar);
-        SystemCommands.run(
-                jdk.resolve("jar").toString(),
-                "cfm",
-                jar.toString(),
-                manifest.toString(),
-                "-C",
-                classes.toString(),
-                ".");
+        runJdkTool(
+                "jar", "cfm0", jar.toString(), manifest.toString(), "-C", classes.toString(), ".");
         Files.deleteIfExists(lib.resolve(name + ".jsa"));
+    }
+
+    private static String classPath(Path lib) throws IOException {
+        try (Stream<Path> files = Files.list(lib)) {
+            return files.map(Path::toString)
+                    .filter(file -> file.endsWith(".jar"))
+                    .sorted()
+                    .collect(Collectors.joining(File.pathSeparator));
+        }
+    }
+
+    /** Runs it in this JVM, so that the compiler warms up once for all modules and releases. */
+    private static void runJdkTool(String name, String... arguments) {
+        var output = new StringWriter();
+        var to = new PrintWriter(output);
+        int code = ToolProvider.findFirst(name).orElseThrow().run(to, to, arguments);
+        assertEquals(0, code, () -> name + " failed:\n" + output);
     }
 }

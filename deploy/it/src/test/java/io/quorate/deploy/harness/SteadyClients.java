@@ -33,16 +33,26 @@ public final class SteadyClients implements AutoCloseable {
     /** How many calls each application has outstanding; each has a client of its own. */
     private static final List<Integer> AT_ONCE = List.of(1, 1, 8, 40);
 
-    /** Leaves the machine to the nodes: what counts is the gaps, not the throughput. */
-    private static final long PACE_MILLIS = 10;
-
     /** Any failure fails the test. This many are kept for its message. */
     private static final int FAILURES_KEPT_MAX = 20;
 
-    /** What comes first is slow, as the clients' own code has yet to be loaded. */
-    private static final int WARM_UP_WRITES = 2_000;
-
     private static final long WARM_UP_SECONDS = 120;
+
+    /** How hard the applications work. */
+    public enum Pace {
+        /** For measuring gaps. What comes first is slow, as the clients' code has yet to load. */
+        FAST(10, 2_000),
+        /** For tests that measure no time. It leaves the machine to the nodes. */
+        SLOW(250, 200);
+
+        private final long pauseMillis;
+        private final int warmUpWrites;
+
+        Pace(long pauseMillis, int warmUpWrites) {
+            this.pauseMillis = pauseMillis;
+            this.warmUpWrites = warmUpWrites;
+        }
+    }
 
     private final NavigableMap<String, String> acknowledged = new ConcurrentSkipListMap<>();
     private final AtomicLong highestRevision = new AtomicLong();
@@ -50,20 +60,23 @@ public final class SteadyClients implements AutoCloseable {
     private final AtomicLong failed = new AtomicLong();
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
     private final WriteGaps gaps = new WriteGaps();
-    private final CountDownLatch warmUp = new CountDownLatch(WARM_UP_WRITES);
+    private final Pace pace;
+    private final CountDownLatch warmUp;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final List<KvClient> clients = new ArrayList<>();
     private final List<Thread> applications = new ArrayList<>();
 
     /** Begins to work on the cluster at these endpoints; each client asks another one first. */
     public SteadyClients(List<String> endpoints) {
-        this(endpoints, KvClient::of);
+        this(endpoints, KvClient::of, Pace.FAST);
     }
 
     /**
-     * The same with other clients than default ones, each made of endpoints with commas between.
+     * The same at a given pace and with other clients, each made of endpoints with commas between.
      */
-    public SteadyClients(List<String> endpoints, Function<String, KvClient> connect) {
+    public SteadyClients(List<String> endpoints, Function<String, KvClient> connect, Pace pace) {
+        this.pace = pace;
+        warmUp = new CountDownLatch(pace.warmUpWrites);
         for (int number = 0; number < AT_ONCE.size(); number++) {
             List<String> rotated = new ArrayList<>(endpoints);
             Collections.rotate(rotated, number);
@@ -153,7 +166,7 @@ public final class SteadyClients implements AutoCloseable {
 
     private boolean goesOn() {
         try {
-            return !stopped.await(PACE_MILLIS, TimeUnit.MILLISECONDS);
+            return !stopped.await(pace.pauseMillis, TimeUnit.MILLISECONDS);
         } catch (InterruptedException interrupted) {
             throw new AssertionError("nobody interrupts this", interrupted);
         }

@@ -23,6 +23,9 @@ class GroupsIT {
     private static final int GROUPS = 20;
     private static final Duration DEADLINE = Duration.ofMinutes(2);
 
+    /** Fifty writes a second over all groups. No two of them share a batch. */
+    private static final Duration WRITE_PAUSE = Duration.ofMillis(400);
+
     private final Map<String, RecordingWriter> writers = new TreeMap<>();
 
     @Test
@@ -54,7 +57,8 @@ class GroupsIT {
         for (String name : names.subList(0, GROUPS / 2)) GroupKeyspaces.create(client, name);
         for (String name : names.subList(GROUPS / 2, GROUPS))
             GroupKeyspaces.createWithOtherEngine(client, name);
-        for (String name : names) writers.put(name, new RecordingWriter(client.keyspace(name), 1));
+        for (String name : names)
+            writers.put(name, new RecordingWriter(client.keyspace(name), 1, WRITE_PAUSE));
         awaitWritesInAll();
     }
 

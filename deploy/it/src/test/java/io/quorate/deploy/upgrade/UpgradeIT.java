@@ -19,6 +19,7 @@ import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.deploy.harness.ReleasedDistribution;
 import io.quorate.deploy.harness.SteadyClients;
+import io.quorate.deploy.harness.SteadyClients.Pace;
 import io.quorate.testkit.process.FreePorts;
 
 import org.junit.jupiter.api.Test;
@@ -52,7 +53,7 @@ class UpgradeIT {
             cluster.startAll();
             String kept = writeOfEachKind(cluster);
             List<String> endpoints = List.of(cluster.endpoints().split(",", -1));
-            try (var clients = new SteadyClients(endpoints, LongTimeoutClient::of);
+            try (var clients = new SteadyClients(endpoints, LongTimeoutClient::of, Pace.SLOW);
                     var client = LongTimeoutClient.of(cluster.endpoints())) {
                 clients.awaitWarmUp();
                 KvdProcess n1 = cluster.node("n1");
