@@ -1,7 +1,7 @@
 # Each alert twice: what it is raised by, and what it is not. A step is a minute, or 10 s where that
-# matters.
+# matters. Each case is checked at a whole minute, so the rules are evaluated once a minute.
 rule_files: [alerts.yml]
-evaluation_interval: 10s
+evaluation_interval: 1m
 
 tests:
   - name: QuorateNoLeader is raised

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.deploy.harness.Distribution;
+import io.quorate.deploy.harness.InProcessKvctl;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.deploy.harness.RunningProgram;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
@@ -91,19 +93,11 @@ class ServedJsonIT {
         for (String word : example.command().split(" ")) {
             words.add(FILES.contains(word) ? directory.resolve(word).toString() : word);
         }
-        words.addAll(List.of("--endpoints", cluster.endpoints(), "--timeout", "60s"));
-        RunningProgram running = RunningProgram.start("kvctl", words.toArray(String[]::new));
-        if (example.goesOn()) {
-            int expected = example.lines().size() - 1;
-            cluster.nodes()
-                    .getFirst()
-                    .await(
-                            DEADLINE,
-                            "or " + example + " prints its lines",
-                            () -> !running.isAlive() || running.printed().size() >= expected);
-            running.interrupt();
-        }
-        ProgramResult ended = running.awaitEnd();
+        String[] arguments = words.toArray(String[]::new);
+        ProgramResult ended =
+                example.goesOn()
+                        ? runAndInterrupt(cluster, example, arguments)
+                        : InProcessKvctl.kvctl(cluster.endpoints(), arguments);
         List<String> printed = new ArrayList<>();
         for (String line : (ended.text() + ended.err()).lines().toList()) {
             printed.add(line.replace(directory + "/", ""));
@@ -111,6 +105,21 @@ class ServedJsonIT {
         if (example.goesOn()) printed.add(INTERRUPTED);
         if (ended.exitCode() != 0) printed.add("# exit code " + ended.exitCode());
         return printed;
+    }
+
+    /** Only a process of its own can get a signal. */
+    private static ProgramResult runAndInterrupt(
+            LocalCluster cluster, Example example, String[] arguments) {
+        var variables = Map.of("KVCTL_ENDPOINTS", cluster.endpoints());
+        RunningProgram running = RunningProgram.start("kvctl", variables, new byte[0], arguments);
+        int expected = example.lines().size() - 1;
+        cluster.node("n1")
+                .await(
+                        DEADLINE,
+                        "or " + example + " prints its lines",
+                        () -> !running.isAlive() || running.printed().size() >= expected);
+        running.interrupt();
+        return running.awaitEnd();
     }
 
     private static List<String> same(List<String> lines) {

@@ -50,8 +50,10 @@ class RestoreIT {
 
         try (var cluster = LocalCluster.of("restore-to", 3)) {
             KvdProcess forgetful = cluster.node("n3");
+            // The third member is not there, so these two wait for it in vain.
+            String[] restoring = {"--restore-from", backup.toString(), "--new-cluster-wait", "1s"};
             for (String id : List.of("n1", "n2")) {
-                cluster.start(cluster.node(id), "--restore-from", backup.toString());
+                cluster.start(cluster.node(id), restoring);
             }
             for (String id : List.of("n1", "n2")) cluster.node(id).awaitReady();
 

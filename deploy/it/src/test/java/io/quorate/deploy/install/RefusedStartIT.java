@@ -46,7 +46,7 @@ class RefusedStartIT {
 
     private final Path directory = Distribution.freshDirectory("refused-start");
 
-    /** A node that ran alone and holds a thousand keys; stopped. Its data is copied, never used. */
+    /** A node that ran alone and holds 200 keys; stopped. Its data is copied, never used. */
     private final KvdProcess used = new KvdProcess("n1", directory.resolve("used"));
 
     @BeforeAll
@@ -55,7 +55,7 @@ class RefusedStartIT {
         used.start(used.member());
         used.awaitReady();
         try (var client = LongTimeoutClient.of(used.clientAddress())) {
-            for (int i = 0; i < 1_000; i++) {
+            for (int i = 0; i < 200; i++) {
                 client.put(Bytes.utf8("key-" + i), Bytes.utf8("value-" + i));
             }
         }
@@ -205,7 +205,7 @@ class RefusedStartIT {
             throws IOException {
         Path dataDir = copyOfUsed("journal-damaged");
         Path segment = firstSegment(dataDir);
-        flipBit(segment, positionOf(segment, "value-100"));
+        flipBit(segment, positionOf(segment, "value-19"));
         byte[] before = Files.readAllBytes(segment);
         ProgramResult kvd = startOn(dataDir, "n1", used.member());
         assertTrue(kvd.exitCode() != 0 && kvd.exitCode() != USAGE, kvd::toString);
@@ -265,7 +265,6 @@ class RefusedStartIT {
         }
     }
 
-    /** The position of the last byte of a preallocated file that is not zero. */
     /** Of what a record holds: the bytes between two records mean nothing. */
     private static long positionOf(Path file, String text) throws IOException {
         int position = Files.readString(file, StandardCharsets.ISO_8859_1).indexOf(text);

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.deploy.harness.Distribution;
-import io.quorate.deploy.harness.RunsAlone;
 import io.quorate.testkit.process.FreePorts;
 
 import org.junit.jupiter.api.Test;
@@ -14,16 +13,17 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
  * The archive, unpacked outside the checkout, runs its own tutorial in one shell. Only the ports
- * differ from the page.
+ * and the timeouts differ from the page.
  */
 @Timeout(300)
-@RunsAlone
 class TutorialIT {
 
     private static final Pattern BLOCK = Pattern.compile("(?s)```console\n(.*?)```");
@@ -44,6 +44,9 @@ class TutorialIT {
             }
             for line; do step "$line"; done
             """;
+
+    /** The distances of the playground's ports from {@code --port}. */
+    private static final List<Integer> OFFSETS = List.of(1, 2, 3, 101, 102, 103, 201, 202, 203);
 
     @TempDir private Path directory;
 
@@ -76,14 +79,27 @@ class TutorialIT {
         return home;
     }
 
+    /** Returns a value for {@code --port}. No other test gets any of the playground's ports. */
+    private static int takePorts() {
+        Set<Integer> taken = new HashSet<>();
+        while (true) {
+            int last = FreePorts.take();
+            taken.add(last);
+            int port = last - OFFSETS.getLast();
+            if (OFFSETS.stream().allMatch(offset -> taken.contains(port + offset))) return port;
+        }
+    }
+
     private String run(Path home, List<String> commands) throws IOException, InterruptedException {
-        int port = FreePorts.take();
+        int port = takePorts();
         Path printed = directory.resolve("printed");
         var shell = new ProcessBuilder("bash", "-c", SCRIPT, "tutorial");
         shell.command().addAll(commands);
         shell.directory(home.toFile()).redirectErrorStream(true).redirectOutput(printed.toFile());
         var environment = shell.environment();
         environment.remove("KVCTL_CONTEXT");
+        // With the default, each short stall of a busy machine would cause an election.
+        environment.put("KVD_ELECTION_TIMEOUT", "2s");
         environment.put("PORT", Integer.toString(port));
         environment.put("TMPDIR", directory.toString());
         environment.put("KVCTL_TIMEOUT", "20s");

@@ -54,6 +54,11 @@ final class Chromium implements AutoCloseable {
                                     "--no-sandbox",
                                     "--disable-gpu",
                                     "--disable-dev-shm-usage",
+                                    // Without a GPU, an animation keeps a processor busy.
+                                    "--force-prefers-reduced-motion",
+                                    "--no-first-run",
+                                    "--disable-background-networking",
+                                    "--disable-component-update",
                                     "--hide-scrollbars",
                                     "--window-size=1440,1320",
                                     "--user-data-dir=" + directory.resolve("chromium-" + port),

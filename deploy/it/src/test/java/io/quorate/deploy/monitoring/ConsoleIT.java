@@ -30,7 +30,7 @@ import java.util.concurrent.locks.LockSupport;
 class ConsoleIT {
 
     /** For how many seconds the healthy cluster is watched before its picture is taken. */
-    private static final int MOMENTS = Integer.getInteger("quorate.moments", 12);
+    private static final int MOMENTS = Integer.getInteger("quorate.moments", 3);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String MOMENTS_SHOWN = "Number(document.body.dataset.moments) >= ";

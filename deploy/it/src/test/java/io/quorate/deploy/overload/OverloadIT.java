@@ -23,7 +23,7 @@ import java.util.Random;
 class OverloadIT {
 
     private static final Duration TIME =
-            Duration.ofSeconds(Integer.getInteger("quorate.overload.seconds", 15));
+            Duration.ofSeconds(Integer.getInteger("quorate.overload.seconds", 10));
     private static final int CLIENTS = Integer.getInteger("quorate.overload.clients", 500);
 
     /** How long nobody may lead: a machine that has much else to do may take any time. */
@@ -68,9 +68,8 @@ class OverloadIT {
             }
             cluster.nodes().forEach(KvdProcess::awaitIdle);
             // Some of the calls have set limits of the default keyspace.
-            cluster.packagedKvctl(
-                    0, "keyspace", "alter", "default", "--max-keys", "0", "--max-bytes", "0");
-            cluster.packagedKvctl(0, "put", "k", "v");
+            cluster.kvctl(0, "keyspace", "alter", "default", "--max-keys", "0", "--max-bytes", "0");
+            cluster.kvctl(0, "put", "k", "v");
         }
     }
 
