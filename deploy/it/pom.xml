@@ -200,6 +200,8 @@
                 <quorate.seed>${quorate.seed}</quorate.seed>
                 <chaos.rounds>20</chaos.rounds>
                 <chaos.kills>15</chaos.kills>
+                <quorate.kills>8</quorate.kills>
+                <quorate.pipeline.puts>100000</quorate.pipeline.puts>
                 <operations.seeds>20</operations.seeds>
                 <operations.steps>10</operations.steps>
                 <quorate.overload.seconds>3600</quorate.overload.seconds>
