@@ -88,7 +88,7 @@ final class NearestMemberTest extends CallCases {
         assertEquals(send(0, "balancer:1"), read.step(sentNanos, STARTED));
 
         for (int seconds : List.of(1, 1, 2, 4)) {
-            long endNanos = sentNanos + seconds * 1_000 * MILLI;
+            long endNanos = sentNanos + seconds * 1_000L * MILLI;
             assertEquals(List.of(), read.step(endNanos - 1, SILENT));
             assertEquals(ABANDON, read.step(endNanos, SILENT));
             read.step(endNanos, new Input.Broken(Sent.MAYBE, "cancelled"));
