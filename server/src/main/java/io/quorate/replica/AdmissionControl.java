@@ -1,6 +1,8 @@
 package io.quorate.replica;
 
+import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.EngineView;
+import io.quorate.core.engine.Members;
 import io.quorate.core.engine.MembershipChange;
 import io.quorate.core.engine.Refusal;
 import io.quorate.core.engine.TargetMembership;
@@ -10,6 +12,7 @@ import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.digest.CorruptionChecker;
 
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Admission control: decides which client requests this node accepts, and how it refuses the others
@@ -31,17 +34,20 @@ final class AdmissionControl {
     private final LeaderHealth leaderHealth;
     private final Applier applier;
     private final CorruptionChecker corruptionChecker;
+    private final Supplier<Directory> directory;
     private boolean stopping;
 
     AdmissionControl(
             EngineView engineView,
             LeaderHealth leaderHealth,
             Applier applier,
-            CorruptionChecker corruptionChecker) {
+            CorruptionChecker corruptionChecker,
+            Supplier<Directory> directory) {
         this.engineView = engineView;
         this.leaderHealth = leaderHealth;
         this.applier = applier;
         this.corruptionChecker = corruptionChecker;
+        this.directory = directory;
     }
 
     /** Refuses everything from now on. */
@@ -90,12 +96,27 @@ final class AdmissionControl {
         return switch (change.from(engineView.members())) {
             case MembershipChange.Result.Invalid(Refusal refusal) ->
                     new Decision.Refused(notLeader().orElse(Failure.of(refusal)));
+            case MembershipChange.Result.Valid(TargetMembership target)
+                    when couldPlaceRingOnNewcomer(target) ->
+                    new Decision.Refused(notLeader().orElse(new Failure.ChangeInProgress()));
             case MembershipChange.Result.Valid(TargetMembership target) ->
                     corruptionChecker.allows(target)
                             ? new Decision.Admitted(target)
                             : new Decision.Refused(
                                     notLeader().orElse(new Failure.WouldLoseHealthyMajority()));
         };
+    }
+
+    /**
+     * Only the members that restored a backup have the rows of its rings. A ring that began on
+     * newcomers would be empty.
+     */
+    private boolean couldPlaceRingOnNewcomer(TargetMembership target) {
+        Members members = engineView.members();
+        return !members.ids().containsAll(target.ids())
+                && directory.get().locations().stream()
+                        .flatMap(location -> location.ring().stream())
+                        .anyMatch(ring -> ring.awaitsPlacement(members.voters()));
     }
 
     /**

@@ -119,7 +119,9 @@ public final class Replica implements GroupReplica {
                         quotas.scrubs(),
                         quotas.scans(),
                         this.new CorruptionActions());
-        this.admission = new AdmissionControl(engineView, leaderHealth, applier, corruptionChecker);
+        this.admission =
+                new AdmissionControl(
+                        engineView, leaderHealth, applier, corruptionChecker, state::directory);
         this.health =
                 new HealthReports(
                         self, engineView, (to, report) -> ports.outbox().send(group, to, report));

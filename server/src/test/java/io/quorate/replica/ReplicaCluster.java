@@ -129,8 +129,10 @@ final class ReplicaCluster {
         network.addAll(late);
         late.clear();
         for (InFlight inFlight : arriving) {
-            member(inFlight.to())
-                    .post(new ReplicaInput.FromPeer(inFlight.from(), inFlight.message()));
+            for (ReplicaMember member : members) {
+                if (member.id().equals(inFlight.to()))
+                    member.post(new ReplicaInput.FromPeer(inFlight.from(), inFlight.message()));
+            }
         }
         for (ReplicaMember member : members) member.step(nowNanos);
     }
@@ -206,9 +208,5 @@ final class ReplicaCluster {
                                         .distinct()
                                         .count()
                                 == 1);
-    }
-
-    private ReplicaMember member(NodeId id) {
-        return members.stream().filter(member -> member.id().equals(id)).findFirst().orElseThrow();
     }
 }

@@ -119,6 +119,11 @@ public record Ring(RingSettings settings, Bytes secret, long version, List<Seat>
         return new Ring(settings, secret, version + RESTORE_VERSION_JUMP, gone);
     }
 
+    /** Whether it was restored, and has yet to give its first seats to some of these voters. */
+    public boolean awaitsPlacement(Collection<NodeId> members) {
+        return holders().isEmpty() && isChangedBy(new RingChange.Follow(), members);
+    }
+
     /** Whether nothing is left to change for these voters. */
     public boolean matchesVoters(Collection<NodeId> members) {
         return !isChangedBy(new RingChange.Follow(), members) && holders().equals(at(Stage.FULL));
