@@ -191,6 +191,34 @@ tests:
     alert_rule_test:
       - alertname: QuorateNoSpareMember
         eval_time: 10m
+  - name: QuorateNoSpareMember is not raised by the voters that a refused member counts
+    interval: 1m
+    input_series:
+      - series: 'quorate_server_is_learner{job="quorate", instance="n1"}'
+        values: "0+0x60"
+      - series: 'quorate_server_is_mending{job="quorate", instance="n1"}'
+        values: "0+0x60"
+      - series: 'quorate_server_is_learner{job="quorate", instance="n2"}'
+        values: "0+0x60"
+      - series: 'quorate_server_is_mending{job="quorate", instance="n2"}'
+        values: "0+0x60"
+      - series: 'quorate_server_is_learner{job="quorate", instance="n3"}'
+        values: "0+0x60"
+      - series: 'quorate_server_is_mending{job="quorate", instance="n3"}'
+        values: "0+0x60"
+      - series: 'quorate_server_is_learner{job="quorate", instance="n4"}'
+        values: "0+0x60"
+      - series: 'quorate_server_is_mending{job="quorate", instance="n4"}'
+        values: "0+0x60"
+      - series: 'quorate_server_voters{job="quorate", instance="n1"}'
+        values: "5+0x60"
+      - series: 'quorate_server_voters{job="quorate", instance="n5"}'
+        values: "6+0x60"
+      - series: 'quorate_server_has_leader{job="quorate", instance="n5"}'
+        values: "0+0x60"
+    alert_rule_test:
+      - alertname: QuorateNoSpareMember
+        eval_time: 10m
   - name: QuorateLeaderChangesOften is raised
     interval: 1m
     input_series:

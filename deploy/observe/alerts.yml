@@ -75,6 +75,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} does not answer"
+      # A member without a leader may count the voters of long ago, so its count is the last resort.
       - alert: QuorateNoSpareMember
         expr: >-
           (
@@ -86,7 +87,12 @@ groups:
             )
             or 0 * max by (job, namespace) (quorate_server_voters)
           )
-          <= floor((max by (job, namespace) (quorate_server_voters) >= 3) / 2) + 1
+          <= floor((
+            (
+              max by (job, namespace) (quorate_server_voters unless quorate_server_has_leader == 0)
+              or max by (job, namespace) (quorate_server_voters)
+            ) >= 3
+          ) / 2) + 1
         for: 5m
         labels:
           severity: critical
