@@ -128,8 +128,10 @@ public final class SoleSurvivorPhase {
 
     /** The check that the survivor has kept of a group what it shows now. */
     private Runnable promise(SimulatedHost survivor, SimulatedGroup group, EngineStatus shown) {
+        // A member that has dropped a deleted keyspace has no stats to compare.
         boolean isNewest =
-                cluster.hosts().stream().noneMatch(SimulatedHost::isLost)
+                !group.hasEnded()
+                        && cluster.hosts().stream().noneMatch(SimulatedHost::isLost)
                         && cluster.hosts().stream()
                                 .flatMap(host -> status(host, group).stream())
                                 .allMatch(other -> STATS.compare(shown, other) >= 0);

@@ -45,7 +45,7 @@ final class CausalOracle implements RingObserver {
     /** A replica that does not know of its loss gives stale answers. */
     boolean hasSilentLoss;
 
-    /** A node has crashed with a write that it had sent early, and that no disk had yet. */
+    /** A node has crashed with a write that it had sent early, and whose dot no clock had yet. */
     boolean hasLostEarlyWrite;
 
     /** The longest time of a message in the network, if there is one. */
@@ -178,15 +178,24 @@ final class CausalOracle implements RingObserver {
     public void synced(RingMember node, Bytes redo) {
         RedoRowReader.of(
                 redo,
-                (_, row) -> {
-                    for (Sibling sibling : row.siblings()) {
-                        ModelWrite write = byDot.get(sibling.dot());
-                        write.isSynced = true;
-                        write.unsyncedAt =
-                                write.unsyncedAt.filter(coordinator -> !coordinator.equals(node));
-                        superseded.or(write.past);
+                (key, row) -> {
+                    for (Sibling sibling : row.siblings()) synced(node, byDot.get(sibling.dot()));
+                    for (ModelWrite write : of(key)) {
+                        if (write.isSentEarly && row.context().covers(write.dot.orElseThrow()))
+                            synced(node, write);
                     }
+                },
+                // A write that was sent early may lose in its first merge, and be in no row.
+                dot -> {
+                    byDot.get(dot).isListed = true;
+                    synced(node, byDot.get(dot));
                 });
+    }
+
+    private void synced(RingMember node, ModelWrite write) {
+        write.isSynced = true;
+        write.unsyncedAt = write.unsyncedAt.filter(coordinator -> !coordinator.equals(node));
+        superseded.or(write.past);
     }
 
     @Override
@@ -195,7 +204,7 @@ final class CausalOracle implements RingObserver {
             if (!write.unsyncedAt.equals(Optional.of(node))) continue;
             write.unsyncedAt = Optional.empty();
             write.syncedBy.remove(node);
-            if (write.isSentEarly) hasLostEarlyWrite |= !write.isSynced;
+            if (write.isSentEarly) hasLostEarlyWrite |= !write.isListed;
             else byDot.remove(write.dot.orElseThrow());
         }
         buffered.remove(node);
@@ -273,7 +282,9 @@ final class CausalOracle implements RingObserver {
     }
 
     private void close(ModelWrite write) {
-        assertTrue(hasLosses(), () -> write + " is closed, and no disk was lost");
+        assertTrue(
+                hasLosses() || (write.isSentEarly && !write.isListed),
+                () -> write + " is closed, and no disk was lost");
         write.isClosed = true;
         for (RingMember replica : cluster.replicas()) {
             DotSet held = replica.row(write.key).orElse(Row.NONE).dots();

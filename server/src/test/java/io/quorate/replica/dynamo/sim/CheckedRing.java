@@ -115,6 +115,9 @@ public final class CheckedRing extends RingView<RingMember> {
     public void restore(CheckedRing old, BitSet saved) {
         oracle.isRestored = true;
         restored = List.copyOf(members);
+        // This run's time begins at 0 again, but wall clocks go on, and a restore takes a minute.
+        long endMillis = old.nodes.stream().mapToLong(RingMember::wallMillis).max().orElseThrow();
+        nodes.forEach(node -> node.wallAheadMillis += endMillis + 60_000 - node.wallMillis());
         laterSeat = ring.seats().size() + ring.settings().copies();
         writesMax += old.oracle.writes.size();
         for (ModelWrite earlier : old.oracle.writes) {

@@ -43,6 +43,9 @@ final class ModelWrite {
     /** Whether it left its coordinator, whose disk was slow, before any disk had it. */
     boolean isSentEarly;
 
+    /** Whether a synced clock has its dot. A clock with too many gaps takes only the row. */
+    boolean isListed;
+
     /** Its coordinator, until that has synced it. */
     Optional<RingMember> unsyncedAt = Optional.empty();
 
