@@ -6,7 +6,6 @@ import io.grpc.MethodDescriptor;
 import io.quorate.client.core.CallKind;
 import io.quorate.client.core.Endpoint;
 import io.quorate.client.core.Routing;
-import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.RangeRequest;
 import io.quorate.v1.RequestContext;
@@ -14,7 +13,6 @@ import io.quorate.v1.RequestContext;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** Creates the calls of a client with its options. The caller starts them. */
 final class CallFactory {
@@ -168,10 +166,7 @@ final class CallFactory {
                     if (pipeline.isPresent() || !leg.group().isRing()) {
                         return made(leg, kind, verb, request, ending);
                     }
-                    if (request instanceof DeleteRequest)
-                        return new RingDelete<>(leg, verb, options, requests, ending);
-                    Supplier<Q> timed = () -> requests.apply(options.inRing(leg.deadlineNanos()));
-                    return new RingCall<>(leg, kind, verb, timed, ending);
+                    return verb.inRing().create(leg, kind, verb, options, requests, ending);
                 };
         // In a pipeline a read waits for all that a write waits for, so it overtakes none.
         return pipeline.isPresent()

@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import io.grpc.MethodDescriptor;
+import io.quorate.client.core.CallKind;
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.DeleteResponse;
 import io.quorate.v1.GetRequest;
@@ -10,6 +11,7 @@ import io.quorate.v1.PipelineOperation;
 import io.quorate.v1.PipelineResult;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.PutResponse;
+import io.quorate.v1.RequestContext;
 import io.quorate.v1.TxnRequest;
 import io.quorate.v1.TxnResponse;
 
@@ -24,13 +26,25 @@ import java.util.function.Function;
  * @param resultCase the kind of result that answers it in a batch
  * @param response takes its response out of a batch's result
  * @param reader turns the response into the client's own record
+ * @param inRing creates its call in a quorum keyspace
  */
 record KvMethod<Q, R, T extends CallResult>(
         MethodDescriptor<Q, R> method,
         BiFunction<PipelineOperation.Builder, Q, PipelineOperation.Builder> onStream,
         PipelineResult.ResultCase resultCase,
         Function<PipelineResult, R> response,
-        Function<R, T> reader) {
+        Function<R, T> reader,
+        RingCallFactory<Q, R, T> inRing) {
+
+    interface RingCallFactory<Q, R, T extends CallResult> {
+        LoopTask create(
+                GroupLeg leg,
+                CallKind kind,
+                KvMethod<Q, R, T> verb,
+                RequestOptions options,
+                Function<RequestContext, Q> requests,
+                Completion<? super T> completion);
+    }
 
     static final KvMethod<PutRequest, PutResponse, PutResult> PUT =
             new KvMethod<>(
@@ -38,15 +52,17 @@ record KvMethod<Q, R, T extends CallResult>(
                     PipelineOperation.Builder::setPut,
                     PipelineResult.ResultCase.PUT,
                     PipelineResult::getPut,
-                    Wire::put);
+                    Wire::put,
+                    RingCall::of);
 
     static final KvMethod<DeleteRequest, DeleteResponse, DeleteResult> DELETE =
-            new KvMethod<>(
+            new KvMethod<DeleteRequest, DeleteResponse, DeleteResult>(
                     KvGrpc.getDeleteMethod(),
                     PipelineOperation.Builder::setDelete,
                     PipelineResult.ResultCase.DELETE,
                     PipelineResult::getDelete,
-                    Wire::delete);
+                    Wire::delete,
+                    RingDelete::new);
 
     static final KvMethod<TxnRequest, TxnResponse, TxnResult> TXN =
             new KvMethod<>(
@@ -54,7 +70,8 @@ record KvMethod<Q, R, T extends CallResult>(
                     PipelineOperation.Builder::setTxn,
                     PipelineResult.ResultCase.TXN,
                     PipelineResult::getTxn,
-                    TxnWire::result);
+                    TxnWire::result,
+                    RingCall::of);
 
     static final KvMethod<GetRequest, GetResponse, GetResult> GET =
             new KvMethod<>(
@@ -62,11 +79,17 @@ record KvMethod<Q, R, T extends CallResult>(
                     PipelineOperation.Builder::setGet,
                     PipelineResult.ResultCase.GET,
                     PipelineResult::getGet,
-                    Wire::get);
+                    Wire::get,
+                    RingCall::of);
 
     static final KvMethod<GetRequest, GetResponse, Siblings> SIBLINGS =
             new KvMethod<>(
-                    GET.method, GET.onStream, GET.resultCase, GET.response, QuorumWire::siblings);
+                    GET.method,
+                    GET.onStream,
+                    GET.resultCase,
+                    GET.response,
+                    QuorumWire::siblings,
+                    RingCall::of);
 
     PipelineOperation operation(Q request) {
         return onStream.apply(PipelineOperation.newBuilder(), request).build();

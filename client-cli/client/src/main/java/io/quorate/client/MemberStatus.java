@@ -50,55 +50,7 @@ public record MemberStatus(
         String buildCommit)
         implements CallResult {
 
-    /** The status of a member that does not name its commit. */
-    public MemberStatus(
-            String address,
-            Header header,
-            String version,
-            String engine,
-            Role role,
-            String leader,
-            long commitIndex,
-            long appliedIndex,
-            long lastIndex,
-            long firstIndex,
-            long journalBytes,
-            long storeBytes,
-            List<Peer> members,
-            Phase phase,
-            List<String> removedIds,
-            long compactedRevision,
-            long removedRevision,
-            int clusterVersion,
-            int writeQuorum,
-            long lastTerm,
-            List<String> problems) {
-        this(
-                address,
-                header,
-                version,
-                engine,
-                role,
-                leader,
-                commitIndex,
-                appliedIndex,
-                lastIndex,
-                firstIndex,
-                journalBytes,
-                storeBytes,
-                members,
-                phase,
-                removedIds,
-                compactedRevision,
-                removedRevision,
-                clusterVersion,
-                writeQuorum,
-                lastTerm,
-                problems,
-                "");
-    }
-
-    /** The status of a member that names neither its last term nor its problems. */
+    /** The status of a member that names no last term, no problems and no commit. */
     public MemberStatus(
             String address,
             Header header,
@@ -140,7 +92,8 @@ public record MemberStatus(
                 clusterVersion,
                 writeQuorum,
                 0,
-                List.of());
+                List.of(),
+                "");
     }
 
     /** The status in a group that writes to a majority. */

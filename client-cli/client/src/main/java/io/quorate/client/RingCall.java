@@ -6,8 +6,10 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.quorate.client.core.CallKind;
 import io.quorate.v1.ErrorDetail;
+import io.quorate.v1.RequestContext;
 
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -18,7 +20,18 @@ final class RingCall<Q extends MessageLite, R, T extends CallResult> extends Una
     private final Supplier<Q> requests;
     private Optional<Header> receipt = Optional.empty();
 
-    RingCall(
+    static <Q extends MessageLite, R, T extends CallResult> LoopTask of(
+            GroupLeg leg,
+            CallKind kind,
+            KvMethod<Q, R, T> verb,
+            RequestOptions options,
+            Function<RequestContext, Q> requests,
+            Completion<? super T> completion) {
+        Supplier<Q> timed = () -> requests.apply(options.inRing(leg.deadlineNanos()));
+        return new RingCall<>(leg, kind, verb, timed, completion);
+    }
+
+    private RingCall(
             GroupLeg leg,
             CallKind kind,
             KvMethod<Q, R, T> verb,

@@ -1,54 +1,38 @@
 package io.quorate.client;
 
-import com.google.protobuf.MessageLite;
-
-import io.grpc.Context;
 import io.quorate.client.core.CallKind;
+import io.quorate.v1.DeleteRequest;
+import io.quorate.v1.DeleteResponse;
 import io.quorate.v1.RequestContext;
 
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
  * A delete in a quorum keyspace. Without a context it asks for one first, and then carries it. A
  * delete that read only when it arrived would remove what was written after its caller gave up.
  * Runs on the client's event loop.
  */
-final class RingDelete<Q extends MessageLite, R, T extends CallResult>
-        implements LoopTask, Completion<T> {
+final class RingDelete extends CallerTask implements Completion<DeleteResult> {
 
-    private final GroupLeg leg;
-    private final KvMethod<Q, R, T> verb;
+    private final Function<RequestOptions, LoopTask> calls;
     private final RequestOptions options;
-    private final Function<RequestContext, Q> requests;
-    private final Completion<? super T> caller;
-    private final Context callerContext = Context.current();
-    private volatile LoopTask call;
-    private volatile boolean isCancelled;
+    private final Completion<? super DeleteResult> caller;
+    private LoopTask call;
+    private boolean isCancelled;
     private long found;
 
     RingDelete(
             GroupLeg leg,
-            KvMethod<Q, R, T> verb,
+            CallKind kind,
+            KvMethod<DeleteRequest, DeleteResponse, DeleteResult> verb,
             RequestOptions options,
-            Function<RequestContext, Q> requests,
-            Completion<? super T> caller) {
-        this.leg = leg;
-        this.verb = verb;
+            Function<RequestContext, DeleteRequest> requests,
+            Completion<? super DeleteResult> caller) {
+        super(leg.group().core());
+        this.calls = with -> RingCall.of(leg, kind, verb, with, requests, this);
         this.options = options;
-        this.requests = requests;
         this.caller = caller;
-        this.call = call(options.askingForContext(), this);
-    }
-
-    private LoopTask call(RequestOptions with, Completion<? super T> end) {
-        Supplier<Q> timed = () -> requests.apply(with.inRing(leg.deadlineNanos()));
-        return new RingCall<>(leg, CallKind.WRITE, verb, timed, end);
-    }
-
-    @Override
-    public void begin() {
-        call.begin();
+        this.call = calls.apply(options.askingForContext());
     }
 
     @Override
@@ -57,28 +41,27 @@ final class RingDelete<Q extends MessageLite, R, T extends CallResult>
     }
 
     @Override
-    public void cancelFromOutside() {
+    void cancel() {
         isCancelled = true;
         call.cancelFromOutside();
     }
 
     @Override
-    public void succeeded(T result) {
+    public void succeeded(DeleteResult result) {
         Header header = result.header();
         if (header.quorum().filter(receipt -> receipt.writes().isEmpty()).isEmpty()) {
             caller.succeeded(counted(result));
             return;
         }
-        found = ((DeleteResult) result).count();
-        callerContext.run(() -> call = call(options.replacing(header.context()), this));
+        found = result.count();
+        inCallerContext(() -> call = calls.apply(options.replacing(header.context())));
         call.begin();
         if (isCancelled) call.cancelFromOutside();
     }
 
     /** The coordinator counts what it had itself, and it may not have had the value yet. */
-    @SuppressWarnings("unchecked") // the result of a delete is a DeleteResult
-    private T counted(T result) {
-        return found == 0 ? result : (T) new DeleteResult(result.header(), found);
+    private DeleteResult counted(DeleteResult result) {
+        return found == 0 ? result : new DeleteResult(result.header(), found);
     }
 
     @Override

@@ -48,7 +48,7 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
     /**
      * Safe if R and W replicas serve once the newcomers have joined. A ring that has too few
      * already must not block its own repair, so there a change is safe unless it leaves fewer.
-     * Giving up W replicas that are down is never safe.
+     * Giving up W replicas that are down is unsafe, unless W is 1: then it only gives a warning.
      *
      * @param cluster group 1's members before the change
      */

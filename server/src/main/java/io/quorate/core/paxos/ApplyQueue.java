@@ -6,7 +6,7 @@ import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.paxos.slot.UnappliedBytes;
-import io.quorate.core.paxos.synod.Filler;
+import io.quorate.core.paxos.synod.NoOpFiller;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -108,7 +108,7 @@ final class ApplyQueue {
     private void deliver(List<Entry> values) {
         var entries = new ArrayList<Entry>(values.size());
         for (Entry value : values) {
-            Entry entry = Filler.unlessInOrder(last, value);
+            Entry entry = NoOpFiller.unlessInOrder(last, value);
             entries.add(entry);
             applying.add(entry);
             last = entry.id();

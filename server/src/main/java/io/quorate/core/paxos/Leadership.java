@@ -24,8 +24,8 @@ import java.util.Set;
  * gets that membership chosen, and the new members decide about the next ballot.
  *
  * <p>Commands get their slots at once, but are proposed only when the opening is chosen. So the
- * opening of every later leader lies above this one, and makes {@code Filler}s of the commands that
- * it did not find. Otherwise a third leader could find the opening and its commands above the
+ * opening of every later leader lies above this one, and makes {@code NoOpFiller}s of the commands
+ * that it did not find. Otherwise a third leader could find the opening and its commands above the
  * second one's writes, and they would undo those.
  */
 final class Leadership {

@@ -17,7 +17,7 @@ import io.quorate.core.paxos.message.PaxosMessage.Values;
 import io.quorate.core.paxos.message.PaxosMessage.Want;
 import io.quorate.core.paxos.slot.SlotRange;
 import io.quorate.core.paxos.slot.VoteRun;
-import io.quorate.core.paxos.synod.Filler;
+import io.quorate.core.paxos.synod.NoOpFiller;
 
 import java.util.List;
 
@@ -59,7 +59,7 @@ final class MessageValidator {
     }
 
     private static boolean isBallot(long round, long roundMax) {
-        return round > Filler.ORIGIN && round <= roundMax;
+        return round > NoOpFiller.ORIGIN && round <= roundMax;
     }
 
     private static boolean isAbove(SlotRange range, long slot) {

@@ -15,7 +15,7 @@ import io.quorate.core.paxos.slot.SlotRange;
 import io.quorate.core.paxos.slot.StoredValue;
 import io.quorate.core.paxos.slot.VoteRun;
 import io.quorate.core.paxos.synod.Ballot;
-import io.quorate.core.paxos.synod.Filler;
+import io.quorate.core.paxos.synod.NoOpFiller;
 import io.quorate.core.paxos.synod.Synod;
 import io.quorate.core.paxos.synod.Vote;
 
@@ -150,11 +150,11 @@ final class Scout {
         var votes = new ArrayList<Vote>(quorum.size());
         for (PromiseAssembler report : quorum.values())
             report.runAt(slot).ifPresent(run -> votes.add(run.vote()));
-        return Synod.mustPropose(votes).map(Vote::origin).orElse(Filler.ORIGIN);
+        return Synod.mustPropose(votes).map(Vote::origin).orElse(NoOpFiller.ORIGIN);
     }
 
     private Optional<Entry> valueOf(LogId id) {
-        if (id.term() == Filler.ORIGIN) return Optional.of(Filler.at(id.index()));
+        if (id.term() == NoOpFiller.ORIGIN) return Optional.of(NoOpFiller.at(id.index()));
         return roles.acceptor().open.find(id).map(StoredValue::value).or(() -> fetchedValueOf(id));
     }
 

@@ -34,13 +34,19 @@ public final class IncarnationCheck {
      */
     public static Optional<Long> conflictingIncarnation(
             Members members, NodeId node, long incarnation, PeerIncarnations known) {
-        var recorded = members.find(node).stream().flatMapToLong(it -> it.incarnation().stream());
-        var logged = recorded.findAny();
-        if (logged.isPresent() && logged.getAsLong() != incarnation) {
-            return Optional.of(logged.getAsLong());
-        }
+        Optional<Long> conflict = conflictInLog(members, node, incarnation);
+        if (conflict.isPresent()) return conflict;
         // It is registered in any case, because the entry may still be truncated.
         Optional<Long> registered = known.register(node, incarnation);
-        return logged.isPresent() ? Optional.empty() : registered;
+        return logged(members, node).isPresent() ? Optional.empty() : registered;
+    }
+
+    /** The same by the log alone. It registers nothing. */
+    public static Optional<Long> conflictInLog(Members members, NodeId node, long incarnation) {
+        return logged(members, node).filter(logged -> logged != incarnation);
+    }
+
+    private static Optional<Long> logged(Members members, NodeId node) {
+        return members.find(node).flatMap(it -> it.incarnation().stream().boxed().findAny());
     }
 }

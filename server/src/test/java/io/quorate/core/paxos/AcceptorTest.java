@@ -26,7 +26,7 @@ import io.quorate.core.paxos.message.PaxosMessage.Refused;
 import io.quorate.core.paxos.message.PaxosMessage.Values;
 import io.quorate.core.paxos.message.PaxosMessage.Want;
 import io.quorate.core.paxos.slot.SlotRange;
-import io.quorate.core.paxos.synod.Filler;
+import io.quorate.core.paxos.synod.NoOpFiller;
 import io.quorate.core.raft.RaftConfig;
 
 import org.junit.jupiter.api.Test;
@@ -173,7 +173,7 @@ class AcceptorTest {
                 List.of(
                         ofAnotherEngine,
                         new Prepare(Long.MAX_VALUE, 1, 0),
-                        new Prepare(Filler.ORIGIN, 1, 0),
+                        new Prepare(NoOpFiller.ORIGIN, 1, 0),
                         accept(4, -1),
                         accept(4, 0, value(5, 1)),
                         accept(4, 0, value(4, 1), value(4, 3)),

@@ -11,7 +11,7 @@ import io.quorate.core.engine.OpenSlots;
 import io.quorate.core.paxos.message.PaxosMessage.Values;
 import io.quorate.core.paxos.message.PaxosMessage.Want;
 import io.quorate.core.paxos.slot.SlotRange;
-import io.quorate.core.paxos.synod.Filler;
+import io.quorate.core.paxos.synod.NoOpFiller;
 
 import org.junit.jupiter.api.Test;
 
@@ -57,14 +57,15 @@ class LearnerTest {
 
     @Test
     void commandsAfterALostOneDoNothing() {
-        n1.receives(3, accept(5, 4, OPENING, Filler.at(2), value(4, 3), value(4, 4)));
-        assertEquals(List.of(OPENING, Filler.at(2), Filler.at(3), Filler.at(4)), n1.applied);
+        n1.receives(3, accept(5, 4, OPENING, NoOpFiller.at(2), value(4, 3), value(4, 4)));
+        assertEquals(
+                List.of(OPENING, NoOpFiller.at(2), NoOpFiller.at(3), NoOpFiller.at(4)), n1.applied);
     }
 
     @Test
     void aStragglersOldCommandAboveNewerOnesDoesNothing() {
         n1.receives(3, accept(5, 3, OPENING, value(4, 2), value(2, 3)));
-        assertEquals(List.of(OPENING, value(4, 2), Filler.at(3)), n1.applied);
+        assertEquals(List.of(OPENING, value(4, 2), NoOpFiller.at(3)), n1.applied);
     }
 
     @Test

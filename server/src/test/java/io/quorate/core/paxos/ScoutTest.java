@@ -21,7 +21,7 @@ import io.quorate.core.paxos.message.PaxosMessage.Refused;
 import io.quorate.core.paxos.message.PaxosMessage.Values;
 import io.quorate.core.paxos.message.PaxosMessage.Want;
 import io.quorate.core.paxos.slot.SlotRange;
-import io.quorate.core.paxos.synod.Filler;
+import io.quorate.core.paxos.synod.NoOpFiller;
 import io.quorate.core.raft.RaftConfig;
 
 import org.junit.jupiter.api.Test;
@@ -42,7 +42,7 @@ class ScoutTest {
                 List.of(new Want(new SlotRange(2, 2))),
                 n1.receives(3, promise(round, run(2, 2, 7, 2))));
         n1.receives(3, new Values(0, List.of(value(2, 2))));
-        assertEquals(List.of(Filler.at(1), value(2, 2), Entry.noOp(round, 3)), n1.proposed());
+        assertEquals(List.of(NoOpFiller.at(1), value(2, 2), Entry.noOp(round, 3)), n1.proposed());
     }
 
     @Test
@@ -75,15 +75,17 @@ class ScoutTest {
     @Test
     void aPromiseCountsOnlyWithAllItsChunks() {
         long round = n1.campaigns();
-        var lastPiece = new Promise(round, 2, 0, List.of(run(2, 2, 7, Filler.ORIGIN)), false);
+        var lastPiece = new Promise(round, 2, 0, List.of(run(2, 2, 7, NoOpFiller.ORIGIN)), false);
         n1.receives(2, promise(round));
         n1.receives(3, lastPiece);
         assertEquals(
                 List.of(new Prepare(round, 2, 0)),
                 n1.receives(
-                        3, new Promise(round, 1, 0, List.of(run(1, 1, 6, Filler.ORIGIN)), true)));
+                        3,
+                        new Promise(round, 1, 0, List.of(run(1, 1, 6, NoOpFiller.ORIGIN)), true)));
         n1.receives(3, lastPiece);
-        assertEquals(List.of(Filler.at(1), Filler.at(2), Entry.noOp(round, 3)), n1.proposed());
+        assertEquals(
+                List.of(NoOpFiller.at(1), NoOpFiller.at(2), Entry.noOp(round, 3)), n1.proposed());
     }
 
     @Test

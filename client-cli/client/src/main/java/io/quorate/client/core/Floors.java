@@ -80,12 +80,14 @@ public record Floors(
          * @throws IllegalArgumentException if a run has no end
          */
         public RingFloor {
-            read = Runs.union(read, List.of());
-            written = Runs.union(written, List.of());
+            read = NumberRanges.union(read, List.of());
+            written = NumberRanges.union(written, List.of());
         }
 
         RingFloor join(RingFloor other) {
-            return new RingFloor(Runs.union(read, other.read), Runs.union(written, other.written));
+            return new RingFloor(
+                    NumberRanges.union(read, other.read),
+                    NumberRanges.union(written, other.written));
         }
     }
 

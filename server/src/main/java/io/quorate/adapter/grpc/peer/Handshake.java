@@ -3,6 +3,7 @@ package io.quorate.adapter.grpc.peer;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.Members;
 import io.quorate.core.placement.Zones;
 import io.quorate.peer.v1.Hello;
 import io.quorate.peer.v1.PeerWelcome;
@@ -151,16 +152,11 @@ final class Handshake {
         if (!hello.getTo().equals(self.node().name()) || !NodeId.isValid(hello.getFrom()))
             return Optional.empty();
         var from = new NodeId(hello.getFrom());
-        return status
-                .get()
-                .members()
-                .find(from)
+        Members members = status.get().members();
+        return members.find(from)
                 .filter(member -> member.address().equals(hello.getPeerAddress()))
-                .stream()
-                .flatMapToLong(member -> member.incarnation().stream())
-                .filter(known -> known != hello.getIncarnation())
-                .mapToObj(known -> lostDiskMessage(from, known, hello.getIncarnation()))
-                .findAny();
+                .flatMap(_ -> IncarnationCheck.conflictInLog(members, from, hello.getIncarnation()))
+                .map(before -> lostDiskMessage(from, before, hello.getIncarnation()));
     }
 
     /** Whether a peer refused this node because it knows the node by another data directory. */

@@ -23,7 +23,7 @@ public record Ballot(long round, Optional<NodeId> proposer) {
      * proposers one wins, and no vote is split. Safety does not depend on that.
      */
     public static Ballot after(long round, NodeId member, SortedSet<NodeId> members) {
-        long lowest = Math.max(round, Filler.ORIGIN) + 1;
+        long lowest = Math.max(round, NoOpFiller.ORIGIN) + 1;
         int rank = members.headSet(member).size();
         return new Ballot(lowest + Math.floorMod(rank - lowest, members.size()), member);
     }

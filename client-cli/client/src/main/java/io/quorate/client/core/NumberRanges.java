@@ -5,12 +5,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 
-/** Sets of numbers as lists of bounds: where a run begins, where it ends, and so on. */
-final class Runs {
+/** Sets of numbers as lists of bounds: where a range begins, where it ends, and so on. */
+final class NumberRanges {
 
-    private Runs() {}
+    private NumberRanges() {}
 
-    /** The fewest ascending runs that have the numbers of both lists. */
+    /** The fewest ascending ranges that have the numbers of both lists. */
     static List<Long> union(List<Long> one, List<Long> other) {
         var ends = new TreeMap<Long, Long>();
         for (List<Long> bounds : List.of(one, other)) {

@@ -7,13 +7,14 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
-final class RunsTest {
+final class NumberRangesTest {
 
     @Test
     void aUnionJoinsRunsThatTouchOrOverlapAndKeepsGaps() {
         assertEquals(
                 List.of(1L, 9L, 10L, 12L),
-                Runs.union(List.of(10L, 12L, 1L, 6L), List.of(2L, 3L, 6L, 9L, 10L, 11L)));
-        assertThrows(IllegalArgumentException.class, () -> Runs.union(List.of(1L), List.of()));
+                NumberRanges.union(List.of(10L, 12L, 1L, 6L), List.of(2L, 3L, 6L, 9L, 10L, 11L)));
+        assertThrows(
+                IllegalArgumentException.class, () -> NumberRanges.union(List.of(1L), List.of()));
     }
 }

@@ -11,12 +11,12 @@ import io.quorate.core.engine.LogId;
  * that does not follow a value of its own leader is applied as a filler too, on every replica. That
  * also voids an old leader's commands above a later leader's opening.
  */
-public final class Filler {
+public final class NoOpFiller {
 
     /** The origin of all fillers. No ballot has this round. */
     public static final long ORIGIN = 1;
 
-    private Filler() {}
+    private NoOpFiller() {}
 
     public static Entry at(long slot) {
         return Entry.noOp(ORIGIN, slot);
