@@ -47,6 +47,7 @@ final class FinalPhase {
     private static final int RUNS_PER_TURNOVER = 4;
 
     private static final int RUNS_PER_POWER_CUT = 8;
+    private static final int RUNS_PER_DIVERGENCE = 8;
     private static final int RUNS_PER_SHRINK = 3;
     private static final int RUNS_PER_SOLE_SURVIVOR = 10;
     private static final long REMOVAL_PAUSE_NANOS = 200_000_000;
@@ -119,7 +120,8 @@ final class FinalPhase {
     private void checkLiveness() {
         List<SimulatedHost> core = core();
         heal(core);
-        new DivergenceOperator(groups, cluster).start();
+        var operator = new DivergenceOperator(groups, cluster);
+        operator.start();
         world.event("core healed", Trace.NOBODY, core.size(), names(core));
         settling(groups.first()).requireProgress("a healed majority");
         for (SimulatedGroup group : groups.homes()) {
@@ -146,6 +148,10 @@ final class FinalPhase {
                     .ifPresent(settling(groups.first())::requireTurnover);
         }
         if (random.nextInt(RUNS_PER_POWER_CUT) == 0) requireCommitsSurvivePowerLoss();
+        else if (world.swarm().hasGroups() && random.nextInt(RUNS_PER_DIVERGENCE) == 0) {
+            SimulatedGroup group = groups.all().get(random.nextInt(groups.all().size()));
+            new DivergencePhase(group, cluster, operator).run(random);
+        }
     }
 
     /**

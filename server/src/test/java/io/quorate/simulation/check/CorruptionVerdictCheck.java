@@ -20,6 +20,7 @@ public final class CorruptionVerdictCheck {
     private final SimulatedHost host;
     private final World world;
     private boolean isQuarantined;
+    private boolean hasInstalled;
     private SortedSet<NodeId> alarmed = Collections.emptySortedSet();
 
     public CorruptionVerdictCheck(SimulatedHost host, World world) {
@@ -59,7 +60,12 @@ public final class CorruptionVerdictCheck {
 
     /** A snapshot has brought a verdict of its own. */
     public void installed() {
+        hasInstalled = true;
         alarmed = Collections.emptySortedSet();
+    }
+
+    public boolean hasInstalled() {
+        return hasInstalled;
     }
 
     /** Whose states the last comparison found bad. */

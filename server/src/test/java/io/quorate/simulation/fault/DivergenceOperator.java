@@ -21,6 +21,7 @@ public final class DivergenceOperator implements ChangeCallback {
 
     private final SimulatedGroups groups;
     private final SimulatedCluster cluster;
+    private boolean isAway;
 
     public DivergenceOperator(SimulatedGroups groups, SimulatedCluster cluster) {
         this.groups = groups;
@@ -38,10 +39,15 @@ public final class DivergenceOperator implements ChangeCallback {
         groups.first().world().scheduler().after(PERIOD_NANOS, this::start);
     }
 
+    /** An operator who is away chooses nothing. */
+    public void setAway(boolean isAway) {
+        this.isAway = isAway;
+    }
+
     /** A leader with wrong data transfers leadership, and the next check finds the next leader. */
     private void choose(SimulatedGroup group, SimulatedHost host, SimulatedReplica replica) {
         boolean hasDiverged = replica.state().digestVerdict() instanceof DigestVerdict.Diverged;
-        if (!hasDiverged || !replica.status().engine().leads()) return;
+        if (isAway || !hasDiverged || !replica.status().engine().leads()) return;
         boolean isRight = !host.storage().states(group.id()).isCorrupt();
         Optional<NodeId> to = isRight ? Optional.of(host.id()) : Optional.empty();
         host.ask(group.id(), new ReplicaInput.Transfer(to, this));

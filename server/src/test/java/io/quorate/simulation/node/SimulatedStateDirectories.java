@@ -2,6 +2,7 @@ package io.quorate.simulation.node;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.command.Digest;
+import io.quorate.core.state.digest.DigestScan;
 import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.MemoryStore;
 import io.quorate.core.store.Store;
@@ -17,6 +18,8 @@ public final class SimulatedStateDirectories {
 
     /** The key of what nobody wrote; no digest counts it in META. */
     private static final Bytes ROT = Bytes.utf8("~rot");
+
+    private static final Bytes DIGEST = Bytes.utf8("d");
 
     private final SplittableRandom random;
     private final MemoryStates files;
@@ -68,9 +71,19 @@ public final class SimulatedStateDirectories {
                 shelf -> {
                     corruptRow(shelf, ColumnFamily.META);
                     var other = new Digest(random.nextLong(), random.nextLong());
-                    ((MemoryStore) shelf.live())
-                            .corrupt(ColumnFamily.META, Bytes.utf8("d"), other.encode());
+                    ((MemoryStore) shelf.live()).corrupt(ColumnFamily.META, DIGEST, other.encode());
                 });
+    }
+
+    /** The next process will find a wrong state that matches its digest, so no scrub notices. */
+    public void diverge() {
+        StateDirectories shelf = live.orElseThrow();
+        shelf.flush();
+        corruptRow(shelf, ColumnFamily.LATEST);
+        try (var scan = new DigestScan(shelf.live().view())) {
+            while (scan.readMore(Long.MAX_VALUE)) {}
+            ((MemoryStore) shelf.live()).corrupt(ColumnFamily.META, DIGEST, scan.digest().encode());
+        }
     }
 
     private void corruptRow(StateDirectories shelf, ColumnFamily family) {

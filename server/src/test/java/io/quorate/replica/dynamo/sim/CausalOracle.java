@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -245,13 +246,11 @@ final class CausalOracle implements RingObserver {
         return !keepsSiblings() && of(write.key).stream().anyMatch(it -> it.deletesByTime(write));
     }
 
-    /**
-     * Once the replicas agree, no value is left that a concurrent delete with a later time beats.
-     */
-    private void requireDeletesWinByTime(Bytes key, BitSet values) {
+    /** A replica that knows a delete keeps no concurrent value with an earlier time. */
+    private void requireDeletesWinByTime(Bytes key, BitSet values, Predicate<ModelWrite> isKnown) {
         if (keepsSiblings() || hasLosses()) return;
         for (ModelWrite delete : of(key)) {
-            if (superseded.get(delete.number)) continue;
+            if (superseded.get(delete.number) || !isKnown.test(delete)) continue;
             for (ModelWrite value : values.stream().mapToObj(writes::get).toList()) {
                 assertFalse(
                         delete.deletesByTime(value) && !value.seenDeletes.get(delete.number),
@@ -298,6 +297,7 @@ final class CausalOracle implements RingObserver {
         assertTrue(clock.seen().with(clock.strays()).covers(row.dots()), "a stray is not noted");
         BitSet live = numbers(row.values());
         DotSet known = row.fill(clock.seen()).context();
+        requireDeletesWinByTime(key, live, delete -> delete.isIn(known));
         BitSet excused =
                 hasCorruption || !keepsSiblings() ? (BitSet) superseded.clone() : new BitSet();
         for (ModelWrite write : of(key)) {
@@ -342,7 +342,7 @@ final class CausalOracle implements RingObserver {
         for (Bytes key : KEYS) {
             List<BitSet> values = distinctValues(key);
             assertEquals(1, values.size(), () -> "the rows differ: " + values);
-            requireDeletesWinByTime(key, values.getFirst());
+            requireDeletesWinByTime(key, values.getFirst(), _ -> true);
             for (ModelWrite write : of(key)) {
                 if (write.isSynced && write.isSafe())
                     requireReflected(write, values.getFirst(), "in the end");
