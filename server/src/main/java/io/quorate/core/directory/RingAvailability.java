@@ -91,8 +91,9 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
     }
 
     /**
-     * A serving replica gives up on leaving replicas that do not respond. Copies that went with
-     * earlier removals count too, until their successors have joined.
+     * A replica that has the data gives up on leaving replicas that do not respond, also if its
+     * disk is full now or it is down for a while. Copies that went with earlier removals count too,
+     * until their successors have joined.
      */
     private SortedSet<NodeId> lostWith(Ring next, Members cluster) {
         SortedSet<NodeId> silent = without(next.at(Ring.Stage.LEAVING), up);
@@ -100,7 +101,8 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
         int kept = without(without(ring.holders(), silent), joining).size();
         int members = Math.max(cluster.voters().size(), ring.holders().size());
         int gone = Math.min(ring.settings().copies(), members) - kept;
-        return !serving.isEmpty() && gone >= ring.settings().w() ? silent : new TreeSet<>();
+        boolean mayHaveData = !serving.isEmpty() || !up.containsAll(next.at(Ring.Stage.FULL));
+        return mayHaveData && gone >= ring.settings().w() ? silent : new TreeSet<>();
     }
 
     private int needed() {

@@ -176,6 +176,11 @@ final class AvailabilityTest {
     }
 
     @Test
+    void thatIsRefusedAlsoWhileTheLastReplicaCannotWrite() {
+        assertFalse(change(ring("123", 2, 2), "45", "", "12345", "345").isSafe());
+    }
+
+    @Test
     void aRemovalThatLeavesARingDownSaysWhoseWritesItLoses() {
         String reason = change(ring("123", 2, 1), "345", "3", "12345", "2345").reason();
         assertTrue(reason.endsWith("it loses the writes that only these have: n1"), reason);
