@@ -43,7 +43,7 @@ final class HealthReports implements Timed {
     private final BiConsumer<NodeId, ReplicaHealth.Report> send;
     private final SortedMap<NodeId, Received> reported = new TreeMap<>();
 
-    /** The peers whose release can read a report. */
+    /** The connected peers whose release can read a report. */
     private final SortedSet<NodeId> readers = new TreeSet<>();
 
     private final SortedSet<NodeId> disconnected = new TreeSet<>();
@@ -95,18 +95,18 @@ final class HealthReports implements Timed {
         return reported.values().stream().anyMatch(it -> it.health() == ReplicaHealth.DIVIDED);
     }
 
-    /** Whether another voter may be healthy enough to lead. */
+    /** Whether another voter may be up, and healthy enough to lead. */
     boolean hasHealthyPeer() {
-        return healthyPeers().findAny().isPresent();
+        return !healthyPeers().allMatch(disconnected::contains);
     }
 
     /**
-     * Whether an operator may make a member the leader. If no voter is healthy, one full disk may
-     * take over from another, because it may still have the space for a compaction.
+     * Whether an operator may make a member the leader. If no healthy voter is connected, one full
+     * disk may take over from another, because it may still have the space for a compaction.
      */
     boolean mayTakeOver(NodeId member) {
         boolean bothAreFull = own == ReplicaHealth.DISK_FULL && of(member) == own;
-        return of(member).mayLead() || (bothAreFull && !hasHealthyPeer());
+        return of(member).mayLead() || (bothAreFull && healthyPeers().noneMatch(readers::contains));
     }
 
     /** Whether a member is a voter that is healthy, and is not known to be down. */
@@ -140,8 +140,7 @@ final class HealthReports implements Timed {
     }
 
     private boolean abstains(long nowNanos) {
-        if (own.mayLead() || healthyPeers().allMatch(peer -> disconnected.contains(peer)))
-            return false;
+        if (own.mayLead() || !hasHealthyPeer()) return false;
         return abstainsUntilNanos.isEmpty() || nowNanos - abstainsUntilNanos.getAsLong() < 0;
     }
 

@@ -162,6 +162,25 @@ final class HealthyLeaderTest {
         assertEquals(Optional.empty(), compact(cluster).failure());
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void aVoterThatIsDownDoesNotPreventThatChoice(EngineKind kind) {
+        ReplicaCluster cluster = cluster(kind);
+        ReplicaMember leader = cluster.leader();
+        ReplicaMember chosen = followers(cluster).getFirst();
+        ReplicaMember down = followers(cluster).getLast();
+        down.crash();
+        for (ReplicaMember member : List.of(leader, chosen)) {
+            member.post(new ReplicaInput.PeerClosed(down.id()));
+            member.post(new ReplicaInput.JournalSpace(false));
+        }
+        cluster.run(2_000);
+
+        assertEquals(Optional.empty(), transfer(cluster, Optional.of(chosen.id())).failure());
+        cluster.run(20_000);
+        assertSame(chosen, cluster.leader());
+    }
+
     private static RecordedWrite compact(ReplicaCluster cluster) {
         var write = new RecordedWrite();
         cluster.leader()
