@@ -32,7 +32,7 @@ class LostDiskIT {
     private static final Duration DEADLINE = Duration.ofSeconds(120);
 
     /** Several times what stores gather in memory and journals keep, by the flags below. */
-    private static final int WRITTEN_MIB = 24;
+    private static final int WRITTEN_MIB = 64;
 
     private static final String REFUSAL =
             "a member without its data may not come back under its old id";
