@@ -15,7 +15,10 @@ public sealed interface Failure {
     /** This node is not the leader. The leader is given if this node knows it. */
     record NotLeader(Optional<NodeId> leader) implements Failure {}
 
-    /** The node is overloaded: a bounded queue is full. */
+    /**
+     * The node is overloaded: a bounded queue is full. {@code AdmissionControl} refuses most such
+     * requests.
+     */
     record Overloaded(String queue) implements Failure {}
 
     /** An earlier write, which must take effect first, was not done. */

@@ -251,7 +251,7 @@ public final class Journal implements AutoCloseable {
         }
     }
 
-    /** Makes the staged records durable. */
+    /** Makes the staged records durable, by an fsync. */
     public void sync() throws IOException {
         requireNotFailed();
         if (isSynced) return;

@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * The journal is corrupt: it differs from what was written, and no power cut explains the
  * difference. Opening it changed nothing on the disk. The node must not vote or acknowledge entries
- * with what is left.
+ * with what is left. {@code JournalRecovery} and {@code EntryReader} detect it.
  */
 public final class JournalCorruptException extends Exception {
 

@@ -4,7 +4,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** The deadlines of leases, and the order in which leases expire. */
+/**
+ * The deadlines of leases, and the order in which leases expire. {@code
+ * CommandExecutor.expireLeases} removes the due ones with their keys, when the leader has proposed
+ * it.
+ */
 final class LeaseExpiryQueue {
 
     /** Leases that clients hold. They end first, because another client may wait for a lock. */
