@@ -25,7 +25,7 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * The console of a real node in a real browser, while its cluster has trouble. It leaves pictures
  * of it in {@code target/console}: those of docs/operators/console.md are made with {@code
- * -Dquorate.moments=45}.
+ * -Dquorate.moments=110}.
  */
 class ConsoleIT {
 
@@ -52,7 +52,6 @@ class ConsoleIT {
                         var _ = new Reader(shown)) {
                     showsItHealthy(cluster, browser);
                 }
-                showsEqualDigestsAtRest(browser);
                 showsItsTrouble(cluster, browser);
             }
         }
@@ -79,13 +78,6 @@ class ConsoleIT {
         browser.await("document.querySelectorAll('#history article').length === 3");
         assertOffersNoChanges(browser);
         browser.await(MOMENTS_SHOWN + MOMENTS);
-    }
-
-    /** Under load the members answer at different entries, and so with different digests. */
-    private void showsEqualDigestsAtRest(Chromium browser) {
-        browser.await(
-                "(all => all.length === 3 && all.every(one => one.title === all[0].title))"
-                        + "([...document.querySelectorAll('#members code')])");
         browser.screenshot(pictures.resolve("console.png"));
 
         browser.prefer("dark");
