@@ -43,7 +43,7 @@ final class Backup {
 
     private final List<MemberStatuses.Row> members = new ArrayList<>();
 
-    private boolean isUpToDate = true;
+    private final List<String> doubts = new ArrayList<>();
 
     Backup(KvClient client, List<String> endpoints, Unconfirmed unconfirmed) {
         this.client = client;
@@ -58,7 +58,12 @@ final class Backup {
 
     /** Whether each of them has all writes that were acknowledged before the backup began. */
     boolean isUpToDate() {
-        return isUpToDate;
+        return doubts.isEmpty();
+    }
+
+    /** Why not, for each keyspace that may lack some. */
+    List<String> doubts() {
+        return doubts;
     }
 
     void writeTo(OutputStream out) throws IOException {
@@ -106,7 +111,7 @@ final class Backup {
             if (first.rings().contains(number)) {
                 return Optional.of(new RingBackup(group, keyspace).take(members));
             }
-            boolean mayHaveLeader = isUpToDate || !status(group).leader().isEmpty();
+            boolean mayHaveLeader = isUpToDate() || !status(group).leader().isEmpty();
             OptionalLong acknowledged =
                     mayHaveLeader ? acknowledged(group, keyspace) : OptionalLong.empty();
             return Optional.of(new GroupBackup(group, keyspace, status(group)).take(acknowledged));
@@ -126,8 +131,8 @@ final class Backup {
     }
 
     private void checkUpToDate(HeldSnapshot held) throws NotUpToDate {
-        isUpToDate &= held.isUpToDate();
-        if (!isUpToDate && unconfirmed == Unconfirmed.REFUSE) throw new NotUpToDate();
+        held.doubt().ifPresent(doubts::add);
+        if (!isUpToDate() && unconfirmed == Unconfirmed.REFUSE) throw new NotUpToDate();
     }
 
     /** The status of the first member that answers for a group. */

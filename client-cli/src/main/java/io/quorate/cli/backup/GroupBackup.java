@@ -54,9 +54,16 @@ final class GroupBackup {
         MemberSnapshots member =
                 group.atMember(source.header().node()).snapshotsOf(source.address());
         BackupPart part = HeldSnapshot.await(member.takePart());
-        boolean isUpToDate =
-                acknowledged.isPresent() && part.header().revision() >= acknowledged.getAsLong();
-        return new HeldSnapshot(member, part, isUpToDate);
+        return new HeldSnapshot(member, part, doubt(part, acknowledged));
+    }
+
+    private Optional<String> doubt(BackupPart part, OptionalLong acknowledged) {
+        if (acknowledged.isEmpty())
+            return Optional.of("the group of the keyspace '" + keyspace + "' has no majority");
+        if (part.header().revision() >= acknowledged.getAsLong()) return Optional.empty();
+        return Optional.of(
+                "no member that answers has revision %d of the keyspace '%s'"
+                        .formatted(acknowledged.getAsLong(), keyspace));
     }
 
     /** The first member that fits: the leader, the one that was asked, and then the others. */

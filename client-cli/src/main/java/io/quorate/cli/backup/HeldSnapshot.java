@@ -12,15 +12,16 @@ import java.io.OutputStream;
 import java.security.MessageDigest;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
  * A snapshot of one group that a member holds for kvctl.
  *
- * @param isUpToDate whether it has all writes that were acknowledged before
+ * @param doubt why it may lack writes that were acknowledged before; empty if it has them all
  */
-record HeldSnapshot(MemberSnapshots member, BackupPart part, boolean isUpToDate)
+record HeldSnapshot(MemberSnapshots member, BackupPart part, Optional<String> doubt)
         implements AutoCloseable {
 
     private static final int READS_AT_ONCE = 4;

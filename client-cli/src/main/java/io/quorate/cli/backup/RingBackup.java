@@ -18,7 +18,10 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 
 /**
  * Finds the replica whose rows a backup takes for a quorum keyspace. A session first reads all keys
@@ -38,6 +41,9 @@ final class RingBackup {
 
     private final KvClient group;
     private final String keyspace;
+
+    /** Why the requests of the last attempt failed. */
+    private final Set<String> failures = new TreeSet<>();
 
     /**
      * @param group a client of the keyspace's ring
@@ -60,8 +66,11 @@ final class RingBackup {
                                         .thenComparing(one -> !ring.replicas().contains(one.id())))
                         .map(one -> one.through(group).snapshotsOf(one.address()))
                         .toList();
+        Optional<Token> acknowledged = acknowledged(ring, members);
         Optional<MemberSnapshots> complete =
-                acknowledged(ring, members).flatMap(all -> replicaWith(all, candidates));
+                acknowledged.flatMap(all -> replicaWith(all, candidates));
+        Optional<String> doubt =
+                complete.isPresent() ? Optional.empty() : Optional.of(doubt(acknowledged));
         MemberSnapshots member =
                 complete.or(() -> replicaWith(Token.NONE, candidates))
                         .orElseThrow(
@@ -71,8 +80,16 @@ final class RingBackup {
                                                         + keyspace
                                                         + "' answers; it is on "
                                                         + String.join(", ", ring.replicas())));
-        return new HeldSnapshot(
-                member, HeldSnapshot.await(member.takePart()), complete.isPresent());
+        return new HeldSnapshot(member, HeldSnapshot.await(member.takePart()), doubt);
+    }
+
+    private String doubt(Optional<Token> acknowledged) {
+        String cause =
+                acknowledged.isEmpty()
+                        ? "too few replicas of the keyspace '%s' answer"
+                        : "no replica of the keyspace '%s' that answers has all writes that its rows depend on";
+        return cause.formatted(keyspace)
+                + failures.stream().map(why -> "; " + why).collect(Collectors.joining());
     }
 
     /**
@@ -94,6 +111,7 @@ final class RingBackup {
     }
 
     private Optional<Token> readAll(int r, Duration timeout) {
+        failures.clear();
         var unconfirmed = QuorumOptions.DEFAULT.withR(r).withBackgroundRepair();
         Session session =
                 group.with(group.options().withQuorum(unconfirmed).withTimeout(timeout))
@@ -104,6 +122,7 @@ final class RingBackup {
             return Optional.of(session.token());
         } catch (KvException tooFew) {
             if (Backup.isFinal(tooFew)) throw tooFew;
+            failures.add(tooFew.getMessage());
             return Optional.empty();
         }
     }
@@ -111,6 +130,7 @@ final class RingBackup {
     private Optional<MemberSnapshots> replicaWith(Token seen, List<MemberSnapshots> candidates) {
         long end = System.nanoTime() + CATCH_UP_TIMEOUT.toNanos();
         while (true) {
+            failures.clear();
             Optional<MemberSnapshots> found =
                     candidates.stream().filter(member -> holds(member, seen)).findFirst();
             if (found.isPresent() || System.nanoTime() - end > 0) return found;
@@ -123,6 +143,7 @@ final class RingBackup {
             return HeldSnapshot.await(member.holds(keyspace, seen));
         } catch (KvException unfit) {
             if (Backup.isFinal(unfit)) throw unfit;
+            failures.add(unfit.getMessage());
             return false;
         }
     }

@@ -144,7 +144,9 @@ public final class SnapshotCommand extends Subcommand {
             if (temp.isPresent()) writeFile(backup, temp.get());
             else backup.writeTo(streams.out());
         } catch (Backup.NotUpToDate refused) {
-            return refuse("NOT_UP_TO_DATE", NOT_UP_TO_DATE + "; nothing was saved", streams);
+            printError("NOT_UP_TO_DATE", NOT_UP_TO_DATE + "; nothing was saved", streams);
+            printDoubts(backup, streams);
+            return ExitCode.NOT_FOUND_OR_REFUSED;
         } catch (FileAlreadyExistsException another) {
             return refuse(
                     "FILE_EXISTS",
@@ -158,7 +160,14 @@ public final class SnapshotCommand extends Subcommand {
         if (isStream()) streams.err().println(report);
         else streams.line(report);
         if (!backup.isUpToDate()) streams.err().println("kvctl snapshot: " + NOT_UP_TO_DATE + ".");
+        printDoubts(backup, streams);
         return ExitCode.DONE;
+    }
+
+    /** In JSON, standard error stays one line. */
+    private void printDoubts(Backup backup, Streams streams) {
+        if (wantsJson()) return;
+        backup.doubts().forEach(doubt -> streams.err().println("Cause: " + doubt + "."));
     }
 
     private void writeFile(Backup backup, Path temp) throws IOException {

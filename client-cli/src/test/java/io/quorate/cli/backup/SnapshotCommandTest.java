@@ -93,6 +93,7 @@ final class SnapshotCommandTest {
         KvctlRun refused = save("--up-to-date");
         assertEquals(1, refused.code());
         assertTrue(refused.err().contains(MAY_BE_OLD), refused.err());
+        assertTrue(refused.err().contains("the keyspace 'default' has no majority"), refused.err());
         assertFalse(Files.exists(file()));
     }
 
@@ -143,6 +144,7 @@ final class SnapshotCommandTest {
         assertEquals(0, saved.code());
         assertTrue(saved.out().startsWith("saved, revision "), saved.out());
         assertTrue(saved.err().contains(MAY_BE_OLD), saved.err());
+        assertTrue(saved.err().contains("no member that answers has revision"), saved.err());
     }
 
     /** Each read returns at most 1 MiB, and several are on their way at once. */
