@@ -98,12 +98,12 @@ final class RingBackup {
      */
     private Optional<Token> acknowledged(Ring ring, List<MemberStatuses.Row> members) {
         Duration timeout = Duration.ofNanos(group.options().timeoutNanos());
-        boolean isOneSilent =
+        List<String> answering =
                 members.stream()
-                        .anyMatch(
-                                one ->
-                                        one.status().isEmpty()
-                                                && ring.replicas().contains(one.id()));
+                        .filter(one -> one.status().isPresent())
+                        .map(MemberStatuses.Row::id)
+                        .toList();
+        boolean isOneSilent = !answering.containsAll(ring.replicas());
         Duration forAll =
                 isOneSilent ? Collections.min(List.of(timeout, SILENT_REPLICA_TIMEOUT)) : timeout;
         return readAll(ring.replicas().size(), forAll)
