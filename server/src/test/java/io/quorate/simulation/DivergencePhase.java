@@ -50,6 +50,10 @@ final class DivergencePhase {
 
         absent.turnOff();
         others.forEach(new GroupConvergence(group, cluster)::requireTurnover);
+        // A member that lags would take a wrong state before any comparison could tell.
+        waiter.until(
+                "members that have caught up",
+                () -> members.ids().stream().map(cluster::host).allMatch(this::needsNothing));
         operator.setAway(true);
         // The right states are one short of a majority.
         others.stream().skip(voters.size() / 2).forEach(this::corrupt);
@@ -73,6 +77,12 @@ final class DivergencePhase {
                                         its.state().digestVerdict()
                                                 instanceof DigestVerdict.Consistent)
                         .isPresent();
+    }
+
+    private boolean needsNothing(SimulatedHost host) {
+        return host.replica(group.id())
+                .map(its -> its.status().appliedIndex() == world.history().committed())
+                .orElse(true);
     }
 
     private void corrupt(SimulatedHost host) {
