@@ -87,7 +87,7 @@ final class RingBackup {
         String cause =
                 acknowledged.isEmpty()
                         ? "too few replicas of the keyspace '%s' answer"
-                        : "no replica of the keyspace '%s' that answers has all writes that its rows depend on";
+                        : "the rows of the keyspace '%s' need writes that no live replica has";
         return cause.formatted(keyspace)
                 + failures.stream().map(why -> "; " + why).collect(Collectors.joining());
     }
