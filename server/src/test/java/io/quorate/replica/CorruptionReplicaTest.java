@@ -351,10 +351,7 @@ class CorruptionReplicaTest {
     private static RecordedChange remove(
             ReplicaCluster cluster, ReplicaMember leader, ReplicaMember leaver) {
         var change = new MembershipChange.Remove(new TreeSet<>(Set.of(leaver.id())));
-        var record = new RecordedChange();
-        leader.post(new ReplicaInput.Change(change, record));
-        cluster.runUntil("an answer", record::isComplete);
-        return record;
+        return cluster.change(leader, change);
     }
 
     @Test

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
-import io.quorate.core.command.CommandCodec;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.PeerMessage;
 import io.quorate.replica.api.Failure;
@@ -182,11 +181,7 @@ final class HealthyLeaderTest {
     }
 
     private static RecordedWrite compact(ReplicaCluster cluster) {
-        var write = new RecordedWrite();
-        cluster.leader()
-                .post(new ReplicaInput.Write(CommandCodec.encode(new Command.Compact(1)), write));
-        cluster.runUntil("an answer", write::isComplete);
-        return write;
+        return cluster.write(new Command.Compact(1));
     }
 
     @Test

@@ -162,10 +162,7 @@ final class LogTimeReplicaTest {
     private Outcome surely(Command command) {
         Optional<Outcome> outcome = Optional.empty();
         while (outcome.isEmpty()) {
-            var record = new RecordedWrite();
-            cluster.leader().post(new ReplicaInput.Write(CommandCodec.encode(command), record));
-            cluster.runUntil("an answer to " + command, record::isComplete);
-            outcome = record.outcome();
+            outcome = cluster.write(command).outcome();
         }
         return outcome.get();
     }

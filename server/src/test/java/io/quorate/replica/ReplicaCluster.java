@@ -10,6 +10,7 @@ import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
+import io.quorate.core.engine.MembershipChange;
 import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.engine.RecoveredState;
 import io.quorate.replica.api.Outbox;
@@ -19,6 +20,7 @@ import io.quorate.replica.snapshot.SnapshotMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -53,6 +55,7 @@ final class ReplicaCluster {
     private final List<ReplicaMember> members = new ArrayList<>();
     private final List<InFlight> network = new ArrayList<>();
     private final List<InFlight> late = new ArrayList<>();
+    private final Set<NodeId> absent = new TreeSet<>();
     private Function<PeerMessage, Fate> fates = _ -> Fate.IN_TIME;
     private long nowNanos;
 
@@ -121,6 +124,13 @@ final class ReplicaCluster {
         return members;
     }
 
+    /** Names a node that may become a member, and never starts. Messages to it are lost. */
+    NodeId absentNode(String name) {
+        var id = new NodeId(name);
+        absent.add(id);
+        return id;
+    }
+
     /** One millisecond. */
     void step() {
         nowNanos += STEP_NANOS;
@@ -129,10 +139,9 @@ final class ReplicaCluster {
         network.addAll(late);
         late.clear();
         for (InFlight inFlight : arriving) {
-            for (ReplicaMember member : members) {
-                if (member.id().equals(inFlight.to()))
-                    member.post(new ReplicaInput.FromPeer(inFlight.from(), inFlight.message()));
-            }
+            if (absent.contains(inFlight.to())) continue;
+            member(inFlight.to())
+                    .post(new ReplicaInput.FromPeer(inFlight.from(), inFlight.message()));
         }
         for (ReplicaMember member : members) member.step(nowNanos);
     }
@@ -190,6 +199,22 @@ final class ReplicaCluster {
         return record;
     }
 
+    /** Submits a command to the leader, and steps until it answers. */
+    RecordedWrite write(Command command) {
+        var write = new RecordedWrite();
+        leader().post(new ReplicaInput.Write(CommandCodec.encode(command), write));
+        runUntil("an answer to " + command, write::isComplete);
+        return write;
+    }
+
+    /** Asks a member to change the membership, and steps until it answers. */
+    RecordedChange change(ReplicaMember member, MembershipChange change) {
+        var answer = new RecordedChange();
+        member.post(new ReplicaInput.Change(change, answer));
+        runUntil("an answer to " + change, answer::isComplete);
+        return answer;
+    }
+
     /** Writes through whoever leads until it is done. */
     void putUntilDone(String key, String value) {
         RecordedWrite written = put(leader(), key, value);
@@ -208,5 +233,9 @@ final class ReplicaCluster {
                                         .distinct()
                                         .count()
                                 == 1);
+    }
+
+    private ReplicaMember member(NodeId id) {
+        return members.stream().filter(member -> member.id().equals(id)).findFirst().orElseThrow();
     }
 }

@@ -262,23 +262,23 @@ abstract class ReplicaContract {
         var put = new Command.Put(Keyspaces.DEFAULT, Bytes.utf8("a"), Bytes.EMPTY);
 
         leader.liveStore().leaveFree(Store.DELETES_FREE_BYTES_MIN);
-        assertTrue(write(cluster, new Command.RegisterClient(1L << 40, Order.ANY)).isDone());
-        assertTrue(write(cluster, delete("a")).isDone());
-        assertTrue(write(cluster, txn(delete("b"))).isDone());
-        assertEquals(noSpace, write(cluster, txn(txn(put))).failure());
+        assertTrue(cluster.write(new Command.RegisterClient(1L << 40, Order.ANY)).isDone());
+        assertTrue(cluster.write(delete("a")).isDone());
+        assertTrue(cluster.write(txn(delete("b"))).isDone());
+        assertEquals(noSpace, cluster.write(txn(txn(put))).failure());
         assertEquals(
                 noSpace,
-                write(cluster, new Command.Once(1, 1, 1, CommandCodec.encode(put))).failure());
+                cluster.write(new Command.Once(1, 1, 1, CommandCodec.encode(put))).failure());
 
         leader.liveStore().leaveFree(Store.DELETES_FREE_BYTES_MIN - 1);
-        assertEquals(noSpace, write(cluster, delete("c")).failure());
-        assertTrue(write(cluster, new Command.DeleteKeyspace(7)).isDone());
+        assertEquals(noSpace, cluster.write(delete("c")).failure());
+        assertTrue(cluster.write(new Command.DeleteKeyspace(7)).isDone());
         assertEquals(
                 Optional.of(new Outcome.Compacted(5, 5)),
-                write(cluster, new Command.Compact(5)).outcome());
+                cluster.write(new Command.Compact(5)).outcome());
 
         leader.liveStore().leaveFree(0);
-        assertEquals(noSpace, write(cluster, new Command.Compact(5)).failure());
+        assertEquals(noSpace, cluster.write(new Command.Compact(5)).failure());
     }
 
     @Test
@@ -298,7 +298,7 @@ abstract class ReplicaContract {
     void renewalsOnAFullDiskNeitherKeepDeletesOutNorLetMoreIn() {
         ReplicaCluster cluster = cluster();
         cluster.putUntilDone("k", "v");
-        assertTrue(write(cluster, new Command.GrantLease(1, 1L << 40)).isDone());
+        assertTrue(cluster.write(new Command.GrantLease(1, 1L << 40)).isDone());
         ReplicaMember leader = cluster.leader();
         leader.post(new ReplicaInput.JournalSpace(false));
         leader.liveStore().leaveFree(Store.DELETES_FREE_BYTES_MIN);
@@ -332,7 +332,7 @@ abstract class ReplicaContract {
         BudgetShare others = cluster.leader().neighbour().leases();
         others.hold(others.capacity() - 1);
         var grant = new Command.GrantLease(0, 1L << 40);
-        assertTrue(write(cluster, grant).isDone());
+        assertTrue(cluster.write(grant).isDone());
         var timed =
                 new Command.Put(
                         Keyspaces.DEFAULT,
@@ -344,11 +344,11 @@ abstract class ReplicaContract {
         for (Command more : List.of(grant, timed, new Command.RegisterClient(1, Order.ANY))) {
             assertEquals(
                     Optional.of(new Failure.Overloaded("leases and clients of all groups")),
-                    write(cluster, more).failure());
+                    cluster.write(more).failure());
         }
-        assertTrue(write(cluster, new Command.KeepAliveLease(1)).isDone());
+        assertTrue(cluster.write(new Command.KeepAliveLease(1)).isDone());
         others.hold(0);
-        assertTrue(write(cluster, grant).isDone());
+        assertTrue(cluster.write(grant).isDone());
     }
 
     private static Command.Delete delete(String key) {
@@ -357,13 +357,6 @@ abstract class ReplicaContract {
 
     private static Command.Txn txn(Operation only) {
         return new Command.Txn(List.of(), List.of(only), List.of());
-    }
-
-    private static RecordedWrite write(ReplicaCluster cluster, Command command) {
-        var write = new RecordedWrite();
-        cluster.leader().post(new ReplicaInput.Write(CommandCodec.encode(command), write));
-        cluster.runUntil("an answer", write::isComplete);
-        return write;
     }
 
     @Test

@@ -8,7 +8,6 @@ import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingChange;
 import io.quorate.core.causal.RingSettings;
 import io.quorate.core.command.Command;
-import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.KeyspaceLimits;
 import io.quorate.core.command.Route;
@@ -16,7 +15,6 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.MembershipChange;
 import io.quorate.core.placement.Zones;
 import io.quorate.replica.api.Failure;
-import io.quorate.replica.api.ReplicaInput;
 
 import org.junit.jupiter.api.Test;
 
@@ -36,7 +34,9 @@ final class RestoredRingTest {
     @Test
     void noMemberIsAddedUntilTheRingHasReplicas() {
         GroupId ring = createRestoredRing();
-        var add = new MembershipChange.AddLearners(new TreeMap<>(Map.of(new NodeId("n4"), "")));
+        var add =
+                new MembershipChange.AddLearners(
+                        new TreeMap<>(Map.of(cluster.absentNode("n4"), "")));
         assertEquals(Optional.of(new Failure.ChangeInProgress()), change(add).failure());
 
         commit(new Command.ChangeRing(ring, new RingChange.Follow()));
@@ -70,16 +70,10 @@ final class RestoredRingTest {
     }
 
     private void commit(Command command) {
-        var write = new RecordedWrite();
-        cluster.leader().post(new ReplicaInput.Write(CommandCodec.encode(command), write));
-        cluster.runUntil("an answer", write::isComplete);
-        assertEquals(Optional.empty(), write.failure());
+        assertEquals(Optional.empty(), cluster.write(command).failure());
     }
 
     private RecordedChange change(MembershipChange change) {
-        var answer = new RecordedChange();
-        cluster.leader().post(new ReplicaInput.Change(change, answer));
-        cluster.runUntil("an answer", answer::isComplete);
-        return answer;
+        return cluster.change(cluster.leader(), change);
     }
 }
