@@ -46,9 +46,7 @@ public final class RocksBudget {
     private final AtomicReference<byte[]> spareBuffer = new AtomicReference<>();
     private final Executor thread;
     private final Set<RocksStore> awaitingCompaction = ConcurrentHashMap.newKeySet();
-    private final ScheduledThreadPoolExecutor compactionThread =
-            new ScheduledThreadPoolExecutor(
-                    1, Thread.ofPlatform().name("tidying").daemon().factory());
+    private final ScheduledThreadPoolExecutor compactionThread;
     private int checks;
 
     /** Exists while a store uses it. */
@@ -73,6 +71,15 @@ public final class RocksBudget {
      * @param thread does one check at a time, and may drop one while another waits
      */
     RocksBudget(RocksLimits limits, Executor thread) {
+        this(
+                limits,
+                thread,
+                new ScheduledThreadPoolExecutor(
+                        1, Thread.ofPlatform().name("tidying").daemon().factory()));
+    }
+
+    RocksBudget(RocksLimits limits, Executor thread, ScheduledThreadPoolExecutor compactionThread) {
+        this.compactionThread = compactionThread;
         this.limits = limits;
         this.files = new OpenFileLimits(limits.openFilesMax());
         this.thread = thread;

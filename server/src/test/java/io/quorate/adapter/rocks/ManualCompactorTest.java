@@ -26,6 +26,8 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -41,8 +43,17 @@ final class ManualCompactorTest {
     @TempDir private Path directory;
     private RocksStore store;
 
+    /** Without the thread that compacts by the clock: it would race with {@code compactNow}. */
     @BeforeEach
     void open() throws IOException {
+        var stopped = new ScheduledThreadPoolExecutor(1, new ThreadPoolExecutor.DiscardPolicy());
+        stopped.shutdown();
+        var budget = new RocksBudget(RocksLimits.DEFAULT, Runnable::run, stopped);
+        store = RocksOpener.open(directory, budget, StoreListener.NONE);
+    }
+
+    private void reopenWithCompactionThread() throws IOException {
+        store.close();
         store = RocksStore.open(directory);
     }
 
@@ -83,7 +94,8 @@ final class ManualCompactorTest {
     }
 
     @Test
-    void anIdleStoreGivesBackTheSpaceOfDeletedKeysAndTheirHistory() {
+    void anIdleStoreGivesBackTheSpaceOfDeletedKeysAndTheirHistory() throws IOException {
+        reopenWithCompactionThread();
         fill();
         removeAllButOne();
         awaitSpace();
@@ -93,7 +105,8 @@ final class ManualCompactorTest {
 
     /** As in a quorum keyspace, and after the deletion of a keyspace: no history is removed. */
     @Test
-    void deletesAloneGiveTheirSpaceBack() {
+    void deletesAloneGiveTheirSpaceBack() throws IOException {
+        reopenWithCompactionThread();
         fill(ColumnFamily.LATEST);
         for (int i = 1; i < VALUES; i++) {
             Bytes key = key(i);
@@ -111,8 +124,7 @@ final class ManualCompactorTest {
             write(batch -> batch.put(ColumnFamily.LATEST, key, key));
         }
         store.flush();
-        store.close();
-        store = RocksStore.open(directory);
+        reopenWithCompactionThread();
         awaitSpace();
         assertEquals(Optional.of(key(1)), store.get(ColumnFamily.LATEST, key(1)));
     }
@@ -174,7 +186,9 @@ final class ManualCompactorTest {
             store.compactNow();
             assertEquals(before, tableFiles());
         }
-        awaitSpace();
+        while (store.compactionStep() != ManualCompactor.Progress.DONE)
+            LockSupport.parkNanos(10_000_000);
+        assertTrue(store.bytes() < 3 << 20, store.bytes() + " bytes");
     }
 
     /** A quorum keyspace removes one range for each replica, behind the live rows of others. */
