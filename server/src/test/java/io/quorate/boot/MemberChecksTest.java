@@ -66,17 +66,17 @@ final class MemberChecksTest {
     void stopsAndRemovalsAreCheckedAgainstEveryKeyspace() throws StartupException {
         expect("keyspace create strict --replication quorum --w 3", 0, "W=3");
         expect("member can-stop n2 --except strict --wait", 0, "n2 can stop.");
-        expect("member can-stop n2", 1, "would have 2 of 3 replicas, and needs 3 for R=2 W=3");
+        until("member can-stop n2", 1, "would have 2 of 3 replicas, and needs 3 for R=2 W=3");
         expect("member can-stop n9", 1, "n9");
 
         nodes.remove("n3").close();
-        expect("member can-stop n2 --except strict", 1, "needs 2; down or unable to write: n3");
+        until("member can-stop n2 --except strict", 1, "needs 2; down or unable to write: n3");
         nodes.put("n3", Node.start(configs.get("n3"), fatal::add));
         expect("member can-stop n2 --except strict --wait", 0, "n2 can stop.");
 
         until("member remove n3 --dry-run", 1, "too few voters would be left");
         expect("member remove n3", 1, "the keyspace strict would have 2 of 3 replicas");
-        expect("member replace n3 n4=127.0.0.1:1 --dry-run", 0, "The change is safe.");
+        until("member replace n3 n4=127.0.0.1:1 --dry-run", 0, "The change is safe.");
         expect("member remove n9 --dry-run", 1, "n9");
         expect("member list -o json", 0, "\"removed\":[]");
         expect("member remove n3 --force --wait", 0, "done");

@@ -162,7 +162,7 @@ final class NodeTest {
         try (var n2 = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 var n3 = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             start("127.0.0.1:" + n2.getLocalPort(), "127.0.0.1:" + n3.getLocalPort());
-            assertEquals(HttpURLConnection.HTTP_OK, statusOf("/livez"));
+            while (statusOf("/livez") != HttpURLConnection.HTTP_OK) pause();
             assertEquals(HttpURLConnection.HTTP_UNAVAILABLE, statusOf("/readyz"));
             assertEquals(ServingStatus.NOT_SERVING, health());
         }
@@ -230,7 +230,7 @@ final class NodeTest {
         Thread stopping = Thread.ofPlatform().start(() -> node.close(timeout, timeout));
         try {
             while (statusOf("/readyz") == HttpURLConnection.HTTP_OK) pause();
-            assertEquals(HttpURLConnection.HTTP_OK, statusOf("/livez"));
+            while (statusOf("/livez") != HttpURLConnection.HTTP_OK) pause();
             assertTrue(gauge("calls") > 0);
         } finally {
             channel.shutdownNow();

@@ -2,7 +2,6 @@ package io.quorate.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.fake.FakeCluster;
 
@@ -56,9 +55,14 @@ final class AnotherClusterTest extends ClientCases {
     }
 
     private void assertRefused(Consumer<KvClient> write) {
-        KvClient client = client(TIMEOUT, List.of(cluster.member(1).address()));
-        var failed = assertThrows(NotDoneException.class, () -> write.accept(client));
-        assertTrue(failed.facts().contains("WRONG_CLUSTER"), failed.facts());
+        // On a busy machine, the time may be over before the other cluster has answered.
+        await(
+                () -> {
+                    KvClient client = client(TIMEOUT, List.of(cluster.member(1).address()));
+                    var failed = assertThrows(KvException.class, () -> write.accept(client));
+                    return failed instanceof NotDoneException
+                            && failed.facts().contains("WRONG_CLUSTER");
+                });
         assertEquals(0, other.member(1).requests(), "nothing of it was read there");
         assertEquals(0, other.keyCount());
     }

@@ -106,12 +106,16 @@ final class CallbacksTest extends ClientCases {
 
     @Test
     void aStageThatBlocksHoldsUpNoCallAndNoTimeOut() throws Exception {
-        KvClient client = client(Duration.ofMillis(300), cluster.addresses());
+        KvClient client = client();
         var release = new CountDownLatch(1);
+        var gate = new CompletableFuture<Void>();
+        client.execute(gate::join); // or the stage may run on this thread
         var blocked = client.getAsync(KEY).thenRun(() -> await(release));
+        gate.complete(null);
         client.put(KEY, VALUE);
         cluster.close();
-        assertThrows(KvException.class, () -> client.put(KEY, VALUE));
+        KvClient hasty = withTimeout(client, Duration.ofMillis(300));
+        assertThrows(KvException.class, () -> hasty.put(KEY, VALUE));
         assertFalse(blocked.isDone());
         release.countDown();
         ended(blocked);

@@ -77,6 +77,11 @@ abstract class ClientCases {
         }
     }
 
+    /** Over the same connections, so that only the call under test has a short deadline. */
+    static KvClient withTimeout(KvClient client, Duration timeout) {
+        return client.with(client.options().withTimeout(timeout));
+    }
+
     static Outcome outcomeOf(CompletableFuture<?> future) throws InterruptedException {
         try {
             future.get();

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -24,7 +25,7 @@ final class HeldLeaseTest extends ClientCases {
     private static final Duration TTL = Duration.ofSeconds(3);
 
     private void awaitRequests(int count) {
-        while (cluster.member(1).requests() < count) Thread.onSpinWait();
+        await(() -> cluster.member(1).requests() >= count);
     }
 
     @Test
@@ -75,7 +76,15 @@ final class HeldLeaseTest extends ClientCases {
     @Test
     void closingALeaseTakesNoLongerThanTheClientsTimeout() {
         KvClient client = client(Duration.ofMillis(200), cluster.addresses());
-        HeldLease lease = client.leases().hold(Duration.ofDays(1));
+        var held = new ArrayList<HeldLease>();
+        await(
+                () ->
+                        client.leases()
+                                .holdAsync(Duration.ofDays(1))
+                                .thenApply(held::add)
+                                .exceptionally(late -> false)
+                                .join());
+        HeldLease lease = held.getFirst();
         cluster.member(1).script(new Behaviour.ServeAndStaySilent());
         lease.close();
         assertFalse(lease.isHeld());

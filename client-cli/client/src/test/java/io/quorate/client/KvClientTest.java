@@ -119,10 +119,11 @@ final class KvClientTest extends ClientCases {
 
     @Test
     void aWriteThatStaysUnansweredIsUnknownAtItsDeadline() {
-        KvClient client = client(Duration.ofMillis(300), cluster.addresses());
+        KvClient client = client();
         client.get(KEY);
         cluster.member(1).script(new Behaviour.ServeAndStaySilent());
-        var failed = assertThrows(OutcomeUnknownException.class, () -> client.put(KEY, VALUE));
+        KvClient hasty = withTimeout(client, Duration.ofMillis(300));
+        var failed = assertThrows(OutcomeUnknownException.class, () -> hasty.put(KEY, VALUE));
         assertEquals(Reason.DEADLINE_PASSED, failed.reason());
     }
 

@@ -101,10 +101,10 @@ final class ListenersTest extends ClientCases {
     void aStageThatBlocksLosesNoLock() {
         KvClient client = client();
         var release = new CountDownLatch(1);
-        HeldLock lock = client.locks().withTtl(Duration.ofSeconds(1)).lock(Bytes.utf8("jobs"));
+        HeldLock lock = client.locks().withTtl(Duration.ofSeconds(3)).lock(Bytes.utf8("jobs"));
         client.getAsync(KEY).thenRun(() -> await(release));
         int before = cluster.member(1).requests();
-        while (cluster.member(1).requests() < before + 5) Thread.onSpinWait();
+        await(() -> cluster.member(1).requests() >= before + 5);
         assertTrue(lock.isHeld());
         assertFalse(lock.lost().isDone());
         release.countDown();

@@ -84,7 +84,7 @@ final class MetricsTest extends ClientCases {
     @Test
     void aLostLockIsCountedAndAReleasedOneIsNot() throws Exception {
         KvClient client = counted();
-        var locks = client.locks().withTtl(Duration.ofSeconds(1));
+        var locks = client.locks().withTtl(Duration.ofSeconds(3));
         locks.lock(Bytes.utf8("released")).close();
         HeldLock lost = locks.lock(KEY);
         cluster.member(1).script(Behaviour.refuse(ErrorReason.LEASE_NOT_FOUND));

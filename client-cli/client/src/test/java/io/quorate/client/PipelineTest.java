@@ -89,9 +89,10 @@ final class PipelineTest extends ClientCases {
 
     @Test
     void anOperationTimesOutAndThePipelineContinues() throws InterruptedException {
+        KvClient client = client();
+        client.put(KEY, VALUE);
         cluster.member(1).script(new Behaviour.ServeAndStaySilent());
-        var client = client(Duration.ofMillis(300), cluster.addresses());
-        try (var pipeline = client.pipeline()) {
+        try (var pipeline = withTimeout(client, Duration.ofSeconds(1)).pipeline()) {
             assertEquals(Outcome.UNKNOWN, outcomeOf(pipeline.put(KEY, VALUE)));
         }
         try (var another = client.pipeline()) {
