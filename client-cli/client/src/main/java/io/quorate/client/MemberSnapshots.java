@@ -67,7 +67,7 @@ public final class MemberSnapshots {
         RequestOptions alone =
                 client.options()
                         .withKeyspace(keyspace)
-                        .withQuorum(QuorumOptions.DEFAULT.withR(1).withBackgroundRepair())
+                        .withBackupQuorum(1)
                         .withConsistency(Consistency.session(seen, EnumSet.allOf(Guarantee.class)));
         var context = alone.inRing(System.nanoTime() + alone.timeoutNanos());
         // A replica compares the session with all that it has, whatever the key is.

@@ -131,6 +131,15 @@ public final class RequestOptions {
         return with(QuorumWire.options(options));
     }
 
+    /**
+     * The same for the reads of a backup, from R replicas of a quorum keyspace. A session's token
+     * then gains just the writes that those replicas have, for {@link MemberSnapshots#holds}.
+     */
+    public RequestOptions withBackupQuorum(int r) {
+        var unconfirmed = QuorumWire.options(QuorumOptions.DEFAULT.withR(r).withBackgroundRepair());
+        return with(unconfirmed.toBuilder().setForBackup(true).build());
+    }
+
     /** The same for a write that replaces what an earlier response knew. */
     RequestOptions replacing(KeyContext seen) {
         return with(context.getQuorum().toBuilder().setContext(seen.sealed().byteString()).build());

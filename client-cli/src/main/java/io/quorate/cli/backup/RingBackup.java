@@ -5,7 +5,6 @@ import io.quorate.client.Bytes;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.MemberSnapshots;
-import io.quorate.client.QuorumOptions;
 import io.quorate.client.RangePages;
 import io.quorate.client.RangeQuery;
 import io.quorate.client.Ring;
@@ -87,7 +86,7 @@ final class RingBackup {
         String cause =
                 acknowledged.isEmpty()
                         ? "too few replicas of the keyspace '%s' answer"
-                        : "the rows of the keyspace '%s' need writes that no live replica has";
+                        : "no single replica of the keyspace '%s' has all its writes";
         return cause.formatted(keyspace)
                 + failures.stream().map(why -> "; " + why).collect(Collectors.joining());
     }
@@ -112,9 +111,8 @@ final class RingBackup {
 
     private Optional<Token> readAll(int r, Duration timeout) {
         failures.clear();
-        var unconfirmed = QuorumOptions.DEFAULT.withR(r).withBackgroundRepair();
         Session session =
-                group.with(group.options().withQuorum(unconfirmed).withTimeout(timeout))
+                group.with(group.options().withBackupQuorum(r).withTimeout(timeout))
                         .keyspace(keyspace)
                         .session();
         try (RangePages pages = session.pages(ALL)) {

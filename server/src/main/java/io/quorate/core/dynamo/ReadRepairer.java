@@ -33,6 +33,7 @@ final class ReadRepairer {
     private final SortedMap<NodeId, RowPage> pages;
     private final DotSet lost;
     private final int copiesNeeded;
+    private final boolean isForBackup;
     private final List<RingReply.Item> items = new ArrayList<>();
     private final List<RingReply.Repaired> repairs = new ArrayList<>();
     private Optional<Bytes> next = Optional.empty();
@@ -59,7 +60,9 @@ final class ReadRepairer {
                 repair == RingRequest.RepairMode.CONFIRMED
                         && callContext.quorum() >= RingSettings.majority(copies);
         this.copiesNeeded = confirms ? copies - callContext.quorum() + 1 : 0;
-        for (RowPage page : pages.values()) seen = seen.with(page.seen().base());
+        this.isForBackup = repair == RingRequest.RepairMode.BACKGROUND_FOR_BACKUP;
+        for (RowPage page : pages.values())
+            seen = seen.with(isForBackup ? page.seen() : page.seen().base());
     }
 
     void completeGet(Bytes key) {
@@ -87,7 +90,12 @@ final class ReadRepairer {
     private Row merged(Bytes key) {
         Row merged = Row.NONE;
         for (RowPage page : pages.values()) merged = merged.merge(page.filled(key));
-        seen = seen.with(merged.context());
+        // Only the context tells of a delete whose tombstone was pruned.
+        boolean isPruned =
+                merged.siblings().isEmpty()
+                        && pages.values().stream()
+                                .anyMatch(page -> !page.filled(key).values().isEmpty());
+        seen = seen.with(isForBackup && !isPruned ? merged.dots() : merged.context());
         return LastWriterWins.withoutDeleted(ctx.ring(), merged);
     }
 
@@ -141,9 +149,15 @@ final class ReadRepairer {
         countDown();
     }
 
+    /** A gap may be a write that only a dead replica has. Filled gaps keep a token small. */
+    private DotSet floor() {
+        int runs = callContext.session().read().with(seen).runCount();
+        return isForBackup && runs <= ctx.limits.gapsMax() ? seen : seen.gapless();
+    }
+
     private void countDown() {
         if (--pending > 0) return;
-        RingSession session = callContext.session().withRead(seen.gapless().without(lost));
+        RingSession session = callContext.session().withRead(floor().without(lost));
         var found = new RingReply.Found(items, next, List.copyOf(pages.keySet()), repairs, session);
         callContext.complete(isConfirmed ? found : RingRefusals.NOT_CONFIRMED);
     }

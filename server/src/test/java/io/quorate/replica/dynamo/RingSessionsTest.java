@@ -11,6 +11,7 @@ import io.quorate.core.dynamo.api.RingReply;
 import io.quorate.core.dynamo.api.RingRequest;
 import io.quorate.core.dynamo.api.RingSession;
 import io.quorate.core.dynamo.api.RingSession.Guarantee;
+import io.quorate.replica.dynamo.sim.RingNode;
 
 import org.junit.jupiter.api.Test;
 
@@ -81,6 +82,54 @@ class RingSessionsTest extends RingFixture {
         assertAllConvergeTo("milk");
         put(a, 3, "tea");
         assertRefused(RingReply.Reason.FUTURE_FLOOR, tryGet(b, 1));
+    }
+
+    /** The row's context names a write of another key, which only the cut-off replica has. */
+    @Test
+    void aBackupDemandsNoWriteThatOnlyADeadReplicaHas() {
+        cluster.cutOff(a);
+        putKeys(a, 1, "unshared");
+        Bytes context = context(a, 1);
+        put(b, 2, "milk", context);
+        beginSession(Guarantee.MONOTONIC_READS);
+        found(readForBackup(b, 2));
+        found(readForBackup(c, 1));
+        get(b, 2);
+        assertRefused(RingReply.Reason.BEHIND, tryGet(c, 1));
+    }
+
+    /** The acknowledged write lies behind a gap in the clocks, and is not among the rows read. */
+    @Test
+    void aBackupDemandsEveryWriteThatItsReplicasHave() {
+        lose(RingMessage.Merge.class, RingMessage.Pull.class, RingMessage.KeepHint.class);
+        putKeys(a, 1, "unshared");
+        Bytes acknowledged = Bytes.utf8("acknowledged");
+        cluster.loss =
+                (_, to, message) ->
+                        message instanceof RingMessage.Pull
+                                || message instanceof RingMessage.KeepHint
+                                || (message instanceof RingMessage.Merge merge
+                                        && !(to == b && merge.key().equals(acknowledged)));
+        putKeys(a, 2, "acknowledged");
+        beginSession(Guarantee.MONOTONIC_READS);
+        cluster.loss =
+                (from, to, message) ->
+                        from == a
+                                || to == a
+                                || message instanceof RingMessage.Pull
+                                || (message instanceof RingMessage.Fetch && from != to);
+        found(readForBackup(b, 1));
+        assertEquals(1, session.read().without(session.read().base()).size());
+        assertRefused(RingReply.Reason.BEHIND, readForBackup(c, 1));
+        cluster.cutOff(a);
+        settle();
+        cluster.cutOff(c);
+        found(readForBackup(c, 1));
+    }
+
+    private RingReply readForBackup(RingNode at, int r) {
+        var mode = RingRequest.RepairMode.BACKGROUND_FOR_BACKUP;
+        return call(at, new RingRequest.Get(CART, mode, options(r)));
     }
 
     @Test

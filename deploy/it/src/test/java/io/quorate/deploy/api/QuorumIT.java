@@ -35,6 +35,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Quorum keyspaces on real processes. The tests share one cluster, and the last one changes it. */
@@ -224,8 +225,32 @@ class QuorumIT {
         cluster.node("n1").await(TIMEOUT, "serves the clients", () -> run.soFar() >= enough);
     }
 
+    /** The context of the put names a write of another key, which only n3 has. */
     @Test
     @Order(5)
+    void aBackupDoesNotWaitForAWriteThatOnlyADeadReplicaHas() {
+        create("gap", QuorumSettings.of(3, 2, 2));
+        network.partition("n3", List.of("n1", "n2"));
+        String alone = " --keyspace gap --endpoints " + cluster.node("n3").clientAddress();
+        String others = " --keyspace gap --endpoints " + cluster.node("n1").clientAddress();
+        assertTrue(kvctl("put --w 1 unshared a" + alone).startsWith("stored"));
+        Matcher context = Pattern.compile(VARYING).matcher(kvctl("put --w 1 -o json k b" + alone));
+        assertTrue(context.find());
+        assertTrue(kvctl("put --seen " + context.group() + " k c" + others).startsWith("stored"));
+        cluster.node("n3").kill();
+        cluster.node("n3").awaitEnd();
+        try {
+            cluster.awaitLeader();
+            cluster.kvctl(0, "snapshot", "save", "--up-to-date", directory + "/gap.qs");
+        } finally {
+            network.heal();
+            network.start(cluster.node("n3"));
+            cluster.node("n3").awaitReady();
+        }
+    }
+
+    @Test
+    @Order(6)
     void aReplacedMemberTransfersItsOnlyCopyAndABackupBringsItIntoANewCluster() {
         String old = create("single", QuorumSettings.of(1, 1, 1)).getFirst();
         create("triple", QuorumSettings.of(3, 1, 3));

@@ -29,10 +29,12 @@ public final class PartitionableCluster implements AutoCloseable {
 
     /** Starts all nodes, and waits until each is ready. */
     public void start() {
-        for (KvdProcess node : cluster.nodes()) {
-            node.start(members.toString(), "--advertise-peer", proxies.get(node.id()).address());
-        }
+        cluster.nodes().forEach(this::start);
         cluster.nodes().forEach(KvdProcess::awaitReady);
+    }
+
+    public void start(KvdProcess node) {
+        node.start(members.toString(), "--advertise-peer", proxies.get(node.id()).address());
     }
 
     /** Cuts the links between one node and others, and heals all other links. */

@@ -20,6 +20,7 @@ record RingRequestOptions(
         RequestContext context, Optional<SessionTokenState> token, RingRequest.Options terms) {
 
     RingRequest.RepairMode repair() {
+        if (context.getQuorum().getForBackup()) return RingRequest.RepairMode.BACKGROUND_FOR_BACKUP;
         return context.getQuorum().getBackgroundRepair()
                 ? RingRequest.RepairMode.BACKGROUND
                 : RingRequest.RepairMode.CONFIRMED;

@@ -35,7 +35,9 @@ public sealed interface RingRequest {
         /** If R is a majority: once every later read of R replicas must find what it shows. */
         CONFIRMED,
         /** As soon as R replicas have answered. */
-        BACKGROUND
+        BACKGROUND,
+        /** As soon. The session gains only writes that those replicas have, and keeps the gaps. */
+        BACKGROUND_FOR_BACKUP
     }
 
     /** What counts toward W. */
