@@ -7,14 +7,10 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorate.adapter.grpc.call.GrpcErrors;
-import io.quorate.core.dynamo.api.ReplicaCondition;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.MaintenanceGrpc;
 
-/**
- * Refuses a snapshot of a ring at a member that is not a serving replica. Its store would pass for
- * the keyspace, and may be empty. On the loop.
- */
+/** Refuses a snapshot of a ring at a member that is not a serving replica. On the loop. */
 public final class SnapshotReplicaCheck implements ServerInterceptor {
 
     private static final String TAKE = MaintenanceGrpc.getTakeSnapshotMethod().getFullMethodName();
@@ -29,7 +25,7 @@ public final class SnapshotReplicaCheck implements ServerInterceptor {
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         boolean takes = call.getMethodDescriptor().getFullMethodName().equals(TAKE);
-        if (!takes || ring.status().get().condition() == ReplicaCondition.SERVING) {
+        if (!takes || ring.status().get().condition().givesSnapshots()) {
             return next.startCall(call, headers);
         }
         StatusRuntimeException refusal =

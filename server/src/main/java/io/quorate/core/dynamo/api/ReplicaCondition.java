@@ -11,5 +11,10 @@ public enum ReplicaCondition {
     /** A former replica, which only hands off its rows. */
     LEAVING,
     /** No replica. It forwards requests, and stores hints. */
-    OUTSIDE
+    OUTSIDE;
+
+    /** The store of any other member would pass for the keyspace in a backup, and may be empty. */
+    public boolean givesSnapshots() {
+        return this == SERVING;
+    }
 }
