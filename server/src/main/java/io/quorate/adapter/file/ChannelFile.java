@@ -56,6 +56,7 @@ final class ChannelFile implements DiskFile {
         return read;
     }
 
+    /** The fsync of the write-ahead log, and of any other file: {@code fdatasync} on Linux. */
     @Override
     public void sync() throws IOException {
         channel.force(false);

@@ -66,7 +66,7 @@ public record SimulatedBackup(
                                     host ->
                                             home.ring().isEmpty()
                                                     ? isHealthy(host, id)
-                                                    : groups.ring(id).node(host).serves())
+                                                    : groups.ring(id).node(host).givesSnapshots())
                             .findFirst();
             if (source.isEmpty()) return Optional.empty();
             sources.put(id, source.get());
@@ -84,6 +84,7 @@ public record SimulatedBackup(
             } else {
                 SimulatedRing.Node node = groups.ring(id).node(source.getValue());
                 part = part(node.store(), StateKind.RING);
+                groups.ring(id).checks().saved(node);
                 ringWrites.put(id, groups.ring(id).checks().writesIn(node));
             }
             if (part.isEmpty()) return Optional.empty();

@@ -216,6 +216,12 @@ public final class CheckedRing extends RingView<RingMember> {
             requireComplete(node);
     }
 
+    /** A backup takes a node's store. Only a node that has missed a new ring may lag far. */
+    public void saved(RingMember node) {
+        if (node.status().ring().equals(ring) && nodes.stream().noneMatch(each -> each.hasLostData))
+            requireComplete(node);
+    }
+
     /** The first replicas of a restored ring have the whole backup, and so wait for nobody. */
     private void requireNoWait(RingMember node) {
         RingMetadata metadata = node.rows().metadata().orElseThrow();

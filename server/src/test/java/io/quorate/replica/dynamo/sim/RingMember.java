@@ -67,6 +67,10 @@ public abstract class RingMember {
         return replica().isPresent() && status().condition() == ReplicaCondition.SERVING;
     }
 
+    public final boolean givesSnapshots() {
+        return replica().isPresent() && status().condition().givesSnapshots();
+    }
+
     public final long count(RingStatus.Count what) {
         return status().counts().get(what);
     }

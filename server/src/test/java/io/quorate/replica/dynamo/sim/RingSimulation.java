@@ -103,6 +103,7 @@ final class RingSimulation {
                         OptionalInt.empty());
         for (int i = 0; i < CLIENTS; i++)
             new RingClient(cluster, oracle, count, load).beginSession();
+        new BackupClient(cluster, oracle, count, load).scheduleNext();
         var faults = new RingFaults(cluster, oracle, count);
         faults.scheduleNext();
         passWhileQuorumsMeet(FAULTY_MILLIS);

@@ -45,6 +45,7 @@ class RingSimulationTest {
                         .toList();
         assertEquals(List.of(), neverMet);
         assertTrue(tally.get("Done") > 30L * SEEDS && tally.get("Found") > 30L * SEEDS);
+        assertTrue(tally.get("Backup") > SEEDS);
     }
 
     @Test
