@@ -9,6 +9,7 @@ import io.quorate.client.core.Floors;
 import io.quorate.fake.RequestRecorder;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,7 @@ import java.util.TreeSet;
  * of today. So every command, with every option that all commands inherit, either does something
  * else than without it or refuses it. What it does is what members are sent and what it prints.
  */
+@Tag("slow")
 final class UnusedOptionsTest {
 
     /**

@@ -15,6 +15,7 @@ import io.quorate.v1.StatusRequest;
 import io.quorate.v1.StatusResponse;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ import java.util.stream.Stream;
 
 /** Three whole nodes. Another program has the UDP port of n3. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 final class SwimWiringTest {
 
     private static final long LOOK_NANOS = 100_000_000;

@@ -11,6 +11,7 @@ import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.digest.DigestLimits;
 import io.quorate.replica.snapshot.SnapshotEvent;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -21,6 +22,7 @@ import java.util.Optional;
  * Two members of three differ, and the third needs a snapshot. Whoever sends it wins, so only the
  * operator may say who does.
  */
+@Tag("slow")
 final class DivergenceResolverTest {
 
     private static final DigestLimits COMPARING = new DigestLimits(200_000_000, 0, 0);

@@ -9,6 +9,7 @@ import io.quorate.fake.Behaviour;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.OperationOutcome;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -21,6 +22,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /** A client with one address leaves a member that cannot work by a new connection. */
 @Timeout(60)
+@Tag("slow")
 final class BalancedAddressTest extends ClientCases {
 
     private KvClient through(Balancer balancer) {
