@@ -22,7 +22,7 @@ import io.quorate.core.paxos.offender.ReadsCommands;
 import io.quorate.core.paxos.offender.SeesAnotherProtocol;
 import io.quorate.core.store.offender.SeesCommands;
 import io.quorate.replica.offender.NamesAnEngine;
-import io.quorate.replica.offender.SeesBootFromRing2;
+import io.quorate.replica.offender.SeesBootFromReplica;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -84,7 +84,7 @@ final class ArchitectureRules {
                                 .should()
                                 .dependOnClassesThat()
                                 .resideInAnyPackage(ADAPTER, BOOT),
-                        SeesBootFromRing2.class),
+                        SeesBootFromReplica.class),
                 ArchitectureRule.of(
                         "core and replica are deterministic and know no library",
                         classes()

@@ -44,7 +44,7 @@ class FullDiskTest {
 
     /** What the page says to do. */
     private static final Pattern COMMANDS =
-            Pattern.compile("### Make room\n.*?```sh\n(.*?)```", Pattern.DOTALL);
+            Pattern.compile("### Free space\n.*?```sh\n(.*?)```", Pattern.DOTALL);
 
     private static final ByteString VALUE = ByteString.copyFrom(new byte[1 << 20]);
 

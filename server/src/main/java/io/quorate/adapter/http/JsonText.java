@@ -2,7 +2,7 @@ package io.quorate.adapter.http;
 
 import java.util.Locale;
 
-/** Writes one JSON value, field by field, in the order of the calls. */
+/** Writes one JSON value, field by field. It spares the server a JSON library. */
 public final class JsonText {
 
     private final StringBuilder text = new StringBuilder();
