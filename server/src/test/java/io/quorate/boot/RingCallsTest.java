@@ -244,6 +244,24 @@ final class RingCallsTest {
         assertEquals(List.of(B), latest.siblings(KEY).values());
     }
 
+    @Test
+    void aResolveMergesAgainIfOthersFillTheKeyMeanwhile() {
+        Bytes large = Bytes.wrap(new byte[1 << 20]);
+        List<Integer> merged = new ArrayList<>();
+        carts.put(KEY, A);
+        carts.resolve(
+                KEY,
+                values -> {
+                    if (merged.isEmpty()) {
+                        for (int i = 0; i < 5; i++) carts.put(KEY, large);
+                    }
+                    merged.add(values.size());
+                    return large;
+                });
+        assertEquals(List.of(1, 6), merged);
+        assertEquals(1, carts.siblings(KEY).values().size());
+    }
+
     /** The node has the smallest segments, whose batches are smaller than this row. */
     @Test
     void theLargestSiblingsPassTheJournalAndReachTheClient() {

@@ -1,7 +1,9 @@
 package io.quorate.client;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** The operations on keys, which a {@link KvClient} and its {@link Session}s offer. */
 public sealed interface Kv permits KvClient, Session {
@@ -65,6 +67,16 @@ public sealed interface Kv permits KvClient, Session {
 
     /** Reads all values of a key. */
     CompletableFuture<Siblings> siblingsAsync(Bytes key);
+
+    /**
+     * Reads all values of a key in a quorum keyspace, and stores their merge in their place. If
+     * other writers fill the key with siblings meanwhile, it reads and merges again, until the
+     * timeout is over.
+     *
+     * @param merge gets no value, one, or several. It may be called more than once
+     * @throws KvException if the operation failed or its outcome is unknown
+     */
+    PutResult resolve(Bytes key, Function<List<Bytes>, Bytes> merge);
 
     /**
      * Reads one key.

@@ -123,6 +123,11 @@ public final class KvClient implements Kv, AutoCloseable {
     }
 
     @Override
+    public PutResult resolve(Bytes key, Function<List<Bytes>, Bytes> merge) {
+        return SiblingResolver.resolve(this, key, merge, options.timeoutNanos());
+    }
+
+    @Override
     public Siblings siblings(Bytes key) {
         return await(future -> calls.siblings(key, future));
     }

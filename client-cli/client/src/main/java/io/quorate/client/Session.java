@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -251,6 +252,11 @@ public final class Session implements Kv {
     @Override
     public CompletableFuture<GetResult> getAsync(Bytes key) {
         return client.userFuture(keyed(key, this::read, (calls, end) -> calls.get(key, end)));
+    }
+
+    @Override
+    public PutResult resolve(Bytes key, Function<List<Bytes>, Bytes> merge) {
+        return SiblingResolver.resolve(this, key, merge, client.options().timeoutNanos());
     }
 
     @Override

@@ -8,11 +8,8 @@ import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Streams;
 import io.quorate.client.Bytes;
 import io.quorate.client.Header;
-import io.quorate.client.KeyContext;
 import io.quorate.client.Kv;
-import io.quorate.client.NotDoneException;
 import io.quorate.client.QuorumOptions;
-import io.quorate.client.core.Reason;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -60,22 +57,9 @@ public final class ResolveCommand extends KvCommand {
         Header stored =
                 seen.context()
                         .map(replaced -> store.put(bytes(key), merged, replaced).header())
-                        .orElseGet(() -> replaceAll(store, merged));
+                        .orElseGet(() -> store.resolve(bytes(key), _ -> merged).header());
         if (wantsJson()) streams.line(new Json().object().header(stored).end().toString());
         else streams.line("stored" + HeaderFormatter.ofWrite(stored));
         return ExitCode.DONE;
-    }
-
-    /** Other writers may fill the key between the read and the write. Then it reads again. */
-    private Header replaceAll(Kv store, Bytes merged) {
-        long end = System.nanoTime() + globals().timeout().toNanos();
-        while (true) {
-            KeyContext replaced = store.siblings(bytes(key)).context();
-            try {
-                return store.put(bytes(key), merged, replaced).header();
-            } catch (NotDoneException why) {
-                if (why.reason() != Reason.SIBLINGS_FULL || System.nanoTime() - end >= 0) throw why;
-            }
-        }
     }
 }

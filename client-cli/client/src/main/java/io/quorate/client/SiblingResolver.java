@@ -1,0 +1,26 @@
+package io.quorate.client;
+
+import io.quorate.client.core.Reason;
+
+import java.util.List;
+import java.util.function.Function;
+
+/** The read, merge and write of {@link Kv#resolve}. */
+final class SiblingResolver {
+
+    private SiblingResolver() {}
+
+    static PutResult resolve(
+            Kv store, Bytes key, Function<List<Bytes>, Bytes> merge, long timeoutNanos) {
+        long end = System.nanoTime() + timeoutNanos;
+        while (true) {
+            Siblings found = store.siblings(key);
+            Bytes merged = merge.apply(found.values());
+            try {
+                return store.put(key, merged, found.context());
+            } catch (NotDoneException why) {
+                if (why.reason() != Reason.SIBLINGS_FULL || System.nanoTime() - end >= 0) throw why;
+            }
+        }
+    }
+}
