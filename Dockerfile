@@ -29,6 +29,7 @@ RUN ln -s /opt/quorate/bin/kvd /opt/quorate/bin/kvctl /opt/quorate/bin/kvd-ready
 # Other containers reach this one by its name, so the node listens on all interfaces. When you start a
 # container, set KVD_ID, and either KVD_INITIAL_CLUSTER or both KVD_JOIN and KVD_ADVERTISE_PEER. The
 # last is the node's address in `kvctl member add`; without it the node announces 127.0.0.1.
+# Also set KVD_HISTORY_KEEP=24h, or old values fill the volume in the end.
 ENV KVD_DATA_DIR=/var/lib/quorate \
     KVD_CLIENT_LISTEN=0.0.0.0:7101 \
     KVD_PEER_LISTEN=0.0.0.0:7201 \

@@ -159,6 +159,7 @@ final class KvctlTest {
         KvctlRun put = kvctl("put", "a", "b");
         assertEquals(4, put.code());
         assertTrue(put.err().contains("the outcome of the put is unknown"), put.err());
+        assertTrue(put.err().contains("A read cannot rule that out"), put.err());
     }
 
     @Test

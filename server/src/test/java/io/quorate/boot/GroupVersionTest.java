@@ -34,7 +34,7 @@ final class GroupVersionTest {
             throws StartupException {
         List<Throwable> fatal = new CopyOnWriteArrayList<>();
         List<KvdConfig> three =
-                NodeFlags.ofThree(directory).stream().map(GroupVersionTest::config).toList();
+                NodeFlags.ofCluster(directory, 3).stream().map(GroupVersionTest::config).toList();
         try (var _ = Node.start(three.get(0), fatal::add);
                 var _ = Node.start(three.get(1), fatal::add);
                 var client = KvClient.of(three.get(0).addresses().clientListen().toString())) {

@@ -1,10 +1,15 @@
 package io.quorate.boot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.boot.config.KvdCommandLine;
 import io.quorate.boot.exit.ExitCode;
+import io.quorate.client.Bytes;
+import io.quorate.client.KvClient;
+import io.quorate.client.RequestOptions;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -16,8 +21,10 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** The process of a node, and how it ends. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -27,6 +34,7 @@ final class MainTest {
     private static final String STARTED = "leader=n1";
 
     @TempDir Path directory;
+    private List<String> flags;
     private Process process;
 
     /** A node whose disk fails as soon as it runs. */
@@ -43,11 +51,27 @@ final class MainTest {
         }
     }
 
+    /** A node whose standard error is a full pipe. */
+    static final class Unread {
+
+        private Unread() {}
+
+        public static void main(String[] arguments) {
+            byte[] moreThanAPipe = new byte[4 << 20];
+            Thread.ofPlatform().daemon().start(() -> System.err.writeBytes(moreThanAPipe));
+            Main.main(arguments);
+        }
+    }
+
     private BufferedReader start(Class<?> main) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        // As in bin/kvd. Without these, the JVM itself warns on standard error.
+        command.add("--enable-native-access=ALL-UNNAMED");
+        command.add("--sun-misc-unsafe-memory-access=allow");
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
-        command.addAll(NodeFlags.of(directory));
+        flags = NodeFlags.of(directory);
+        command.addAll(flags);
         process = new ProcessBuilder(command).redirectErrorStream(true).start();
         return process.inputReader(UTF_8);
     }
@@ -70,6 +94,23 @@ final class MainTest {
         process.toHandle().destroy();
         String rest = output.readAllAsString();
         assertEquals(ExitCode.DONE.code(), process.waitFor(), rest);
+    }
+
+    @Test
+    void aNodeWhoseLogIsNotReadIsElectedAndWrites() throws IOException {
+        start(Unread.class);
+        var run =
+                assertInstanceOf(
+                        KvdCommandLine.Action.Run.class, KvdCommandLine.read(flags, Map.of()));
+        try (var client =
+                KvClient.builder()
+                        .endpoints(List.of(run.config().addresses().clientListen().toString()))
+                        .options(RequestOptions.defaults().withTimeout(Duration.ofSeconds(50)))
+                        .build()) {
+            Bytes key = Bytes.utf8("k");
+            client.exactlyOnce().put(key, key);
+            assertEquals(key, client.get(key).kv().orElseThrow().value());
+        }
     }
 
     @Test

@@ -11,7 +11,6 @@ import io.quorate.cli.Kvctl;
 import io.quorate.cli.output.Streams;
 
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -30,7 +29,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** An operator stops and removes members of three whole nodes, with the address of one. */
+/** An operator stops and removes members of whole nodes, with the address of one. */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 final class MemberChecksTest {
@@ -42,9 +41,10 @@ final class MemberChecksTest {
     private final Map<String, Node> nodes = new TreeMap<>();
     private String entrance = "n1";
 
-    @BeforeEach
-    void start(@TempDir Path directory) throws StartupException {
-        for (List<String> flags : NodeFlags.ofThree(directory)) {
+    @TempDir private Path directory;
+
+    private void start(int size) throws StartupException {
+        for (List<String> flags : NodeFlags.ofCluster(directory, size)) {
             var config =
                     assertInstanceOf(
                                     KvdCommandLine.Action.Run.class,
@@ -64,6 +64,7 @@ final class MemberChecksTest {
 
     @Test
     void stopsAndRemovalsAreCheckedAgainstEveryKeyspace() throws StartupException {
+        start(3);
         expect("keyspace create strict --replication quorum --w 3", 0, "W=3");
         expect("member can-stop n2 --except strict --wait", 0, "n2 can stop.");
         until("member can-stop n2", 1, "would have 2 of 3 replicas, and needs 3 for R=2 W=3");
@@ -82,8 +83,26 @@ final class MemberChecksTest {
         expect("member remove n3 --force --wait", 0, "done");
     }
 
+    /** With a write quorum of two, an election needs four of five voters. */
     @Test
-    void aRingSaysWhomItWaitsForUntilTheOperatorGivesThatReplicaUp() {
+    void aGroupThatCannotFollowTheClusterSaysWhy() throws StartupException {
+        start(5);
+        until("member write-quorum 2 2", 0, "");
+        String status = expect("status -o json", 0, "last_term");
+        assertTrue(status.matches("(?s).*\"last_term\":[1-9].*"), status);
+        nodes.values().forEach(Node::close);
+        nodes.clear();
+        for (String id : List.of("n1", "n2", "n3"))
+            nodes.put(id, Node.start(configs.get(id), fatal::add));
+        until("member remove n5 --force", 0, "");
+        String why = "has no leader, and needs 4 of 5 voters to elect one; down: n4, n5";
+        until("group list -o json", 0, "\"why_behind\":\"" + why);
+        until("status", 0, "Group 2 does not have the cluster's members yet: it " + why);
+    }
+
+    @Test
+    void aRingSaysWhomItWaitsForUntilTheOperatorGivesThatReplicaUp() throws StartupException {
+        start(3);
         String created = expect("keyspace create carts --replication quorum --copies 1", 0, "on n");
         String holder = created.strip().substring(created.strip().length() - 2);
         expect("put --keyspace carts anna milk", 0, holder);

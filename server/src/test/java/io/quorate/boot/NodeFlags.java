@@ -4,7 +4,8 @@ import io.quorate.testkit.process.FreePorts;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Command lines of nodes that run in tests. */
 public final class NodeFlags {
@@ -24,12 +25,12 @@ public final class NodeFlags {
         return member("n1", cluster.toString(), directory);
     }
 
-    /** The nodes n1 to n3, each in a directory of its name. */
-    public static List<List<String>> ofThree(Path parent) {
-        String cluster = "n1=%s,n2=%s,n3=%s".formatted(freeAddress(), freeAddress(), freeAddress());
-        return Stream.of("n1", "n2", "n3")
-                .map(id -> member(id, cluster, parent.resolve(id)))
-                .toList();
+    /** The nodes from n1 on, each in a directory of its name. */
+    public static List<List<String>> ofCluster(Path parent, int size) {
+        List<String> ids = IntStream.rangeClosed(1, size).mapToObj(i -> "n" + i).toList();
+        String cluster =
+                ids.stream().map(id -> id + "=" + freeAddress()).collect(Collectors.joining(","));
+        return ids.stream().map(id -> member(id, cluster, parent.resolve(id))).toList();
     }
 
     private static List<String> member(String id, String cluster, Path directory) {

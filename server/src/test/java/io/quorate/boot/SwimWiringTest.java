@@ -52,7 +52,7 @@ final class SwimWiringTest {
     @Test
     void aMemberWithoutUdpIsAliveUntilItStopsAndAgainWhenItIsBack() throws Exception {
         List<KvdConfig> all =
-                NodeFlags.ofThree(directory).stream()
+                NodeFlags.ofCluster(directory, 3).stream()
                         .map(
                                 flags ->
                                         ((KvdCommandLine.Action.Run)

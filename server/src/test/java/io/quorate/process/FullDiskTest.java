@@ -92,6 +92,8 @@ class FullDiskTest {
             assertEquals(puts - done, caller.outcomes().get("NO_SPACE").get(), "the only refusal");
             for (int i = 0; i < 10; i++) call(server, caller, get(i));
             assertEquals(done + 10, caller.done(), "reads go on");
+            server.await(
+                    "warning of history", () -> server.metric("quorate_disk_history_high") == 1);
 
             var commands = COMMANDS.matcher(Files.readString(PAGE));
             assertTrue(commands.find());

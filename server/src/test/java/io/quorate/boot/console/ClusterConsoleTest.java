@@ -56,7 +56,7 @@ final class ClusterConsoleTest {
 
     @Test
     void aMemberAtWhoseAddressAnotherAnswersIsNotUp() throws Exception {
-        List<List<String>> three = NodeFlags.ofThree(directory);
+        List<List<String>> three = NodeFlags.ofCluster(directory, 3);
         KvdConfig first = start(three.get(0));
         var second = new ArrayList<>(three.get(1));
         second.add("--advertise-client=" + first.addresses().clientListen());

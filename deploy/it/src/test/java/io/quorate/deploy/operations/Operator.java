@@ -210,6 +210,7 @@ final class Operator {
         OperatedMember victim = drawVictim();
         victim.disk.hang(victim.process().pid());
         checkDuringFault(victim, MemberCondition.HUNG);
+        Eventually.holds(() -> assertTrue(victim.process().log().contains("the disk hangs")));
         victim.disk.resume();
         victim.condition = MemberCondition.SOUND;
     }

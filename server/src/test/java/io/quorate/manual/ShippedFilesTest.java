@@ -1,0 +1,59 @@
+package io.quorate.manual;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+
+/** Settings of the shipped files whose loss no run in a test would show. */
+final class ShippedFilesTest {
+
+    private static long count(String pattern, String file) throws IOException {
+        return Pattern.compile(pattern)
+                .matcher(Files.readString(Path.of("..", file)))
+                .results()
+                .count();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Dockerfile",
+                "docker-compose.yml",
+                "deploy/Dockerfile",
+                "deploy/compose/five-nodes.yml",
+                "deploy/kubernetes/quorate.yaml",
+                "deploy/playground.sh",
+                "deploy/systemd/kvd.service"
+            })
+    void eachRecipeForAClusterLimitsItsHistory(String file) throws IOException {
+        assertTrue(count("(?i)history.keep\\W+(value: )?\\S*24h", file) > 0);
+    }
+
+    /** Compose may refuse several builds of one tag with "image already exists". */
+    @ParameterizedTest
+    @ValueSource(strings = {"docker-compose.yml", "deploy/compose/five-nodes.yml"})
+    void oneServiceBuildsTheImage(String file) throws IOException {
+        assertEquals(1, count("(?m)^ +build:", file));
+        assertEquals(1, count("(?m)^    build:", file), "in a service, and not in what all share");
+    }
+
+    @Test
+    void podsWithoutAMajorityStayInTheClientService() throws IOException {
+        String probe = "readinessProbe:\\s+httpGet: \\{path: /readyz/any,";
+        assertEquals(1, count(probe, "deploy/kubernetes/quorate.yaml"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"alerts.yml", "grafana/dashboards/quorate.json"})
+    void queriesTakeAnyJobName(String file) throws IOException {
+        assertEquals(0, count("job=~?\\\\?\"quorate", "deploy/observe/" + file));
+    }
+}
