@@ -92,8 +92,6 @@ class FullDiskTest {
             assertEquals(puts - done, caller.outcomes().get("NO_SPACE").get(), "the only refusal");
             for (int i = 0; i < 10; i++) call(server, caller, get(i));
             assertEquals(done + 10, caller.done(), "reads go on");
-            server.await(
-                    "warning of history", () -> server.metric("quorate_disk_history_high") == 1);
 
             var commands = COMMANDS.matcher(Files.readString(PAGE));
             assertTrue(commands.find());
@@ -101,6 +99,33 @@ class FullDiskTest {
             long keptMib = done - OLD_KEYS;
             server.await("smaller", () -> Math.abs(tableMib() - keptMib) < OLD_KEYS / 4);
             server.await("taking writes", () -> isDone(server, caller, put(0)));
+        }
+    }
+
+    @Test
+    void theNodeWarnsOfHistoryWhileItStillTakesWrites() {
+        runs("rm " + volume + "/spare");
+        try (var server =
+                        new ServerProcess(
+                                volume,
+                                10_000,
+                                "--journal-segment-size",
+                                "8MiB",
+                                "--journal-tail",
+                                "8MiB",
+                                "--store-memtable-size",
+                                "8MiB");
+                var caller = new ConcurrentCallers(server.clientAddress(), 1)) {
+            assertEquals(0, server.metric("quorate_disk_history_high"));
+            server.await(
+                    "warning",
+                    () -> {
+                        // A quarter of the space, and what may not be flushed yet.
+                        if (caller.done() < (volume.toFile().getUsableSpace() >> 20) / 3 + 16)
+                            call(server, caller, put(1));
+                        return server.metric("quorate_disk_history_high") == 1;
+                    });
+            server.await("taking writes", () -> isDone(server, caller, put(1)));
         }
     }
 
