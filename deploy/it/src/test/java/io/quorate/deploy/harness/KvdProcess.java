@@ -31,6 +31,7 @@ public final class KvdProcess implements AutoCloseable {
     private final NodeEnvironment environment;
     private final NodeHttpClient http;
     private final NodeProcess process;
+    private volatile long killedPid = -1;
     private Path distribution = Distribution.home();
     private boolean hasLongElectionTimeout;
 
@@ -268,7 +269,13 @@ public final class KvdProcess implements AutoCloseable {
 
     /** SIGKILL, without waiting for the end. */
     public void kill() {
+        killedPid = process.pid();
         process.kill();
+    }
+
+    /** A killed process is alive for a moment more. */
+    boolean isAliveAndNotKilled() {
+        return isAlive() && process.pid() != killedPid;
     }
 
     /**

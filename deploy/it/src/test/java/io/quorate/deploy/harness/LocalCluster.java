@@ -276,7 +276,8 @@ public final class LocalCluster implements AutoCloseable {
     @Override
     public void close() {
         try {
-            List<KvdProcess> alive = nodes.stream().filter(KvdProcess::isAlive).toList();
+            List<KvdProcess> alive =
+                    nodes.stream().filter(KvdProcess::isAliveAndNotKilled).toList();
             alive.forEach(KvdProcess::resume); // A test that fails may leave a node paused.
             alive.forEach(KvdProcess::awaitIdle);
         } finally {
