@@ -8,6 +8,7 @@ import io.quorate.cli.verify.Finding;
 import io.quorate.cli.verify.Model;
 import io.quorate.cli.verify.QuorumWorkloadRun;
 import io.quorate.cli.verify.WorkloadRun;
+import io.quorate.client.Keyspace;
 import io.quorate.client.KeyspaceLimits;
 import io.quorate.client.KvClient;
 import io.quorate.client.QuorumSettings;
@@ -229,6 +230,10 @@ class QuorumIT {
     @Test
     @Order(5)
     void aBackupDoesNotWaitForAWriteThatOnlyADeadReplicaHas() {
+        // A backup of a ring with W = 1 needs all its replicas.
+        for (Keyspace earlier : client.keyspaces().list().keyspaces()) {
+            if (earlier.ring().isPresent()) client.keyspaces().delete(earlier.name());
+        }
         create("gap", QuorumSettings.of(3, 2, 2));
         network.partition("n3", List.of("n1", "n2"));
         String alone = " --keyspace gap --endpoints " + cluster.node("n3").clientAddress();
