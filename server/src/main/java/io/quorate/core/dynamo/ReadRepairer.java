@@ -90,13 +90,14 @@ final class ReadRepairer {
     private Row merged(Bytes key) {
         Row merged = Row.NONE;
         for (RowPage page : pages.values()) merged = merged.merge(page.filled(key));
-        // Only the context tells of a delete whose tombstone was pruned.
-        boolean isPruned =
-                merged.siblings().isEmpty()
-                        && pages.values().stream()
-                                .anyMatch(page -> !page.filled(key).values().isEmpty());
-        seen = seen.with(isForBackup && !isPruned ? merged.dots() : merged.context());
+        seen = seen.with(isForBackup && !isPruned(key, merged) ? merged.dots() : merged.context());
         return LastWriterWins.withoutDeleted(ctx.ring(), merged);
+    }
+
+    /** Whether a key was deleted, and its tombstone is gone. Only the context tells of that. */
+    private boolean isPruned(Bytes key, Row merged) {
+        return merged.siblings().isEmpty()
+                && pages.values().stream().anyMatch(page -> !page.filled(key).values().isEmpty());
     }
 
     private void addItem(Bytes key, Row merged) {
@@ -151,8 +152,9 @@ final class ReadRepairer {
 
     /** A gap may be a write that only a dead replica has. Filled gaps keep a token small. */
     private DotSet floor() {
+        if (!isForBackup) return seen.gapless();
         int runs = callContext.session().read().with(seen).runCount();
-        return isForBackup && runs <= ctx.limits.gapsMax() ? seen : seen.gapless();
+        return runs <= ctx.limits.gapsMax() ? seen : seen.gapless();
     }
 
     private void countDown() {
