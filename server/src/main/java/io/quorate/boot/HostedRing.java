@@ -107,7 +107,7 @@ final class HostedRing implements HostedReplica {
     @Override
     public void register() {
         node.loop().scheduler().register(id, replica);
-        node.reconciler().rings().register(id, node.peers().of(id));
+        node.reconciler().rings().register(id, node.peers().of(id), replica::ring);
         node.servers().serve(served, new StateThreadSnapshots(states));
     }
 

@@ -72,12 +72,12 @@ public record Ring(RingSettings settings, Bytes secret, long version, List<Seat>
      * @param members the cluster's voters, at the place of the change in the directory's log
      */
     public Ring after(RingChange change, Collection<NodeId> members, Zones zones) {
-        return with(
-                switch (change) {
-                    case RingChange.Follow() -> seatsFor(members, zones, Stage.NEW);
-                    case RingChange.Joined(int seat) -> withStage(seat, Stage.NEW, Stage.FULL);
-                    case RingChange.Left(int seat) -> withStage(seat, Stage.LEAVING, Stage.GONE);
-                });
+        return switch (change) {
+            case RingChange.Follow() -> with(seatsFor(members, zones, Stage.NEW));
+            case RingChange.Joined(int seat) -> with(withStage(seat, Stage.NEW, Stage.FULL));
+            case RingChange.Left(int seat) -> with(withStage(seat, Stage.LEAVING, Stage.GONE));
+            case RingChange.Adopt(Ring later) -> later.isNewerThan(this) ? later : this;
+        };
     }
 
     /** Whether a change has an effect. Zones decide only which one. */

@@ -14,4 +14,10 @@ public sealed interface RingChange {
 
     /** A leaving replica has handed off its writes, or is given up. */
     record Left(int seat) implements RingChange {}
+
+    /**
+     * The directory takes a later version from a replica. Versions spread with the ring's messages,
+     * so a sole survivor may know one whose entries in the log were lost with the other members.
+     */
+    record Adopt(Ring later) implements RingChange {}
 }

@@ -10,6 +10,7 @@ public final class RingCodec {
     private static final int FOLLOW = 1;
     private static final int JOINED = 2;
     private static final int LEFT = 3;
+    private static final int ADOPT = 4;
 
     private RingCodec() {}
 
@@ -25,6 +26,7 @@ public final class RingCodec {
             case RingChange.Follow() -> to.unsignedByte(FOLLOW);
             case RingChange.Joined(int seat) -> to.unsignedByte(JOINED).varint(seat);
             case RingChange.Left(int seat) -> to.unsignedByte(LEFT).varint(seat);
+            case RingChange.Adopt(Ring later) -> write(to.unsignedByte(ADOPT), later);
         }
     }
 
@@ -50,6 +52,7 @@ public final class RingCodec {
             case FOLLOW -> new RingChange.Follow();
             case JOINED -> new RingChange.Joined(from.intVarint());
             case LEFT -> new RingChange.Left(from.intVarint());
+            case ADOPT -> new RingChange.Adopt(ring(from));
             default -> throw from.malformed("has the unknown change of a ring " + kind);
         };
     }

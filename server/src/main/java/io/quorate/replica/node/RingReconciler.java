@@ -18,6 +18,7 @@ import io.quorate.replica.api.ReplicaInput;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
@@ -30,12 +31,14 @@ public final class RingReconciler {
 
     private static final class RingView {
         private final Outbox outbox;
+        private final Supplier<Ring> replicaRing;
         private long ringVersion = -1;
         private List<NodeId> voters = List.of();
         private int clusterVersion = ClusterVersion.WITH_GROUPS;
 
-        RingView(Outbox outbox) {
+        RingView(Outbox outbox, Supplier<Ring> replicaRing) {
             this.outbox = outbox;
+            this.replicaRing = replicaRing;
         }
     }
 
@@ -56,9 +59,13 @@ public final class RingReconciler {
         this.zones = zones;
     }
 
-    /** Begins to manage a ring whose replica has just been registered. */
-    public void register(GroupId ring, Outbox outbox) {
-        views.put(ring, new RingView(outbox));
+    /**
+     * Begins to manage a ring whose replica has just been registered.
+     *
+     * @param replicaRing the newest version that the replica knows
+     */
+    public void register(GroupId ring, Outbox outbox, Supplier<Ring> replicaRing) {
+        views.put(ring, new RingView(outbox, replicaRing));
         reconcile();
     }
 
@@ -72,9 +79,28 @@ public final class RingReconciler {
         List<NodeId> voters = List.copyOf(first.get().engine.view().members().voters());
         for (KeyspaceLocation location : directory.get().locations()) {
             RingView view = views.get(location.group());
-            if (view != null)
-                sendUpdates(location.group(), view, location.ring().orElseThrow(), voters);
+            if (view == null) continue;
+            sendUpdates(location.group(), view, location.ring().orElseThrow(), voters);
+            adoptIfAhead(location.group());
         }
+    }
+
+    private void adoptIfAhead(GroupId ring) {
+        ManagedGroup firstGroup = first.get();
+        if (!firstGroup.isIdleLeader()
+                || firstGroup.state.clusterVersion() < ClusterVersion.WITH_REPAIRS) return;
+        aheadOfDirectory(ring)
+                .map(later -> new Command.ChangeRing(ring, new RingChange.Adopt(later)))
+                .ifPresent(firstGroup::propose);
+    }
+
+    /** The ring of this node's replica, if it is later than the one that group 1 has applied. */
+    private Optional<Ring> aheadOfDirectory(GroupId ring) {
+        Optional<Ring> applied =
+                first.get().state.directory().find(ring).flatMap(KeyspaceLocation::ring);
+        return Optional.ofNullable(views.get(ring))
+                .map(view -> view.replicaRing.get())
+                .filter(known -> applied.filter(known::isNewerThan).isPresent());
     }
 
     private void sendUpdates(GroupId group, RingView view, Ring ring, List<NodeId> voters) {
@@ -117,6 +143,8 @@ public final class RingReconciler {
         Directory current = firstGroup.state.directory();
         // A newcomer's zone must be in the log before it is given a copy.
         if (!current.zones().equals(zones.get())) return;
+        // The directory must first catch up, or it would give one version to two different rings.
+        if (aheadOfDirectory(ring).isPresent()) return;
         Directory changed = current.after(command, firstGroup.state.members().orElse(Members.NONE));
         if (firstGroup.engine.view().leads() && changed.version() > current.version())
             firstGroup.propose(command);

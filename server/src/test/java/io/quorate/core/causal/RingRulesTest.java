@@ -54,9 +54,21 @@ class RingRulesTest {
                         new RingChange.Joined(0),
                         new RingChange.Left(0),
                         new RingChange.Left(-1),
+                        new RingChange.Adopt(ring),
                         new RingChange.Joined(2))) {
             assertEquals(ring, ring.after(change, nodes(1, 2, 3), Zones.NONE));
         }
+    }
+
+    @Test
+    void onlyALaterVersionIsAdopted() {
+        Ring later = ring.after(FOLLOW, nodes(1, 3), Zones.NONE);
+        var to = new RowWriter(0);
+        RingCodec.write(to, new RingChange.Adopt(later));
+        RingChange adopt = RowReader.untrusted(to.done(), RingCodec::change).orElseThrow();
+
+        assertEquals(later, ring.after(adopt, nodes(1), Zones.NONE));
+        assertEquals(later, later.after(new RingChange.Adopt(ring), nodes(1), Zones.NONE));
     }
 
     @Test

@@ -264,6 +264,6 @@ public final class SimulatedGroupHost implements GroupReconciler.Host {
                         steward.rings());
         rings.put(id, replica);
         residents.register(id, replica);
-        steward.rings().register(id, replica);
+        steward.rings().register(id, replica, replica.replica()::ring);
     }
 }

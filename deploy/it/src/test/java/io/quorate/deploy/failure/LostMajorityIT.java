@@ -5,12 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.client.Bytes;
+import io.quorate.client.KeyspaceLimits;
+import io.quorate.client.QuorumOptions;
+import io.quorate.client.QuorumSettings;
+import io.quorate.client.Ring;
 import io.quorate.deploy.harness.DataAssertions;
 import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.InProcessKvctl;
 import io.quorate.deploy.harness.KvdProcess;
 import io.quorate.deploy.harness.LocalCluster;
+import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.NodeHttpClient;
+import io.quorate.deploy.harness.PartitionableCluster;
 import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.testkit.process.Orphans;
 
@@ -34,6 +41,7 @@ import java.util.concurrent.TimeUnit;
 class LostMajorityIT {
 
     private static final Duration DEADLINE = Duration.ofSeconds(120);
+    private static final Bytes KEPT = Bytes.utf8("kept");
 
     @Test
     @Timeout(600)
@@ -60,6 +68,58 @@ class LostMajorityIT {
             for (KvdProcess node : cluster.nodes()) assertEquals(0, node.terminate());
             lost.forEach(KvdProcess::wipe);
             recover(survivor, lost);
+        }
+    }
+
+    /** n3 hears of a change of the ring from other replicas, and nothing from the leader. */
+    @Test
+    @Timeout(600)
+    void aSurvivorWhoseRingIsAheadOfItsLogKeepsTheQuorumKeyspace() {
+        try (var links = new PartitionableCluster("survivor-ahead")) {
+            links.start();
+            LocalCluster cluster = links.cluster();
+            cluster.awaitNewestVersion();
+            KvdProcess survivor = cluster.node("n3");
+            try (var client = LongTimeoutClient.of(cluster.endpoints())) {
+                client.keyspaces()
+                        .createQuorum("carts", KeyspaceLimits.NONE, QuorumSettings.of(3, 1, 1));
+                cluster.awaitReplicas("carts");
+                client.with(client.options().withQuorum(QuorumOptions.of(3, 3)))
+                        .keyspace("carts")
+                        .put(KEPT, KEPT);
+                cluster.changeMembers("member", "add", cluster.joining("n4").member());
+                cluster.awaitVoters(client, "n1", "n2", "n3", "n4");
+            }
+            cluster.makeLeader(cluster.node("n1"));
+            links.partition("n3", List.of("n1"));
+            cluster.changeMembers("member", "remove", "--force", "n2");
+            survivor.await(
+                    DEADLINE,
+                    "hears of the new ring",
+                    () -> survivor.log().contains("the ring is at edition 4"));
+            cluster.nodes().forEach(KvdProcess::kill);
+            cluster.nodes().forEach(KvdProcess::awaitEnd);
+
+            links.start(survivor, "--sole-survivor");
+            assertEquals(0, survivor.awaitEnd());
+            links.start(survivor);
+
+            try (var client = LongTimeoutClient.of(survivor.clientAddress())) {
+                survivor.await(
+                        DEADLINE,
+                        "is the only holder",
+                        () -> {
+                            Ring ring =
+                                    client.keyspaces()
+                                            .describe("carts")
+                                            .keyspace()
+                                            .ring()
+                                            .orElseThrow();
+                            return ring.replicas().equals(List.of("n3"))
+                                    && ring.leaving().isEmpty();
+                        });
+                assertEquals(KEPT, client.keyspace("carts").get(KEPT).kv().orElseThrow().value());
+            }
         }
     }
 

@@ -215,9 +215,9 @@ public final class LocalCluster implements AutoCloseable {
      * node with the long timeout.
      */
     public KvdProcess awaitLeader() {
-        List<KvdProcess> alive = nodes.stream().filter(KvdProcess::isAlive).toList();
         List<KvdProcess> found = new ArrayList<>();
-        alive.getFirst()
+        running()
+                .getFirst()
                 .await(
                         ELECTION_DEADLINE,
                         "or another leads",
@@ -253,10 +253,8 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Waits until a change of the members is over, according to the leader. */
     public void awaitVoters(KvClient client, String... voters) {
-        nodes.stream()
-                .filter(KvdProcess::isAlive)
-                .findFirst()
-                .orElseThrow()
+        running()
+                .getFirst()
                 .await(
                         CHANGE_DEADLINE,
                         "or another leads the voters " + List.of(voters),
@@ -270,14 +268,17 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     private Optional<KvdProcess> leader() {
-        return nodes.stream().filter(KvdProcess::isAlive).filter(KvdProcess::leads).findFirst();
+        return running().stream().filter(KvdProcess::leads).findFirst();
+    }
+
+    private List<KvdProcess> running() {
+        return nodes.stream().filter(KvdProcess::isAliveAndNotKilled).toList();
     }
 
     @Override
     public void close() {
         try {
-            List<KvdProcess> alive =
-                    nodes.stream().filter(KvdProcess::isAliveAndNotKilled).toList();
+            List<KvdProcess> alive = running();
             alive.forEach(KvdProcess::resume); // A test that fails may leave a node paused.
             alive.forEach(KvdProcess::awaitIdle);
         } finally {

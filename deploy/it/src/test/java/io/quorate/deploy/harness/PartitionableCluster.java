@@ -33,8 +33,13 @@ public final class PartitionableCluster implements AutoCloseable {
         cluster.nodes().forEach(KvdProcess::awaitReady);
     }
 
-    public void start(KvdProcess node) {
-        node.start(members.toString(), "--advertise-peer", proxies.get(node.id()).address());
+    /** Starts one node, with flags that are for this start alone; does not wait for it. */
+    public void start(KvdProcess node, String... extraFlags) {
+        Stream<String> behindProxy =
+                Stream.of("--advertise-peer", proxies.get(node.id()).address());
+        node.start(
+                members.toString(),
+                Stream.concat(behindProxy, Stream.of(extraFlags)).toArray(String[]::new));
     }
 
     /** Cuts the links between one node and others, and heals all other links. */

@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.quorate.adapter.grpc.peer.MalformedMessage;
 import io.quorate.adapter.grpc.peer.MessageKind;
 import io.quorate.adapter.grpc.transport.Payloads;
+import io.quorate.core.InvariantViolation;
 import io.quorate.core.causal.RingChange;
 import io.quorate.core.dynamo.api.RingEnvelope;
 import io.quorate.peer.v1.PeerMessage.BodyCase;
@@ -37,6 +38,7 @@ public final class DynamoCodec {
             case RingChange.Follow() -> RingPetition.newBuilder().setFollow(true);
             case RingChange.Joined(int seat) -> RingPetition.newBuilder().setJoined(seat);
             case RingChange.Left(int seat) -> RingPetition.newBuilder().setLeft(seat);
+            case RingChange.Adopt _ -> throw new InvariantViolation("only a leader adopts a ring");
         };
     }
 
