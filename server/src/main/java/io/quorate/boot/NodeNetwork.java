@@ -116,6 +116,6 @@ record NodeNetwork(
                 KvdVersion.current(),
                 config.consensus().engine().word(),
                 config.node().zone(),
-                storage.budgets().descriptors().storesCreatedMax());
+                storage.budgets().capacity());
     }
 }

@@ -92,7 +92,7 @@ class FileDescriptorLimitTest {
     }
 
     @Test
-    void groupsBeyondTheLimitAreRefusedAndAMemberThatHasThemStartsAndLosesNothing(
+    void groupsBeyondTheLimitsAreRefusedAndAMemberThatHasThemStartsAndLosesNothing(
             @TempDir Path directory) {
         try (var server = new ServerProcess(directory, 400)) {
             int made = 0;
@@ -118,6 +118,14 @@ class FileDescriptorLimitTest {
             try (var client = client(server)) {
                 assertTrue(client.keyspace("k7").get(KEY).kv().isPresent());
                 assertTrue(creates(client, "more"));
+            }
+
+            server.restart(4_096, 48);
+            try (var client = client(server)) {
+                client.keyspace("more").put(KEY, KEY);
+                var refusal = assertThrows(KvException.class, () -> create(client, "most"));
+                assertEquals(Reason.KEYSPACE_FULL, refusal.reason());
+                assertTrue(refusal.getMessage().contains("raise -Xmx"), refusal::getMessage);
             }
         }
     }

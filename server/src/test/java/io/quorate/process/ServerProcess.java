@@ -77,6 +77,12 @@ final class ServerProcess implements AutoCloseable {
         start(descriptors);
     }
 
+    /** Kills it, and starts it again with another limit on its heap. */
+    void restart(int descriptors, int heapMib) {
+        command.replaceAll(word -> word.startsWith("-Xmx") ? "-Xmx" + heapMib + "m" : word);
+        restart(descriptors);
+    }
+
     private void start(int descriptors) {
         List<String> limited =
                 new ArrayList<>(

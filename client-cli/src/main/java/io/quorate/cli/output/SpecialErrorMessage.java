@@ -39,7 +39,7 @@ record SpecialErrorMessage(Reason reason, String marker, String description, Str
                             "Delete one first; see 'kvctl keyspace list'"),
                     new SpecialErrorMessage(
                             Reason.KEYSPACE_FULL,
-                            "may open files for only",
+                            "outside group 1: raise",
                             "there is no room for another keyspace of this kind",
                             "Raise that limit, or delete a keyspace first"),
                     new SpecialErrorMessage(

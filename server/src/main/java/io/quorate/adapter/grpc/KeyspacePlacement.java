@@ -8,6 +8,7 @@ import io.quorate.adapter.grpc.call.WireKeys;
 import io.quorate.adapter.grpc.dynamo.RingKeyspaceService;
 import io.quorate.adapter.grpc.dynamo.ServedRing;
 import io.quorate.adapter.grpc.peer.PeerDirectory;
+import io.quorate.adapter.grpc.peer.StoreCapacity;
 import io.quorate.adapter.grpc.transport.Responses;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
@@ -85,9 +86,9 @@ final class KeyspacePlacement {
         if (group.state().keyspaces().named(name).isPresent()) return call;
         int stores = 1 + group.state().directory().locations().size() + pendingCreations;
         for (NodeId member : group.engineView().members().ids()) {
-            int max = peers.storesMax(member);
-            if (stores >= max && max <= Directory.LOCATIONS_MAX)
-                throw KeyspaceErrors.openFileLimit(member, max - 1);
+            StoreCapacity capacity = peers.capacity(member);
+            if (stores >= capacity.stores() && capacity.stores() <= Directory.LOCATIONS_MAX)
+                throw KeyspaceErrors.noCapacity(capacity.explain(member));
         }
         pendingCreations++;
         return new StreamObserver<>() {

@@ -1,8 +1,6 @@
 package io.quorate.boot.storage;
 
-import io.quorate.adapter.grpc.GrpcServers;
-import io.quorate.adapter.grpc.memory.CallMemory;
-import io.quorate.adapter.grpc.peer.GrpcPeers;
+import io.quorate.adapter.grpc.peer.StoreCapacity;
 import io.quorate.adapter.rocks.RocksBudget;
 import io.quorate.adapter.rocks.RocksLimits;
 import io.quorate.boot.config.KvdConfig;
@@ -20,14 +18,16 @@ import io.quorate.replica.snapshot.SnapshotLimits;
 import io.quorate.replica.watch.WatchLimits;
 import io.quorate.replica.watch.WatchShares;
 
+import java.util.Comparator;
+import java.util.stream.Stream;
+
 /**
  * The memory, file descriptors and threads that a node may use, however many groups it hosts.
- * Everything that grows with a group or a ring is a share of one of these budgets, and is included
- * in one of the sums here.
  *
  * @param limits those of each replica
  * @param shares each group takes {@link GroupBudgets#another}
  * @param backups the rate for clients that save snapshots
+ * @param capacity with so many stores, this node lets the cluster create no more
  */
 public record ResourceBudgets(
         ReplicaLimits limits,
@@ -35,33 +35,8 @@ public record ResourceBudgets(
         GroupBudgets shares,
         ByteRateLimiter backups,
         RingMemory rings,
-        FileDescriptorBudget descriptors) {
-
-    private static final long MIB = 1 << 20;
-
-    /** More than one engine holds, so that a group with a stalled store leaves some. */
-    private static final long UNAPPLIED_BYTES = 72 * MIB;
-
-    private static final long CACHED_ENTRY_BYTES = 16 * MIB;
-
-    /** For each member. These entries are among the two kinds above. */
-    private static final long INFLIGHT_BYTES = 8 * MIB;
-
-    private static final long RING_EDIT_BYTES = 16 * MIB;
-    private static final long RING_REQUEST_BYTES = 24 * MIB;
-    private static final long RING_MESSAGE_BYTES = 16 * MIB;
-
-    /** The heap of one lease or registered client: two entries of maps, and their records. */
-    private static final long LEASE_BYTES = 170;
-
-    /** Leases and registered clients may take this part of the heap. */
-    private static final int LEASE_HEAP_DIVISOR = 11;
-
-    /** A node without groups takes 12 MiB beside its cache. */
-    private static final long RUNTIME_BYTES = 16 * MIB;
-
-    /** A quiet group takes 120 KiB, and a ring 40 KiB. */
-    private static final long GROUP_BYTES = 192 << 10;
+        FileDescriptorBudget descriptors,
+        StoreCapacity capacity) {
 
     /**
      * The threads of the JVM and of this node, of which an idle one has 27, without the stores'.
@@ -77,60 +52,39 @@ public record ResourceBudgets(
                         .with(storage.journalTailBytes(), snapshots)
                         .with(DigestLimits.defaults(storage.scrubBytesPerSecond()))
                         .withRetention(storage.historyKeep());
+        var memory = MemoryBudget.ofProcess();
+        var descriptors = FileDescriptorBudget.ofProcess();
         var shares =
                 new GroupBudgets(
-                        new LatestCache(LatestCache.BYTES_DEFAULT),
+                        new LatestCache(memory.latestCacheBytes()),
                         new LogMemory(
-                                BudgetShare.of(UNAPPLIED_BYTES),
-                                BudgetShare.of(CACHED_ENTRY_BYTES),
-                                PeerBudgetShares.of(INFLIGHT_BYTES)),
-                        WatchShares.of(WatchLimits.defaults()),
-                        NodeQuotas.of(limits, leasesMax(Runtime.getRuntime().maxMemory())));
+                                BudgetShare.of(memory.unappliedBytes()),
+                                BudgetShare.of(memory.cachedEntryBytes()),
+                                PeerBudgetShares.of(memory.inflightBytes())),
+                        new WatchShares(
+                                BudgetShare.of(WatchLimits.defaults().watchesMax()),
+                                BudgetShare.of(memory.recentChangeBytes())),
+                        NodeQuotas.of(limits, memory.leasesMax()));
         return new ResourceBudgets(
                 limits,
                 new RocksBudget(NodeStorage.storeLimits(config)),
                 shares,
                 snapshots.newRate(),
                 new RingMemory(
-                        BudgetShare.of(RING_EDIT_BYTES),
-                        BudgetShare.of(RING_REQUEST_BYTES),
-                        BudgetShare.of(RING_MESSAGE_BYTES)),
-                FileDescriptorBudget.ofProcess());
+                        BudgetShare.of(memory.ringEditBytes()),
+                        BudgetShare.of(memory.ringRequestBytes()),
+                        BudgetShare.of(memory.ringMessageBytes())),
+                descriptors,
+                capacity(memory, descriptors));
     }
 
-    /** The leases and registered clients of all groups together. */
-    static long leasesMax(long heapBytes) {
-        return heapBytes / LEASE_HEAP_DIVISOR / LEASE_BYTES;
-    }
-
-    /**
-     * The heap that is in use when all budgets are used up at once.
-     *
-     * @param groups consensus groups, with group 1
-     */
-    static long heapBytes(long heapBytesMax, int groups, int rings) {
-        long caches =
-                LatestCache.BYTES_DEFAULT * 17L / 16 // with its index
-                        + CACHED_ENTRY_BYTES
-                        + WatchLimits.defaults().recentBytes()
-                        + GrpcServers.WIRE_EVENT_BYTES_MAX;
-        long ofGroups = UNAPPLIED_BYTES + leasesMax(heapBytesMax) * LEASE_BYTES;
-        long ofRings = RING_EDIT_BYTES + RING_REQUEST_BYTES + RING_MESSAGE_BYTES;
-        return RUNTIME_BYTES
-                + (groups + rings) * GROUP_BYTES
-                + CallMemory.requestBytesMax(heapBytesMax)
-                + caches
-                + BudgetShare.heldMax(ofGroups, groups)
-                + BudgetShare.heldMax(ofRings, rings);
-    }
-
-    /** The same for the memory outside the heap. */
-    static long directBytes(long directBytesMax, int members, int stores) {
-        long responses = CallMemory.bufferBytesMax(directBytesMax) * 3 / 2; // with early requests
-        long links = (members - 1) * GrpcPeers.LINK_BYTES_MAX;
-        long journal = 2L * NodeStorage.BATCH_BYTES_MAX;
-        long chunks = (long) stores * SnapshotLimits.defaults().chunkBytes();
-        return responses + links + journal + chunks;
+    static StoreCapacity capacity(MemoryBudget memory, FileDescriptorBudget descriptors) {
+        return Stream.of(
+                        StoreCapacity.byOpenFiles(descriptors.storesCreatedMax()),
+                        StoreCapacity.byHeap(memory.storesInHeap()),
+                        StoreCapacity.byDirectMemory(memory.storesInDirectMemory()))
+                .min(Comparator.comparingInt(StoreCapacity::stores))
+                .orElseThrow();
     }
 
     /** The most threads. Each store has one while it flushes or works on a snapshot. */

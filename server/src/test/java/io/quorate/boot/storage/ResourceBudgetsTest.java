@@ -3,6 +3,7 @@ package io.quorate.boot.storage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.adapter.grpc.peer.StoreCapacity;
 import io.quorate.adapter.rocks.RocksLimits;
 import io.quorate.core.command.Limits;
 import io.quorate.core.directory.Directory;
@@ -29,28 +30,63 @@ class ResourceBudgetsTest {
     }
 
     /** The serial collector keeps one survivor space empty, which is a thirtieth of the heap. */
-    private static long heap() throws IOException {
-        return (shipped("bin/kvd", "-Xmx(\\d+)m") << 20) * 29 / 30;
+    private static MemoryBudget memory(long heapMib, long directMib) {
+        return new MemoryBudget((heapMib << 20) * 29 / 30, directMib << 20);
+    }
+
+    private static MemoryBudget shippedMemory() throws IOException {
+        return memory(
+                shipped("bin/kvd", "-Xmx(\\d+)m"),
+                shipped("bin/kvd", "MaxDirectMemorySize=(\\d+)m"));
     }
 
     @Test
-    void theHeapHoldsEveryMixOfGroupsAndRings() throws IOException {
-        long heap = heap();
+    void theHeapHoldsEveryMixOfGroupsAndRingsWithBudgetsOfFullSize() throws IOException {
+        MemoryBudget memory = shippedMemory();
+
         for (int rings = 0; rings < STORES; rings++) {
-            long needed = ResourceBudgets.heapBytes(heap, STORES - rings, rings);
-            assertTrue(needed <= heap, rings + " rings need " + needed + " of " + heap);
+            long needed = memory.heapBytes(STORES - rings, rings);
+            assertTrue(needed <= memory.heapLimit(), rings + " rings need " + needed);
         }
+        assertEquals(memory(4_096, 256).unappliedBytes(), memory.unappliedBytes());
     }
 
     @Test
     void oneGroupReachesItsOwnLimitsOnLeasesAndClients() throws IOException {
-        assertTrue(ResourceBudgets.leasesMax(heap()) > Limits.LEASES_MAX + Limits.CLIENTS_MAX);
+        assertTrue(shippedMemory().leasesMax() > Limits.LEASES_MAX + Limits.CLIENTS_MAX);
     }
 
     @Test
     void theMemoryOutsideTheHeapHoldsFiveMembers() throws IOException {
-        long direct = shipped("bin/kvd", "MaxDirectMemorySize=(\\d+)m") << 20;
-        assertTrue(ResourceBudgets.directBytes(direct, 5, STORES) <= direct);
+        MemoryBudget memory = shippedMemory();
+
+        assertTrue(memory.directBytes(5, STORES) <= memory.directLimit());
+        assertTrue(memory.storesInDirectMemory() >= STORES);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {64, 128, 192, 256})
+    void aSmallerHeapHoldsFewerStoresWithSmallerBudgets(long heapMib) {
+        MemoryBudget memory = memory(heapMib, 256);
+        int stores = memory.storesInHeap();
+
+        assertTrue(stores > 1 && stores < STORES, stores + " stores");
+        assertTrue(memory.heapBytes(stores - 1, 1) <= memory.heapLimit());
+        assertTrue(memory.heapBytes(stores, 1) > memory.heapLimit());
+    }
+
+    @Test
+    void theScarcestResourceLimitsTheStores() throws IOException {
+        var files = new FileDescriptorBudget(65_536);
+
+        assertTrue(ResourceBudgets.capacity(shippedMemory(), files).stores() >= STORES);
+        assertEquals(
+                StoreCapacity.byOpenFiles(25),
+                ResourceBudgets.capacity(shippedMemory(), new FileDescriptorBudget(1_024)));
+        assertEquals(StoreCapacity.byHeap(1), ResourceBudgets.capacity(memory(16, 256), files));
+        assertEquals(
+                StoreCapacity.byDirectMemory(51),
+                ResourceBudgets.capacity(memory(384, 128), files));
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.quorate.adapter.grpc.call;
 
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
-import io.quorate.core.NodeId;
 import io.quorate.core.command.KeyspaceLimits;
 import io.quorate.core.command.Rejection;
 import io.quorate.core.directory.KeyspaceLocation;
@@ -133,15 +132,11 @@ public final class KeyspaceErrors {
                         + ": use a consensus keyspace; not done");
     }
 
-    /** A member may not open enough files for another group or ring. */
-    public static StatusRuntimeException openFileLimit(NodeId member, int homesMax) {
+    /** A member lacks the files or the memory for another group or ring. */
+    public static StatusRuntimeException noCapacity(String reason) {
         return GrpcErrors.status(
                 Code.RESOURCE_EXHAUSTED,
-                "member "
-                        + member
-                        + " may open files for only "
-                        + counted(homesMax, "keyspace")
-                        + " outside group 1: raise its limit (ulimit -n) and restart it; not done",
+                reason + "; not done",
                 GrpcErrors.notDone(ErrorReason.KEYSPACE_FULL));
     }
 }

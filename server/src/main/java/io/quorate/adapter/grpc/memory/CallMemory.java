@@ -66,7 +66,12 @@ public record CallMemory(
     public static CallMemory ofProcess() {
         return of(
                 requestBytesMax(Runtime.getRuntime().maxMemory()),
-                bufferBytesMax(PlatformDependent.maxDirectMemory()));
+                bufferBytesMax(directBytesMax()));
+    }
+
+    /** The limit of this process on memory outside the heap. */
+    public static long directBytesMax() {
+        return PlatformDependent.maxDirectMemory();
     }
 
     /** The share of a heap that requests may take. */

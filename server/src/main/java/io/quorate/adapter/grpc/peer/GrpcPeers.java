@@ -103,7 +103,7 @@ public final class GrpcPeers implements Outbox {
         this.clusterVersion = clusterVersion;
         this.directory = new PeerDirectory(self.clusterId(), listener);
         directory.setZone(self.node(), self.zone());
-        directory.setStoresMax(self.node(), self.storesMax());
+        directory.setCapacity(self.node(), self.capacity());
         this.handshake =
                 new Handshake(self, this::status, clusterVersion, known, this::isInOtherGroup);
     }

@@ -68,7 +68,8 @@ final class Handshake {
                 .setEngine(self.engine())
                 .setClusterVersion(ClusterVersion.NEWEST)
                 .setZone(self.zone())
-                .setStoresMax(self.storesMax())
+                .setStoresMax(self.capacity().stores())
+                .setStoresLimitedBy(self.capacity().limitedBy())
                 .build();
     }
 

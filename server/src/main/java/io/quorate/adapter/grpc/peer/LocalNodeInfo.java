@@ -12,7 +12,7 @@ import io.quorate.core.NodeId;
  * @param version the release
  * @param engine the consensus engine: "raft" or "paxos"
  * @param zone empty if the node has none
- * @param storesMax for how many groups and rings its limits suffice; 0 for any number
+ * @param capacity for how many groups and rings its limits suffice
  */
 public record LocalNodeInfo(
         long clusterId,
@@ -23,7 +23,7 @@ public record LocalNodeInfo(
         String version,
         String engine,
         String zone,
-        int storesMax) {
+        StoreCapacity capacity) {
 
     /** For a node without a limit on groups and rings. */
     public LocalNodeInfo(
@@ -35,6 +35,15 @@ public record LocalNodeInfo(
             String version,
             String engine,
             String zone) {
-        this(clusterId, node, incarnation, clientAddress, peerAddress, version, engine, zone, 0);
+        this(
+                clusterId,
+                node,
+                incarnation,
+                clientAddress,
+                peerAddress,
+                version,
+                engine,
+                zone,
+                StoreCapacity.UNLIMITED);
     }
 }

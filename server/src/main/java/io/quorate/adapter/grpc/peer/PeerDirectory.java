@@ -16,7 +16,7 @@ public final class PeerDirectory {
     private final Map<NodeId, String> clientAddresses = new TreeMap<>();
     private final Map<NodeId, Long> incarnations = new TreeMap<>();
     private final Map<NodeId, Integer> clusterVersions = new TreeMap<>();
-    private final Map<NodeId, Integer> storesMax = new TreeMap<>();
+    private final Map<NodeId, StoreCapacity> capacities = new TreeMap<>();
     private final Map<NodeId, String> zones = new TreeMap<>();
     private final Map<NodeId, Boolean> connected = new TreeMap<>();
 
@@ -68,16 +68,13 @@ public final class PeerDirectory {
         return clusterVersions.getOrDefault(peer, 0);
     }
 
-    void setStoresMax(NodeId node, int stores) {
-        storesMax.put(node, stores > 0 ? stores : Integer.MAX_VALUE);
+    void setCapacity(NodeId node, StoreCapacity capacity) {
+        capacities.put(node, capacity);
     }
 
-    /**
-     * How many groups and rings a node can hold, as it last reported; the highest possible value if
-     * it has not.
-     */
-    public int storesMax(NodeId node) {
-        return storesMax.getOrDefault(node, Integer.MAX_VALUE);
+    /** How many groups and rings a node can hold, as it last reported. */
+    public StoreCapacity capacity(NodeId node) {
+        return capacities.getOrDefault(node, StoreCapacity.UNLIMITED);
     }
 
     void setZone(NodeId node, String zone) {

@@ -139,7 +139,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
             directory.announced(peer, hello.getClientAddress(), hello.getIncarnation());
             directory.setClusterVersion(peer, clusterVersion);
             directory.setZone(peer, hello.getZone());
-            directory.setStoresMax(peer, hello.getStoresMax());
+            directory.setCapacity(peer, StoreCapacity.of(hello));
             if (hello.getMovedFrom().isEmpty()) {
                 peers.onHello(peer, hello.getPeerAddress());
             } else {
