@@ -8,6 +8,7 @@ enum PairWarning {
     QUOTES("\"[^\t]*\"\t|[^\t]*\t\".*\"$", "the quotes are stored too"),
     HEADER("(?i)\"?(key|name|id)s?\"?\t\"?val(ue)?s?\"?(\t|$)", "the header is stored as a pair"),
     SPACES("( [^\t]*|[^\t]* )\t", "the spaces around the key are stored too"),
+    BYTE_ORDER_MARK("\\xEF\\xBB\\xBF", "the byte order mark of another file is stored in the key"),
     WINDOWS_PATH(
             "([^\t]*\t)?\"?[A-Za-z]:\\\\[nrtx]",
             "a backslash begins an escape, such as \\n; write \\\\ for a backslash");

@@ -23,14 +23,16 @@ final class PairFileTest {
 
     @Test
     void theFirstLineOfEachWarningIsNamed() throws IOException {
-        PairFile file = read("Key\tValue\na\tb\tc\nd\te\t\n\"f\"\t\"g\"\nC:\\new\tx\nh \ti\n");
+        PairFile file =
+                read("Key\tValue\na\tb\tc\nd\te\t\n\"f\"\t\"g\"\nC:\\new\tx\nh \ti\n\uFEFFj\tk");
         assertEquals(
                 List.of(
                         "line 1: " + PairWarning.HEADER.message(),
                         "line 2: " + PairWarning.EXTRA_COLUMN.message(),
                         "line 4: " + PairWarning.QUOTES.message(),
                         "line 5: " + PairWarning.WINDOWS_PATH.message(),
-                        "line 6: " + PairWarning.SPACES.message()),
+                        "line 6: " + PairWarning.SPACES.message(),
+                        "line 7: " + PairWarning.BYTE_ORDER_MARK.message()),
                 file.warnings());
         List<Bytes> values = new ArrayList<>();
         file.forEach((_, value) -> values.add(value));

@@ -30,7 +30,13 @@ final class CsvDump {
             List.of("key", "key_base64", "value", "value_base64", "ttl_ms");
 
     /** To leave out such a column would change what a key means. */
-    private static final Pattern EXPIRY = Pattern.compile("ttl|expir|lease$|time.to.live");
+    private static final Pattern EXPIRY =
+            Pattern.compile("(^|[^a-z])(ttl|lease$)|ttl$|expir|time.to.live");
+
+    /** Many programs write tab-separated text without quoting, so a quote may be data. */
+    private static final Pattern ROWS_IN_CELL = Pattern.compile("\n[^\t\n]+\t");
+
+    private static final String ONE_BY_ONE = "; import each table by itself";
 
     private final String name;
     private final CsvLayout layout;
@@ -93,9 +99,15 @@ final class CsvDump {
             if (!isSeparatorHint) warnOnce("the lines above the header are left out");
         } else if (line == layout.headerLine()) {
             header(cells);
-        } else if (layout.headerLine() > 0 && names(cells).equals(columns)) {
+        } else if (layout.headerLine() > 0 && CsvLayout.isHeader(names(cells))) {
+            if (!names(cells).equals(columns)) throw wrong("this is another header" + ONE_BY_ONE);
             warnOnce("lines that repeat the header are left out");
+        } else if (cells.getFirst().startsWith("\uFEFF")) {
+            throw wrong("a byte order mark begins another file" + ONE_BY_ONE);
         } else {
+            if (layout.separator() == '\t' && cells.stream().anyMatch(ROWS_IN_CELL.asPredicate())) {
+                warnOnce("a cell begins with a quote, and takes in lines that look like rows");
+            }
             sink.accept(entry(cells));
         }
     }

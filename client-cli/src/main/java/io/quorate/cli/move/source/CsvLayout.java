@@ -47,7 +47,7 @@ record CsvLayout(char separator, int headerLine) {
 
     /** The name of a column, however its header is typed. */
     static String columnName(String cell) {
-        return cell.replaceAll("^[\"\\h]+|[\"\\h]+$", "").toLowerCase(Locale.ROOT);
+        return cell.replaceAll("^[\"\\h\\uFEFF]+|[\"\\h]+$", "").toLowerCase(Locale.ROOT);
     }
 
     private static boolean isHeader(String line, char separator) {
@@ -55,6 +55,11 @@ record CsvLayout(char separator, int headerLine) {
                 Arrays.stream(line.split("[" + separator + "]", -1))
                         .map(CsvLayout::columnName)
                         .toList();
+        return isHeader(names);
+    }
+
+    /** Whether the {@link #columnName}s of a row are those of a header. */
+    static boolean isHeader(List<String> names) {
         return (names.contains("key") || names.contains("key_base64"))
                 && (names.contains("value") || names.contains("value_base64"));
     }

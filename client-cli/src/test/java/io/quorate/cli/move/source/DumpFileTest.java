@@ -188,6 +188,23 @@ final class DumpFileTest {
     }
 
     @Test
+    void tablesInARowAreReadOnlyIfTheirHeadersAreEqual() throws IOException {
+        String table = "\uFEFFkey,value,release\na,b,7\n";
+        Entry row = entry("a", Bytes.utf8("b"));
+
+        assertEquals(List.of(row, row), read(DumpFormat.AUTO, table + table));
+        assertRefused("line 3: this is another header", table + "value,key,release\nb,a,7");
+        assertRefused("line 3: this is another header", table + "key,value,ttl_ms\na,b,7");
+        assertRefused("line 3: a byte order mark", table + "\uFEFFa,b,7");
+    }
+
+    @Test
+    void aQuoteThatTakesInTabSeparatedRowsIsNamed() throws IOException {
+        assertEquals(1, read(DumpFormat.AUTO, "key\tvalue\na\t'b\nc\t5'").size());
+        assertTrue(warnings.getFirst().startsWith("line 2: a cell begins with a quote"));
+    }
+
+    @Test
     void aTableThatCouldBeMisreadIsRefusedWithItsLine() {
         assertRefused("--format csv", "a,b\nc,d");
         assertRefused("line 3: cell 3", "key,value\na,b\nc,1,5");
