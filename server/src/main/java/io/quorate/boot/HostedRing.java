@@ -75,7 +75,8 @@ final class HostedRing implements HostedReplica {
                         node.loop(),
                         replica::ring,
                         replica::status,
-                        node.peers()::up);
+                        node.peers()::up,
+                        node.peers()::isRemoved);
     }
 
     ServedRing served() {

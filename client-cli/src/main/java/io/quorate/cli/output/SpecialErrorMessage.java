@@ -53,6 +53,11 @@ record SpecialErrorMessage(Reason reason, String marker, String description, Str
                             "the member has lost its disk",
                             "Ask another member, and see 'kvctl member replace --help'"),
                     new SpecialErrorMessage(
+                            Reason.NO_LEADER,
+                            "was removed from the cluster",
+                            "the node is no longer a member",
+                            "Give --endpoints the address of a member"),
+                    new SpecialErrorMessage(
                             Reason.BEHIND,
                             "has no data yet",
                             "the member has no data yet",

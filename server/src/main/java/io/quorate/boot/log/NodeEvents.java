@@ -74,7 +74,7 @@ public final class NodeEvents implements ReplicaObserver {
                     log.warn("not handed over term={} to={}", failed.round(), failed.to());
             case Event.Removed removed ->
                     log.error(
-                            "{} reports that this node was removed from the cluster: stop it, and"
+                            "{} reports that this node was removed from the cluster: stop it once 'kvctl member list' shows no change under way, and"
                                     + " give a new node a new id",
                             removed.by());
             case Event.HoleFound found -> {

@@ -169,6 +169,11 @@ public final class LocalCluster implements AutoCloseable {
         return node;
     }
 
+    /** Starts a node again that was {@link #joining}; does not wait for it. */
+    public void rejoin(KvdProcess node) {
+        node.join(endpoints());
+    }
+
     public List<KvdProcess> nodes() {
         return List.copyOf(nodes);
     }

@@ -132,6 +132,15 @@ public final class KeyspaceErrors {
                         + ": use a consensus keyspace; not done");
     }
 
+    /** As a consensus keyspace refuses on such a node, so that clients go elsewhere. */
+    public static StatusRuntimeException nodeRemoved() {
+        return GrpcErrors.status(
+                Code.UNAVAILABLE,
+                "this node was removed from the cluster; not done",
+                GrpcErrors.notDone(ErrorReason.NO_LEADER)
+                        .setRetryAfterMs(GrpcErrors.RETRY_AFTER_MS));
+    }
+
     /** A member lacks the files or the memory for another group or ring. */
     public static StatusRuntimeException noCapacity(String reason) {
         return GrpcErrors.status(

@@ -68,7 +68,7 @@ final class RingRequestValidator {
     }
 
     private RingRequestOptions write(RequestContext context) {
-        ring.checkName(context.getKeyspace());
+        ring.checkServes(context.getKeyspace());
         if (context.hasFence()) throw KeyspaceErrors.needsConsensus("fence");
         if ((context.getClientId() | context.getSequence() | context.getLowestUnanswered()) != 0) {
             throw KeyspaceErrors.needsConsensus("exactly-once write");
@@ -101,7 +101,7 @@ final class RingRequestValidator {
     }
 
     RingRequestOptions read(RequestContext context) {
-        ring.checkName(context.getKeyspace());
+        ring.checkServes(context.getKeyspace());
         QuorumOptions options = context.getQuorum();
         OptionalInt r = options.hasR() ? OptionalInt.of(options.getR()) : OptionalInt.empty();
         return switch (ReadLevel.of(context, headers)) {

@@ -9,6 +9,7 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.replica.node.Mailboxes;
 
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -18,6 +19,7 @@ import java.util.function.Supplier;
  * @param epoch that of the cluster
  * @param ring as this node knows it now
  * @param up this node, and the peers that seem to be up
+ * @param isRemoved whether this node was removed from the cluster
  */
 public record ServedRing(
         GroupId id,
@@ -26,7 +28,17 @@ public record ServedRing(
         Mailboxes mailboxes,
         Supplier<Ring> ring,
         Supplier<RingStatus> status,
-        Supplier<Set<NodeId>> up) {
+        Supplier<Set<NodeId>> up,
+        BooleanSupplier isRemoved) {
+
+    /**
+     * Throws the call's status if this node may not read or write keys for clients. A removed node
+     * gets no more log, so it would not learn that the keyspace was deleted.
+     */
+    void checkServes(String name) {
+        if (isRemoved.getAsBoolean()) throw KeyspaceErrors.nodeRemoved();
+        checkName(name);
+    }
 
     /** Throws the call's status if a request names another keyspace. */
     void checkName(String name) {

@@ -26,6 +26,7 @@ import org.slf4j.LoggerFactory;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -69,6 +70,7 @@ public final class GrpcPeers implements Outbox {
     private final AddressChanges moves;
     private Members members = Members.NONE;
     private boolean isOpen;
+    private boolean isReportedRemoved;
 
     /** The other members, while this node is one. */
     private List<NodeId> otherMembers = List.of();
@@ -269,9 +271,25 @@ public final class GrpcPeers implements Outbox {
                         loop,
                         () -> helloTo(peer),
                         directory,
-                        lostDiskGuard);
+                        lostDiskGuard,
+                        this::onRemoved);
         links.put(peer, link);
         if (isOpen) link.open();
+    }
+
+    /** A member says that this node was removed. Its rings may name members that its log lacks. */
+    private void onRemoved(Map<String, String> addresses) {
+        isReportedRemoved = true;
+        addresses.forEach(
+                (name, address) -> {
+                    if (NodeId.isValid(name) && !name.equals(self.node().name()))
+                        linkTo(new NodeId(name), address);
+                });
+    }
+
+    /** Whether this node was removed from the cluster, as its log or a member says. */
+    public boolean isRemoved() {
+        return isReportedRemoved || members.isRemoved(self.node());
     }
 
     private Hello helloTo(NodeId peer) {

@@ -3,6 +3,7 @@ package io.quorate.adapter.grpc.peer;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.Member;
 import io.quorate.core.engine.Members;
 import io.quorate.core.placement.Zones;
 import io.quorate.peer.v1.Hello;
@@ -84,6 +85,15 @@ final class Handshake {
                 .setClientAddress(self.clientAddress())
                 .setVersion(self.version())
                 .build();
+    }
+
+    PeerWelcome pong(NodeId to, long ping) {
+        var pong = PeerWelcome.newBuilder().setPong(ping);
+        if (isRemoved(to)) {
+            for (Member member : status.get().members().members())
+                pong.putMembers(member.id().name(), member.address());
+        }
+        return pong.build();
     }
 
     /** Why a hello is refused, as a sentence for the logs of both nodes. */

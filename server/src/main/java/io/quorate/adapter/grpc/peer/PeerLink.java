@@ -30,6 +30,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
@@ -66,6 +67,7 @@ final class PeerLink {
     private final Supplier<Hello> hello;
     private final PeerDirectory directory;
     private final LostDiskGuard lostDiskGuard;
+    private final Consumer<Map<String, String>> onRemoved;
 
     private final ArrayDeque<Frame> waiting = new ArrayDeque<>();
     private long waitingBytes;
@@ -86,6 +88,8 @@ final class PeerLink {
      * @param matchesIncarnation whether an incarnation (the number of a data directory) may be the
      *     peer's
      * @param hello called for each connection
+     * @param onRemoved learns that the peer takes this node for removed, and the members' addresses
+     *     by their ids if it names them
      */
     PeerLink(
             NodeId peer,
@@ -95,7 +99,8 @@ final class PeerLink {
             EventLoop loop,
             Supplier<Hello> hello,
             PeerDirectory directory,
-            LostDiskGuard lostDiskGuard) {
+            LostDiskGuard lostDiskGuard,
+            Consumer<Map<String, String>> onRemoved) {
         this.peer = peer;
         this.addresses = addresses;
         this.channelFactory = channelFactory;
@@ -104,6 +109,7 @@ final class PeerLink {
         this.hello = hello;
         this.directory = directory;
         this.lostDiskGuard = lostDiskGuard;
+        this.onRemoved = onRemoved;
     }
 
     void open() {
@@ -299,6 +305,8 @@ final class PeerLink {
                     () -> {
                         if (welcome.getPong() == 0) welcomed(welcome);
                         else ponged(welcome.getPong());
+                        if (welcome.getMembersCount() > 0)
+                            onRemoved.accept(welcome.getMembersMap());
                     });
         }
 
@@ -346,7 +354,10 @@ final class PeerLink {
             onLoop(
                     () -> {
                         if (Handshake.isLostDisk(why)) lostDiskGuard.refused(peer);
-                        if (Handshake.isRemoval(why)) lostDiskGuard.removed(peer);
+                        if (Handshake.isRemoval(why)) {
+                            lostDiskGuard.removed(peer);
+                            onRemoved.accept(Map.of());
+                        }
                         broken(this, status.getCode() + " " + why);
                     });
         }

@@ -90,7 +90,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
             if (isClosed) return;
             if (from.isPresent()) {
                 receive(frame, from.get());
-                if (frame.getPing() != 0 && !isClosed) pong(frame.getPing());
+                if (frame.getPing() != 0 && !isClosed) pong(from.get(), frame.getPing());
             } else {
                 handleHello(frame);
             }
@@ -116,9 +116,9 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
          * Answers a ping, unless the peer does not read its stream. So the waiting bytes stay
          * bounded.
          */
-        private void pong(long ping) {
+        private void pong(NodeId peer, long ping) {
             if (!responses.isReady()) return;
-            responses.onNext(PeerWelcome.newBuilder().setPong(ping).build());
+            responses.onNext(handshake.pong(peer, ping));
         }
 
         private void handleHello(PeerFrame frame) {

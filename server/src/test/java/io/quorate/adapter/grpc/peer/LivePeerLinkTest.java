@@ -84,7 +84,8 @@ final class LivePeerLinkTest {
                         Hello::getDefaultInstance,
                         new PeerDirectory(),
                         new LostDiskGuard(
-                                self, new DataDirStatus.Confirmed(), Members.NONE, 0, _ -> {}));
+                                self, new DataDirStatus.Confirmed(), Members.NONE, 0, _ -> {}),
+                        _ -> {});
         loop.run(link::open);
     }
 

@@ -65,7 +65,8 @@ final class MovedPeerTest {
                             new DataDirStatus.Confirmed(),
                             Members.NONE,
                             0,
-                            _ -> {}));
+                            _ -> {}),
+                    _ -> {});
 
     /** Is notified on the loop when the peer has answered. */
     private final class Finding implements PeerListener {

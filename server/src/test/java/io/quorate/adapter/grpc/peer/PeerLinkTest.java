@@ -76,7 +76,8 @@ class PeerLinkTest {
                             loop,
                             Hello::getDefaultInstance,
                             new PeerDirectory(),
-                            belonging);
+                            belonging,
+                            _ -> {});
             String name = loop.submit(() -> Thread.currentThread().getName()).get();
             loop.execute(link::open);
             assertEquals(name, threads.names.take());
