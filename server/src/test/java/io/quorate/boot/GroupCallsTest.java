@@ -2,7 +2,6 @@ package io.quorate.boot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -18,7 +17,6 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.quorate.adapter.grpc.call.GrpcErrors;
-import io.quorate.boot.config.KvdCommandLine;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.exit.StartupException;
 import io.quorate.boot.storage.RosterFile;
@@ -58,7 +56,6 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -80,8 +77,7 @@ final class GroupCallsTest {
 
     @BeforeEach
     void startWithASecondGroup() throws StartupException {
-        var request = KvdCommandLine.read(NodeFlags.of(directory), Map.of());
-        config = assertInstanceOf(KvdCommandLine.Action.Run.class, request).config();
+        config = NodeFlags.config(NodeFlags.of(directory));
         start();
         var cluster = ClusterGrpc.newBlockingStub(channel);
         while (cluster.status(StatusRequest.getDefaultInstance()).getClusterVersion()

@@ -1,10 +1,8 @@
 package io.quorate.boot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.quorate.boot.config.KvdCommandLine;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.exit.StartupException;
 import io.quorate.client.KeyspaceLimits;
@@ -21,7 +19,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A member of the first release would feed the messages of every group to group 1. */
@@ -53,7 +50,6 @@ final class GroupVersionTest {
         // The third member never comes, so the others need not wait long for it.
         List<String> all = new ArrayList<>(flags);
         all.add("--new-cluster-wait=1s");
-        return assertInstanceOf(KvdCommandLine.Action.Run.class, KvdCommandLine.read(all, Map.of()))
-                .config();
+        return NodeFlags.config(all);
     }
 }

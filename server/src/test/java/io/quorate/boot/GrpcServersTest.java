@@ -1,7 +1,6 @@
 package io.quorate.boot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -18,7 +17,6 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.MetadataUtils;
 import io.quorate.adapter.grpc.call.GrpcErrors;
-import io.quorate.boot.config.KvdCommandLine;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.v1.ErrorDetail;
 import io.quorate.v1.ErrorReason;
@@ -37,7 +35,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** The two listeners of a node: their limits, and how they stop. */
@@ -52,8 +49,7 @@ final class GrpcServersTest {
 
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
-        var request = KvdCommandLine.read(NodeFlags.of(directory), Map.of());
-        KvdConfig config = assertInstanceOf(KvdCommandLine.Action.Run.class, request).config();
+        KvdConfig config = NodeFlags.config(NodeFlags.of(directory));
         node = Node.start(config, fatal::add);
         asClient = channelTo(config.addresses().clientListen());
         asPeer = channelTo(config.addresses().peerListen());

@@ -1,11 +1,9 @@
 package io.quorate.boot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorate.boot.config.KvdCommandLine;
 import io.quorate.boot.exit.ExitCode;
 import io.quorate.client.Bytes;
 import io.quorate.client.KvClient;
@@ -24,7 +22,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /** The process of a node, and how it ends. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -99,12 +96,15 @@ final class MainTest {
     @Test
     void aNodeWhoseLogIsNotReadIsElectedAndWrites() throws IOException {
         start(Unread.class);
-        var run =
-                assertInstanceOf(
-                        KvdCommandLine.Action.Run.class, KvdCommandLine.read(flags, Map.of()));
+
         try (var client =
                 KvClient.builder()
-                        .endpoints(List.of(run.config().addresses().clientListen().toString()))
+                        .endpoints(
+                                List.of(
+                                        NodeFlags.config(flags)
+                                                .addresses()
+                                                .clientListen()
+                                                .toString()))
                         .options(RequestOptions.defaults().withTimeout(Duration.ofSeconds(50)))
                         .build()) {
             Bytes key = Bytes.utf8("k");

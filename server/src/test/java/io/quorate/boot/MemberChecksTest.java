@@ -1,10 +1,8 @@
 package io.quorate.boot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorate.boot.config.KvdCommandLine;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.exit.StartupException;
 import io.quorate.cli.Kvctl;
@@ -45,11 +43,7 @@ final class MemberChecksTest {
 
     private void start(int size) throws StartupException {
         for (List<String> flags : NodeFlags.ofCluster(directory, size)) {
-            var config =
-                    assertInstanceOf(
-                                    KvdCommandLine.Action.Run.class,
-                                    KvdCommandLine.read(flags, Map.of()))
-                            .config();
+            var config = NodeFlags.config(flags);
             configs.put(config.id().name(), config);
             nodes.put(config.id().name(), Node.start(config, fatal::add));
         }

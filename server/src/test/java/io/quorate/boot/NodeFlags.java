@@ -1,9 +1,14 @@
 package io.quorate.boot;
 
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import io.quorate.boot.config.KvdCommandLine;
+import io.quorate.boot.config.KvdConfig;
 import io.quorate.testkit.process.FreePorts;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -31,6 +36,12 @@ public final class NodeFlags {
         String cluster =
                 ids.stream().map(id -> id + "=" + freeAddress()).collect(Collectors.joining(","));
         return ids.stream().map(id -> member(id, cluster, parent.resolve(id))).toList();
+    }
+
+    /** The settings of a command line that starts a node. */
+    public static KvdConfig config(List<String> flags) {
+        var action = KvdCommandLine.read(flags, Map.of());
+        return assertInstanceOf(KvdCommandLine.Action.Run.class, action).config();
     }
 
     private static List<String> member(String id, String cluster, Path directory) {

@@ -17,7 +17,6 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.quorate.adapter.file.FsyncRecorder;
-import io.quorate.boot.config.KvdCommandLine;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.exit.StartupException;
 import io.quorate.v1.AddMembersRequest;
@@ -58,7 +57,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -96,11 +94,7 @@ final class NodeTest {
 
     private void start(String... others) throws StartupException {
         List<String> flags = NodeFlags.of(directory, others);
-        config =
-                assertInstanceOf(
-                                KvdCommandLine.Action.Run.class,
-                                KvdCommandLine.read(flags, Map.of()))
-                        .config();
+        config = NodeFlags.config(flags);
         node = Node.start(config, fatal::add);
         String address = config.addresses().clientListen().toString();
         channel = NettyChannelBuilder.forTarget(address).usePlaintext().build();

@@ -1,7 +1,6 @@
 package io.quorate.boot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,7 +8,6 @@ import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.quorate.adapter.rocks.StoreListener;
-import io.quorate.boot.config.KvdCommandLine;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.exit.StartupException;
 import io.quorate.boot.recovery.ClusterIdResolver;
@@ -58,9 +56,7 @@ final class OtherEngineTest {
         var flags = new ArrayList<>(List.of(more));
         flags.addAll(List.of("--id", "n1", "--engine", engine, "--journal-segment-size", "8MiB"));
         flags.addAll(List.of("--data-dir", directory.toString()));
-        return assertInstanceOf(
-                        KvdCommandLine.Action.Run.class, KvdCommandLine.read(flags, Map.of()))
-                .config();
+        return NodeFlags.config(flags);
     }
 
     private KvdConfig member(String engine) {

@@ -2,7 +2,6 @@ package io.quorate.boot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -20,7 +19,6 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.quorate.adapter.grpc.call.GrpcErrors;
-import io.quorate.boot.config.KvdCommandLine;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.exit.StartupException;
 import io.quorate.cli.Kvctl;
@@ -99,8 +97,7 @@ final class RingCallsTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws StartupException {
-        var request = KvdCommandLine.read(NodeFlags.of(directory), Map.of());
-        KvdConfig config = assertInstanceOf(KvdCommandLine.Action.Run.class, request).config();
+        KvdConfig config = NodeFlags.config(NodeFlags.of(directory));
         node = Node.start(config, FATAL::add);
         address = config.addresses().clientListen().toString();
         client =

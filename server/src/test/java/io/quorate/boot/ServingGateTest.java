@@ -2,12 +2,10 @@ package io.quorate.boot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.quorate.adapter.rocks.StoreListener;
-import io.quorate.boot.config.KvdCommandLine;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.console.RecentEvents;
 import io.quorate.boot.storage.JournalBinding;
@@ -26,7 +24,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** A node with a new data directory, whose disk is full when the members accept or refuse it. */
@@ -56,11 +53,7 @@ final class ServingGateTest {
                         directory.toString(),
                         "--journal-segment-size",
                         "8MiB");
-        KvdConfig config =
-                assertInstanceOf(
-                                KvdCommandLine.Action.Run.class,
-                                KvdCommandLine.read(flags, Map.of()))
-                        .config();
+        KvdConfig config = NodeFlags.config(flags);
         storage = NodeStorage.open(config, StoreListener.NONE);
         belonging =
                 new ServingGate(config, storage, residents, channel.eventLoop(), new RecentEvents())

@@ -1,5 +1,7 @@
 package io.quorate.process;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
 import io.quorate.testkit.process.FreePorts;
 import io.quorate.testkit.process.NodeProcess;
 
@@ -158,6 +160,7 @@ final class ServerProcess implements AutoCloseable {
             for (String gauge : CLIENT_RESOURCE_GAUGES) {
                 await("without " + gauge, () -> metric("quorate_server_" + gauge) == 0);
             }
+            assertFalse(log().contains("LEAK:"), this::log); // Netty's report of a lost buffer
         } finally {
             process.killAndWait();
         }

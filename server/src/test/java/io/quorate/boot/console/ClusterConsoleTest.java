@@ -2,12 +2,10 @@ package io.quorate.boot.console;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.boot.Node;
 import io.quorate.boot.NodeFlags;
-import io.quorate.boot.config.KvdCommandLine;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.exit.StartupException;
 
@@ -23,7 +21,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -39,11 +36,7 @@ final class ClusterConsoleTest {
     @TempDir Path directory;
 
     private KvdConfig start(List<String> flags) throws StartupException {
-        KvdConfig config =
-                assertInstanceOf(
-                                KvdCommandLine.Action.Run.class,
-                                KvdCommandLine.read(flags, Map.of()))
-                        .config();
+        KvdConfig config = NodeFlags.config(flags);
         nodes.add(Node.start(config, fatal::add));
         return config;
     }

@@ -2,7 +2,6 @@ package io.quorate.boot.recovery;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,7 +10,7 @@ import io.quorate.adapter.file.FileStateDisk;
 import io.quorate.adapter.rocks.RocksLimits;
 import io.quorate.adapter.rocks.RocksStores;
 import io.quorate.adapter.rocks.StoreListener;
-import io.quorate.boot.config.KvdCommandLine;
+import io.quorate.boot.NodeFlags;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.exit.StartupException;
 import io.quorate.boot.storage.NodeStorage;
@@ -98,10 +97,8 @@ class BackupRestorerTest {
         flags.addAll(List.of("--data-dir", directory.resolve(dataDir).toString()));
         flags.addAll(List.of("--journal-segment-size", "8MiB"));
         flags.addAll(List.of(more));
-        var run =
-                assertInstanceOf(
-                        KvdCommandLine.Action.Run.class, KvdCommandLine.read(flags, Map.of()));
-        return run.config();
+
+        return NodeFlags.config(flags);
     }
 
     private KvdConfig restoring(String dataDir) {

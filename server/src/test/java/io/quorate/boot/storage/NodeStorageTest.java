@@ -2,12 +2,11 @@ package io.quorate.boot.storage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.adapter.rocks.StoreListener;
-import io.quorate.boot.config.KvdCommandLine;
+import io.quorate.boot.NodeFlags;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.exit.StartupException;
 import io.quorate.boot.recovery.SoleSurvivor;
@@ -64,9 +63,7 @@ final class NodeStorageTest {
                         directory.resolve(node).toString(),
                         "--journal-segment-size",
                         "8MiB");
-        return assertInstanceOf(
-                        KvdCommandLine.Action.Run.class, KvdCommandLine.read(flags, Map.of()))
-                .config();
+        return NodeFlags.config(flags);
     }
 
     private interface Use {
