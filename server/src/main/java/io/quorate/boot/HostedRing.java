@@ -95,6 +95,7 @@ final class HostedRing implements HostedReplica {
 
     @Override
     public boolean canServe() {
+        if (node.peers().isRemoved()) return false;
         RingSettings settings = replica.ring().settings();
         long up = stats().replicasUp(node.loop().scheduler().dead());
         return up >= Math.min(settings.r(), settings.w());

@@ -51,7 +51,9 @@ record MemoryBudget(long heapLimit, long directLimit) {
         return (int) scaled(LatestCache.BYTES_DEFAULT);
     }
 
-    /** More than one engine holds, so that a group with a stalled store leaves some. */
+    /**
+     * At full size more than one engine holds, so that a group with a stalled store leaves some.
+     */
     long unappliedBytes() {
         return scaled(72 * MIB);
     }

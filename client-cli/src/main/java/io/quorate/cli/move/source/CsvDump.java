@@ -31,7 +31,7 @@ final class CsvDump {
 
     /** To leave out such a column would change what a key means. */
     private static final Pattern EXPIRY =
-            Pattern.compile("(^|[^a-z])(ttl|lease$)|ttl$|expir|time.to.live");
+            Pattern.compile("ttl(?!e)|expir|(?<!re)lease$|time.to.live");
 
     /** Many programs write tab-separated text without quoting, so a quote may be data. */
     private static final Pattern ROWS_IN_CELL = Pattern.compile("\n[^\t\n]+\t");

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** Real processes: a node that was removed while it was down comes back with its disk. */
@@ -70,6 +71,7 @@ class RemovedNodeIT {
                         ProgramResult ended = InProcessKvctl.kvctl(removed.clientAddress(), put);
                         return ended.exitCode() == 3 && ended.err().contains("no longer a member");
                     });
+            assertEquals(Optional.empty(), removed.page("/readyz/any"));
         }
     }
 }

@@ -272,18 +272,19 @@ public final class GrpcPeers implements Outbox {
                         () -> helloTo(peer),
                         directory,
                         lostDiskGuard,
-                        this::onRemoved);
+                        current -> onRemoved(peer, current));
         links.put(peer, link);
         if (isOpen) link.open();
     }
 
     /** A member says that this node was removed. Its rings may name members that its log lacks. */
-    private void onRemoved(Map<String, String> addresses) {
+    private void onRemoved(NodeId by, Map<String, String> addresses) {
+        if (members.isRemoved(by)) return; // A sole survivor has left that cluster behind.
         isReportedRemoved = true;
         addresses.forEach(
                 (name, address) -> {
                     if (NodeId.isValid(name) && !name.equals(self.node().name()))
-                        linkTo(new NodeId(name), address);
+                        onHello(new NodeId(name), address);
                 });
     }
 
