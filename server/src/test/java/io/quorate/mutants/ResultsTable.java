@@ -9,10 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The table of planted bugs on its page of the manual: which test and which seed finds each. */
+/** The table of planted bugs beside their patches: which test and which seed finds each. */
 final class ResultsTable {
 
-    private static final Path PAGE = Mutant.TREE.resolve("docs/internals/planted-bugs.md");
+    private static final Path PAGE = Mutant.TREE.resolve("server/src/test/mutants/README.md");
     private static final String HEAD =
             "| planted bug | test that fails | first simulator seed that fails |";
 
@@ -30,7 +30,7 @@ final class ResultsTable {
                 result.flatMap(MutantResult::test).map(name -> "`" + name + "`").orElse("none");
         String seeds = result.map(MutantResult::seeds).map(ResultsTable::words).orElse("not run");
         boolean isMissed = result.isPresent() && !result.get().isFound();
-        return "| [`%s`](../../server/src/test/mutants/%s.patch) | %s | %s |"
+        return "| [`%s`](%s.patch) | %s | %s |"
                 .formatted(mutant.name(), mutant.name(), isMissed ? "**not found**" : test, seeds);
     }
 
