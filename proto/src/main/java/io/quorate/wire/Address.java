@@ -32,11 +32,11 @@ public record Address(String host, int port) {
     public static Address parse(String text) {
         AddressSyntax syntax = AddressSyntax.of(text);
         if (syntax.kind() != AddressSyntax.HostKind.MISSING && text.length() > CHARACTERS_MAX) {
-            throw unfit(text, "it is too long");
+            throw invalid(text, "it is too long");
         }
         var address = new Address(host(text, syntax), port(text, syntax));
         if (!address.isSix() && !isHostOfUri(address)) {
-            throw unfit(
+            throw invalid(
                     text,
                     "a host name has letters, digits, '-' and '.', and its last part begins with a"
                             + " letter");
@@ -48,7 +48,7 @@ public record Address(String host, int port) {
     public static boolean isFit(String text) {
         try {
             return parse(text).port() > 0;
-        } catch (IllegalArgumentException unfit) {
+        } catch (IllegalArgumentException invalid) {
             return false;
         }
     }
@@ -58,21 +58,21 @@ public record Address(String host, int port) {
             case IPV4, IPV6 -> syntax.host();
             case NAME -> {
                 if (NAME.matcher(syntax.host()).matches()) yield syntax.host();
-                throw unfit(text, "a host has no such character");
+                throw invalid(text, "a host has no such character");
             }
-            case MISSING -> throw unfit(text, "it is not host:port");
+            case MISSING -> throw invalid(text, "it is not host:port");
             case INVALID_IPV4 ->
-                    throw unfit(text, "its host is neither an IPv4 address nor a name");
-            case INVALID_IPV6 -> throw unfit(text, "there is no IPv6 address in its brackets");
+                    throw invalid(text, "its host is neither an IPv4 address nor a name");
+            case INVALID_IPV6 -> throw invalid(text, "there is no IPv6 address in its brackets");
             case UNBRACKETED_IPV6 ->
-                    throw unfit(text, "an IPv6 address stands in brackets: [::1]:7101");
+                    throw invalid(text, "an IPv6 address stands in brackets: [::1]:7101");
         };
     }
 
     private static int port(String text, AddressSyntax syntax) {
         int port = syntax.port().orElse(0);
         if (port > 0 && syntax.portText().length() <= PORT_DIGITS_MAX) return port;
-        throw unfit(text, "a port is 1 to 65535");
+        throw invalid(text, "a port is 1 to 65535");
     }
 
     /** gRPC reads a name as the authority of a URI, and throws if the URI has no host. */
@@ -84,7 +84,7 @@ public record Address(String host, int port) {
         }
     }
 
-    private static IllegalArgumentException unfit(String text, String why) {
+    private static IllegalArgumentException invalid(String text, String why) {
         String shown = text.substring(0, Math.min(CHARACTERS_MAX, text.length()));
         return new IllegalArgumentException("'" + shown + "' is not an address: " + why);
     }

@@ -249,7 +249,7 @@ final class GroupHost {
                         .thenApply(_ -> true)
                         .completeOnTimeout(false, timeout.toNanos(), TimeUnit.NANOSECONDS)
                         .join();
-        if (!isInTime) LOG.warn("did not hand over the leadership in time");
+        if (!isInTime) LOG.warn("leadership transfer timed out");
     }
 
     /** Begins no more work on the disk. */

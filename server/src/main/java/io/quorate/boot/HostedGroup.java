@@ -187,13 +187,13 @@ final class HostedGroup implements HostedReplica {
                 new ChangeCallback() {
                     @Override
                     public void done(ReplicaPosition standing, Optional<NodeId> leader) {
-                        LOG.info("handed over to {} group={}", leader, id.value());
+                        LOG.info("transferred leadership to {} group={}", leader, id.value());
                         finished.complete(null);
                     }
 
                     @Override
                     public void failed(Failure failure) {
-                        LOG.info("did not hand over: {} group={}", failure, id.value());
+                        LOG.info("leadership transfer failed: {} group={}", failure, id.value());
                         finished.complete(null);
                     }
                 };

@@ -61,7 +61,7 @@ final class JournalWiring implements JournalListener {
     public void spaceChanged(boolean hasSpace) {
         if (hasSpace) {
             metrics.disk().spaceFreed();
-            LOG.info("the disk has room again: this node takes writes");
+            LOG.info("the disk has free space again: this node takes writes");
         } else {
             metrics.disk().full();
             LOG.error("the disk is full: this node refuses writes, and still serves reads");

@@ -159,7 +159,7 @@ public final class Node implements AutoCloseable {
     }
 
     private HttpServer.Pages pages(KvdConfig config) {
-        ReplicaMailbox mailbox = groups.first().served().arrivals();
+        ReplicaMailbox mailbox = groups.first().served().mailbox();
         var probes = new HealthProbes(mailbox, threads.loop()::run, network.health());
         return new HttpServer.Pages(
                 () -> HealthProbes.liveness(mailbox),

@@ -80,7 +80,7 @@ final class NodeSupervisor implements AutoCloseable {
 
     private synchronized void restart() throws StartupException {
         if (closed.getCount() == 0) return;
-        LOG.warn("a disk quota stopped the store, and there is room again: this node restarts");
+        LOG.warn("a disk quota stopped the store, and there is space again: this node restarts");
         node.ifPresent(old -> old.close(SNAPSHOT_WORK_MAX));
         node = Optional.empty();
         node = Optional.of(Node.start(config, fatal));

@@ -34,7 +34,7 @@ final class FullDiskPolicy {
         /** Space for the history of what it deletes. */
         HISTORY,
         /** It frees nothing. */
-        ROOM
+        FREE_SPACE
     }
 
     private final KeyValueMachine state;
@@ -53,7 +53,7 @@ final class FullDiskPolicy {
                 switch (need) {
                     case NOTHING -> freeBytes() >= COMPACTION_BYTES_MIN;
                     case ROW, HISTORY -> freeBytes() >= Store.DELETES_FREE_BYTES_MIN;
-                    case ROOM -> false;
+                    case FREE_SPACE -> false;
                 };
         if (!fits) return Optional.of(new Failure.NoSpace());
         boolean isTooMany = need == Need.HISTORY && inFlight >= DELETES_IN_FLIGHT_MAX;
@@ -86,8 +86,8 @@ final class FullDiskPolicy {
             case Command.RevokeLease _ -> Need.HISTORY;
             case Command.Once once -> need(CommandCodec.decodeWrite(once.change()));
             case Command.Fenced fenced -> need(fenced.change());
-            case Command.Change change -> putsNothing(change) ? Need.HISTORY : Need.ROOM;
-            case Command _ -> Need.ROOM;
+            case Command.Change change -> putsNothing(change) ? Need.HISTORY : Need.FREE_SPACE;
+            case Command _ -> Need.FREE_SPACE;
         };
     }
 

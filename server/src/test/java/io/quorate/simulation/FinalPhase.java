@@ -124,7 +124,7 @@ final class FinalPhase {
         operator.start();
         world.event("core healed", Trace.NOBODY, core.size(), names(core));
         settling(groups.first()).requireProgress("a healed majority");
-        for (SimulatedGroup group : groups.homes()) {
+        for (SimulatedGroup group : groups.locations()) {
             if (isKnownToAll(core, group)) settling(group).requireProgressOf(core);
         }
         for (SimulatedRing ring : groups.liveRings()) convergence(ring).requireProgress(core);
@@ -264,7 +264,7 @@ final class FinalPhase {
     /** Ended groups have left the directory, and every member holds exactly the others. */
     private boolean isDirectoryFollowed() {
         Set<GroupId> named = new TreeSet<>(Set.of(GroupId.FIRST));
-        for (SimulatedGroup group : groups.homes()) {
+        for (SimulatedGroup group : groups.locations()) {
             if (group.hasEnded()) return false;
             named.add(group.id());
         }

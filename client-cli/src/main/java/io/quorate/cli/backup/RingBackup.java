@@ -139,9 +139,9 @@ final class RingBackup {
     private boolean holds(MemberSnapshots member, Token seen) {
         try {
             return HeldSnapshot.await(member.holds(keyspace, seen));
-        } catch (KvException unfit) {
-            if (Backup.isFinal(unfit)) throw unfit;
-            failures.add(unfit.getMessage());
+        } catch (KvException refused) {
+            if (Backup.isFinal(refused)) throw refused;
+            failures.add(refused.getMessage());
             return false;
         }
     }

@@ -119,8 +119,8 @@ abstract class MemberChangeCommand extends Subcommand {
     private void checkAddress(String text) {
         try {
             var _ = Address.parse(text);
-        } catch (IllegalArgumentException unfit) {
-            throw usageError(unfit.getMessage());
+        } catch (IllegalArgumentException invalid) {
+            throw usageError(invalid.getMessage());
         }
     }
 

@@ -30,23 +30,24 @@ record ImportCheckpoint(Path file, String task) {
     /** Restores a tally, and returns the source's revision. Absent if the import is new. */
     OptionalLong restore(ImportStats stats, Kv target) throws IOException {
         if (Files.notExists(file)) return OptionalLong.empty();
-        if (!Files.isRegularFile(file)) throw unfit("is not a regular file");
+        if (!Files.isRegularFile(file)) throw invalid("is not a regular file");
         try (JsonParser json = JsonInput.of(Files.newBufferedReader(file))) {
             if (json.nextToken() == null) return OptionalLong.empty();
             JsonFields saved = JsonFields.read(json);
             if (!saved.text("import").equals(task)) {
-                throw unfit(
+                throw invalid(
                         "is the checkpoint of an import with another source, target or options");
             }
             // A cluster that was emptied, or wiped and started anew, has the same id as before.
             Bytes witness = saved.base64(ImportStats.WITNESS);
             if (!witness.isEmpty() && target.get(witness).kv().isEmpty()) {
-                throw unfit("counts keys that the cluster no longer has: delete it to begin again");
+                throw invalid(
+                        "counts keys that the cluster no longer has: delete it to begin again");
             }
             stats.restore(saved);
             return OptionalLong.of(saved.count("revision"));
         } catch (JsonProcessingException | CharacterCodingException other) {
-            throw unfit("is not a checkpoint");
+            throw invalid("is not a checkpoint");
         }
     }
 
@@ -68,7 +69,7 @@ record ImportCheckpoint(Path file, String task) {
         }
     }
 
-    private MoveException unfit(String problem) {
+    private MoveException invalid(String problem) {
         return new MoveException(MoveException.Why.CANNOT_RESUME, file + " " + problem);
     }
 }

@@ -243,7 +243,8 @@ public final class ErrorMessages {
                     "Use a later revision; 'kvctl watch --coalesce' begins with the current keys";
             case WRONG_CLUSTER ->
                     "Check --endpoints, and the addresses that the members announce (kvd"
-                            + " --advertise-client). A restored cluster is another one too: begin again";
+                            + " --advertise-client). A restored cluster is another one too:"
+                            + " begin again";
             case TOO_FEW_REPLICAS -> "See 'kvctl member list', or ask for fewer with --r or --w";
             case SIBLINGS_FULL, CONFLICT ->
                     "Merge the values with 'kvctl resolve --keyspace NAME KEY VALUE'";

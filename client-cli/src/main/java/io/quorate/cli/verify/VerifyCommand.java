@@ -271,8 +271,8 @@ public final class VerifyCommand extends KeyspaceScopedCommand {
         List<Finding> findings;
         try {
             findings = Finding.of(seen, model);
-        } catch (IllegalArgumentException unfit) {
-            throw usageError("the history cannot be checked: " + unfit.getMessage());
+        } catch (IllegalArgumentException invalid) {
+            throw usageError("the history cannot be checked: " + invalid.getMessage());
         }
         var source = new VerifyReport.Source.Saved(file);
         return report(

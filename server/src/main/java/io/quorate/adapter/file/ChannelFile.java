@@ -33,7 +33,7 @@ final class ChannelFile implements DiskFile {
             long at = offset;
             while (from.hasRemaining()) at += channel.write(from, at);
         } catch (IOException e) {
-            throw isDiskFull(e) ? new DiskFullException("no room in " + path, e) : e;
+            throw isDiskFull(e) ? new DiskFullException("no space in " + path, e) : e;
         }
     }
 

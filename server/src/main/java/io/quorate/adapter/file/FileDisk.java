@@ -71,7 +71,7 @@ public final class FileDisk implements Disk {
         FileStore store = Files.getFileStore(directory);
         if (store.getUsableSpace() < bytes) {
             throw new DiskFullException(
-                    "no room for "
+                    "no space for "
                             + bytes
                             + " bytes in "
                             + path

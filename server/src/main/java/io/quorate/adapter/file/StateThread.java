@@ -58,10 +58,10 @@ public final class StateThread implements StateWorker.TaskRunner {
      */
     public StateThread(
             StateDirectories directories,
-            Consumer<ReplicaInput> arrivals,
+            Consumer<ReplicaInput> mailbox,
             Consumer<Throwable> fatal) {
         this.directories = directories;
-        this.work = new StateWorker(directories, this, arrivals);
+        this.work = new StateWorker(directories, this, mailbox);
         this.fatal = fatal;
     }
 
@@ -89,7 +89,8 @@ public final class StateThread implements StateWorker.TaskRunner {
 
     @Override
     public void noSpaceToFlush() {
-        LOG.error("the disk has no room to flush the store, so the journal grows: free some space");
+        LOG.error(
+                "the disk has no space to flush the store, so the journal grows: free some space");
     }
 
     @Override

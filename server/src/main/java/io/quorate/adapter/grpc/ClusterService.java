@@ -47,7 +47,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     private final ResponseHeaders headers;
     private final StatusBuilder description;
-    private final ReplicaMailbox arrivals;
+    private final ReplicaMailbox mailbox;
     private final GrpcErrors failures;
     private final GrpcPeers peers;
     private final MembershipSafetyChecks checks;
@@ -59,7 +59,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
             MembershipSafetyChecks checks) {
         this.headers = context.headers();
         this.description = description;
-        this.arrivals = context.arrivals();
+        this.mailbox = context.mailbox();
         this.failures = context.failures();
         this.peers = peers;
         this.checks = checks;
@@ -72,7 +72,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
                     @Override
                     public void serve(KeyValueMachine state, ReplicaPosition position) {
                         Responses.send(
-                                responses, description.of(arrivals.status(), state, position));
+                                responses, description.of(mailbox.status(), state, position));
                     }
 
                     @Override
@@ -80,7 +80,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
                         Responses.fail(responses, failures.of(failure));
                     }
                 };
-        arrivals.post(new ReplicaInput.Read(ReplicaInput.ReadLevel.EVENTUAL, callback));
+        mailbox.post(new ReplicaInput.Read(ReplicaInput.ReadLevel.EVENTUAL, callback));
     }
 
     @Override
@@ -175,7 +175,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
     public void setWriteQuorum(
             SetWriteQuorumRequest request, StreamObserver<ChangeResponse> responses) {
         var change = new MembershipChange.WriteQuorum(request.getVoters());
-        arrivals.post(new ReplicaInput.Change(change, callback(responses, this::changed)));
+        mailbox.post(new ReplicaInput.Change(change, callback(responses, this::changed)));
     }
 
     @Override
@@ -185,7 +185,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
         try {
             Optional<NodeId> to =
                     request.getTo().isEmpty() ? Optional.empty() : Optional.of(id(request.getTo()));
-            arrivals.post(new ReplicaInput.Transfer(to, callback(responses, this::transferred)));
+            mailbox.post(new ReplicaInput.Transfer(to, callback(responses, this::transferred)));
         } catch (StatusRuntimeException invalid) {
             Responses.fail(responses, invalid);
         }
@@ -207,7 +207,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
     private void change(StreamObserver<ChangeResponse> responses, ChangeDecoder decoder) {
         try {
             failures.requireFirstGroup();
-            arrivals.post(
+            mailbox.post(
                     new ReplicaInput.Change(decoder.change(), callback(responses, this::changed)));
         } catch (StatusRuntimeException invalid) {
             Responses.fail(responses, invalid);

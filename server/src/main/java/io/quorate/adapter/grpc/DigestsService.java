@@ -24,18 +24,18 @@ import io.quorate.v1.MemberDigest;
  */
 final class DigestsService extends DigestsGrpc.DigestsImplBase {
 
-    private final ReplicaMailbox arrivals;
+    private final ReplicaMailbox mailbox;
     private final ResponseHeaders headers;
 
     DigestsService(GroupContext context) {
-        this.arrivals = context.arrivals();
+        this.mailbox = context.mailbox();
         this.headers = context.headers();
     }
 
     @Override
     public void compare(
             CompareDigestsRequest request, StreamObserver<CompareDigestsResponse> responses) {
-        arrivals.post(
+        mailbox.post(
                 new ReplicaInput.CheckDigests(
                         (status, position) ->
                                 Responses.send(responses, response(status, position))));

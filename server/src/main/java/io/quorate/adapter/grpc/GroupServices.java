@@ -31,7 +31,7 @@ final class GroupServices implements GroupCalls {
 
     private final Pipelines pipelines;
     private final MaintenanceService maintenance;
-    private final KeyspacePlacement homes;
+    private final KeyspacePlacement placement;
     private final LeasesService leases;
     private final LeaderForwarder leaderForwarder;
     private final List<BindableService> services;
@@ -43,7 +43,7 @@ final class GroupServices implements GroupCalls {
             ServedGroup group) {
         EventLoop loop = node.loop();
         GrpcPeers links = node.links();
-        ReplicaMailbox arrivals = group.arrivals();
+        ReplicaMailbox mailbox = group.mailbox();
 
         var failures = new GrpcErrors(links.directory(), group.id());
         var headers = new ResponseHeaders(links.self(), group.id(), node.localGroups()::directory);
@@ -51,13 +51,13 @@ final class GroupServices implements GroupCalls {
                 group.id().isFirst() ? node.localGroups()::directory : () -> Directory.EMPTY;
         var names =
                 new KeyspaceResolver(
-                        arrivals::post,
+                        mailbox::post,
                         failures,
                         name -> group.keyspace(name, routes.get()),
                         routes);
         var context =
                 GroupContext.of(
-                        arrivals,
+                        mailbox,
                         names,
                         headers,
                         failures,
@@ -71,12 +71,13 @@ final class GroupServices implements GroupCalls {
         maintenance =
                 new MaintenanceService(
                         loop,
-                        HeaderSource.of(arrivals, headers, failures),
+                        HeaderSource.of(mailbox, headers, failures),
                         failures,
                         group.snapshots(),
                         node.backups().another(),
                         System::nanoTime);
-        homes = new KeyspacePlacement(loop, group, node.localGroups(), failures, links.directory());
+        placement =
+                new KeyspacePlacement(loop, group, node.localGroups(), failures, links.directory());
         leaderForwarder =
                 new LeaderForwarder(
                         loop,
@@ -92,7 +93,7 @@ final class GroupServices implements GroupCalls {
                 List.of(
                         new KvService(context, historicalGets, pipelines),
                         new KeyspacesService(
-                                context, homes, new RingRecovery(context, group, surveyor)),
+                                context, placement, new RingRecovery(context, group, surveyor)),
                         new ClientsService(context),
                         new WatchService(
                                 context, group.watches(), node.memory().responses(), events),
@@ -123,6 +124,6 @@ final class GroupServices implements GroupCalls {
         pipelines.stop();
         maintenance.stop();
         leases.stop();
-        homes.ended();
+        placement.ended();
     }
 }

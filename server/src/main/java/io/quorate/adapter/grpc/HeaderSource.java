@@ -20,7 +20,7 @@ interface HeaderSource {
     void then(StreamObserver<?> responses, Consumer<ResponseHeader> callback);
 
     /** The header of an eventual read of a consensus group. */
-    static HeaderSource of(ReplicaMailbox arrivals, ResponseHeaders headers, GrpcErrors failures) {
+    static HeaderSource of(ReplicaMailbox mailbox, ResponseHeaders headers, GrpcErrors failures) {
         return (responses, then) -> {
             var callback =
                     new ReadCallback() {
@@ -34,7 +34,7 @@ interface HeaderSource {
                             Responses.fail(responses, failures.of(failure));
                         }
                     };
-            arrivals.post(new ReplicaInput.Read(ReplicaInput.ReadLevel.EVENTUAL, callback));
+            mailbox.post(new ReplicaInput.Read(ReplicaInput.ReadLevel.EVENTUAL, callback));
         };
     }
 }

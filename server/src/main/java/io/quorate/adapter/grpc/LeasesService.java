@@ -38,14 +38,14 @@ import java.util.function.BiFunction;
 /** Grants, renews, describes, revokes and lists leases. */
 final class LeasesService extends LeasesGrpc.LeasesImplBase {
 
-    private final ReplicaMailbox arrivals;
+    private final ReplicaMailbox mailbox;
     private final WriteSubmitter writes;
     private final ResponseHeaders headers;
     private final GrpcErrors failures;
     private final Set<KeepAliveStream> streams = new LinkedHashSet<>();
 
     LeasesService(GroupContext context) {
-        this.arrivals = context.arrivals();
+        this.mailbox = context.mailbox();
         this.writes = context.writes();
         this.headers = context.headers();
         this.failures = context.failures();
@@ -198,7 +198,7 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
                         Responses.fail(responses, failures.of(failure));
                     }
                 };
-        arrivals.post(new ReplicaInput.Read(ReplicaInput.ReadLevel.LINEARIZABLE, callback));
+        mailbox.post(new ReplicaInput.Read(ReplicaInput.ReadLevel.LINEARIZABLE, callback));
     }
 
     private LeaseResponse leased(Outcome outcome, ReplicaPosition position) {

@@ -208,7 +208,8 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
             SnapshotSource.Taken taken,
             StreamObserver<TakeSnapshotResponse> responses) {
         Manifest manifest = taken.manifest();
-        List<KeyspaceRoute> others = taken.homes().stream().map(MaintenanceService::route).toList();
+        List<KeyspaceRoute> others =
+                taken.locations().stream().map(MaintenanceService::route).toList();
         if (!others.isEmpty() && !request.getSavesAllGroups()) {
             source.release(manifest.id());
             Responses.fail(responses, GrpcErrors.unsupported(NO_WHOLE_BACKUP));

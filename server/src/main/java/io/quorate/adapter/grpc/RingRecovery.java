@@ -118,6 +118,6 @@ final class RingRecovery {
                         Responses.fail(call, failures.of(isFirst ? failure : partly));
                     }
                 };
-        first.arrivals().post(new ReplicaInput.Write(CommandCodec.encode(command), next));
+        first.mailbox().post(new ReplicaInput.Write(CommandCodec.encode(command), next));
     }
 }

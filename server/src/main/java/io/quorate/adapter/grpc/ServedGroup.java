@@ -16,7 +16,7 @@ public record ServedGroup(
         GroupId id,
         EngineKind engine,
         EngineView engineView,
-        ReplicaMailbox arrivals,
+        ReplicaMailbox mailbox,
         KeyValueMachine state,
         WatchHub watches,
         SnapshotSource snapshots,

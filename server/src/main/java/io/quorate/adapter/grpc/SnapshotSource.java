@@ -17,9 +17,9 @@ public interface SnapshotSource {
     sealed interface Result {}
 
     /**
-     * @param homes the keyspace locations in its directory, which a backup must hold too
+     * @param locations the keyspace locations in its directory, which a backup must hold too
      */
-    record Taken(Manifest manifest, List<KeyspaceLocation> homes) implements Result {}
+    record Taken(Manifest manifest, List<KeyspaceLocation> locations) implements Result {}
 
     /** Why there is no snapshot. */
     enum NotTaken implements Result {

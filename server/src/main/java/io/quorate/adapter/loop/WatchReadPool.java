@@ -13,16 +13,16 @@ import java.util.function.Consumer;
 public final class WatchReadPool implements WatchPorts {
 
     private final Executor pool;
-    private final ReplicaMailbox arrivals;
+    private final ReplicaMailbox mailbox;
     private final Consumer<Throwable> fatal;
 
     /**
      * @param pool reads the pages; must not be the loop
      * @param fatal learns of what a read throws; it must end the process
      */
-    public WatchReadPool(Executor pool, ReplicaMailbox arrivals, Consumer<Throwable> fatal) {
+    public WatchReadPool(Executor pool, ReplicaMailbox mailbox, Consumer<Throwable> fatal) {
         this.pool = pool;
-        this.arrivals = arrivals;
+        this.mailbox = mailbox;
         this.fatal = fatal;
     }
 
@@ -31,7 +31,7 @@ public final class WatchReadPool implements WatchPorts {
         pool.execute(
                 () -> {
                     try {
-                        arrivals.post(new ReplicaInput.FromWatch(work.read()));
+                        mailbox.post(new ReplicaInput.FromWatch(work.read()));
                     } catch (Throwable broken) {
                         fatal.accept(broken);
                     }
@@ -40,6 +40,6 @@ public final class WatchReadPool implements WatchPorts {
 
     @Override
     public void requestTurn() {
-        arrivals.post(new ReplicaInput.FromWatch(new WatchSignal.Resume()));
+        mailbox.post(new ReplicaInput.FromWatch(new WatchSignal.Resume()));
     }
 }

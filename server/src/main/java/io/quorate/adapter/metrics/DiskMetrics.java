@@ -41,7 +41,7 @@ public final class DiskMetrics {
                         "What the store takes to make all that is in memory durable");
         meters.gauge(
                 "quorate.disk.wal.full",
-                "1 while there is no room for the journal: writes are refused",
+                "1 while there is no space for the journal: writes are refused",
                 () -> isFull ? 1 : 0);
         meters.gauge(
                 "quorate.disk.wal.size.bytes",

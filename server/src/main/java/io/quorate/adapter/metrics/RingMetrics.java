@@ -77,7 +77,7 @@ final class RingMetrics {
             case WALKS -> "Walks over all rows of another replica";
             case HINTS_KEPT -> "Rows taken for silent replicas";
             case HINTS_DELIVERED -> "Hints that reached their replicas";
-            case HINTS_DROPPED -> "Hints that expired or found no room";
+            case HINTS_DROPPED -> "Hints that expired or found no space";
             case SCRUBS -> "Checks of all rows";
             case LOSSES -> "How often this node found that it had lost writes or rows";
             case ROWS_TOO_LARGE -> "Merges put off because the row would not fit a message";

@@ -118,8 +118,8 @@ public final class EventFormatter implements ReplicaObserver {
             case DigestEvent.Replaced _ -> add(Kind.SNAPSHOT, "this node has sound data again");
             case DigestEvent.Scrubbed scrubbed -> {
                 switch (scrubbed.result()) {
-                    case SOUND, BROKEN_OFF -> {}
-                    case ROTTEN ->
+                    case INTACT, ABORTED -> {}
+                    case CORRUPT ->
                             add(
                                     Kind.ALARM,
                                     "the store is damaged: some rows differ from what this node"

@@ -69,12 +69,16 @@ public final class NodeEvents implements ReplicaObserver {
                 if (group.isFirst()) metrics.peers().members(changed.members().ids());
             }
             case Event.TransferBegan began ->
-                    log.info("handing over term={} to={}", began.round(), began.to());
+                    log.info("transferring leadership term={} to={}", began.round(), began.to());
             case Event.TransferFailed failed ->
-                    log.warn("not handed over term={} to={}", failed.round(), failed.to());
+                    log.warn(
+                            "leadership transfer failed term={} to={}",
+                            failed.round(),
+                            failed.to());
             case Event.Removed removed ->
                     log.error(
-                            "{} reports that this node was removed from the cluster: stop it once 'kvctl member list' shows no change under way, and"
+                            "{} reports that this node was removed from the cluster: stop it once"
+                                    + " 'kvctl member list' shows no change under way, and"
                                     + " give a new node a new id",
                             removed.by());
             case Event.HoleFound found -> {
@@ -200,15 +204,15 @@ public final class NodeEvents implements ReplicaObserver {
             }
             case DigestEvent.Scrubbed(long bytes, long nanos, var result) -> {
                 switch (result) {
-                    case SOUND -> digests.scrubbed(bytes);
-                    case ROTTEN -> {
+                    case INTACT -> digests.scrubbed(bytes);
+                    case CORRUPT -> {
                         digests.foundCorruption(bytes);
                         log.error(
                                 "the store is damaged: some rows differ from what this node wrote:"
                                         + " read bytes={}",
                                 bytes);
                     }
-                    case BROKEN_OFF -> {}
+                    case ABORTED -> {}
                 }
                 log.debug("scrub {} bytes={} seconds={}", result, bytes, seconds(nanos));
             }

@@ -123,8 +123,9 @@ public final class SoleSurvivor {
                 + (notJoined.isEmpty()
                         ? ""
                         : ". It had no vote in " + notJoined + ", and may lack their keys")
-                + ". Start it as usual, then add new members under new names. The revisions of lost"
-                + " writes are given again: restart watchers, and mind the fencing numbers of locks";
+                + ". Start it as usual, then add new members under new names."
+                + " The revisions of lost writes are given again: restart watchers, and mind the"
+                + " fencing numbers of locks";
     }
 
     /**

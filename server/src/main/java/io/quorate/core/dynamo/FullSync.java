@@ -32,7 +32,7 @@ final class FullSync {
     private final NodeId peer;
     private final Consumer<End> then;
     private final Timers.Timer retryTimer;
-    private RingMessage.Walk request;
+    private RingMessage.FullSyncRequest request;
     private DotSet seenAtStart = DotSet.NONE;
     private boolean isOver;
 
@@ -51,7 +51,7 @@ final class FullSync {
 
     private void continueAt(Bytes key) {
         retryTimer.cancel();
-        request = new RingMessage.Walk(ctx.nextId(), key);
+        request = new RingMessage.FullSyncRequest(ctx.nextId(), key);
         ctx.buffer.whenDurable(() -> sendRequest(1));
     }
 
@@ -63,7 +63,7 @@ final class FullSync {
                 tries < TRIES_MAX ? () -> sendRequest(tries + 1) : this::giveUp);
     }
 
-    void onPage(RingMessage.Walked response) {
+    void onPage(RingMessage.FullSyncResponse response) {
         if (response.id() != request.id() || !ctx.acceptsRows()) return;
         RowPage theirs = response.page();
         if (request.from().isEmpty()) seenAtStart = theirs.seen();

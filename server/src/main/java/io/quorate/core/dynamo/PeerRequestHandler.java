@@ -73,13 +73,13 @@ final class PeerRequestHandler {
     }
 
     /** A full sync would spread every vanished row as a delete, so a scrub comes first. */
-    void onWalk(NodeId from, RingMessage.Walk onWalk) {
+    void onFullSync(NodeId from, RingMessage.FullSyncRequest request) {
         if (!ctx.isHealthy() || !ctx.peers().contains(from)) return;
-        if (onWalk.from().isEmpty() && !scrubber.isFresh()) {
-            scrubber.scrubFor(from, () -> onWalk(from, onWalk));
+        if (request.from().isEmpty() && !scrubber.isFresh()) {
+            scrubber.scrubFor(from, () -> onFullSync(from, request));
         } else {
-            RowPage page = page(ScanRange.between(onWalk.from(), Optional.empty()));
-            ctx.send(from, new RingMessage.Walked(onWalk.id(), page, clock().closed()));
+            RowPage page = page(ScanRange.between(request.from(), Optional.empty()));
+            ctx.send(from, new RingMessage.FullSyncResponse(request.id(), page, clock().closed()));
         }
     }
 

@@ -119,7 +119,7 @@ final class ReplicaBootstrap {
                 || !clockExchange.allReport(List.of(peer), its -> seen.covers(its.unlisted()));
     }
 
-    void onPage(RingMessage.Walked response) {
+    void onPage(RingMessage.FullSyncResponse response) {
         fullSync.ifPresent(current -> current.onPage(response));
     }
 

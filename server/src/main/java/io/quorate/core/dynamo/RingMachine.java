@@ -128,7 +128,7 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
                 ctx.scheduleTick();
                 writeCoordinator.onClockAdvanced();
             }
-            case RingInput.JournalSpace room -> ctx.update(room);
+            case RingInput.JournalSpace space -> ctx.update(space);
             case RingInput.DiskStall disk -> writeCoordinator.onDiskStall(disk);
             case RingInput.Drain() -> shutdown.begin();
             case RingInput.JournalHole() -> bootstrap.onDataLoss("its journal has lost entries");
@@ -193,11 +193,11 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
             case RingMessage.Compared(ClockReport report) -> onReport(from, report);
             case RingMessage.Pull(DotSet wanted) -> peerRequests.onPull(from, wanted);
             case RingMessage.Missing missing -> deltaSync.onMissing(from, missing);
-            case RingMessage.Walk walk -> {
+            case RingMessage.FullSyncRequest request -> {
                 clockExchange.onPeerJoining(from);
-                peerRequests.onWalk(from, walk);
+                peerRequests.onFullSync(from, request);
             }
-            case RingMessage.Walked response -> bootstrap.onPage(response);
+            case RingMessage.FullSyncResponse response -> bootstrap.onPage(response);
             case RingMessage.KeepHint hint -> hintedHandoff.store(from, hint);
             case RingMessage.HintKept(long id) -> replicator.onHintStored(from, id);
             case RingMessage.HintsWait() -> hintReplay.onHintsOffered(from);

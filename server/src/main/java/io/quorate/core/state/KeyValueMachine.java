@@ -352,7 +352,7 @@ public final class KeyValueMachine {
             case Command.UnregisterClient purge -> clients.unregister(purge.client());
             case Command.GrantLease grant -> leases.grant(grant, idBase + index, time.now(), rules);
             case Command.KeepAliveLease keep -> leases.keepAlive(keep.lease(), time.now());
-            case Command.LeaseTimeToLive look -> leases.timeToLive(look.lease(), time.now());
+            case Command.LeaseTimeToLive query -> leases.timeToLive(query.lease(), time.now());
             case Command.RevokeLease revoke ->
                     leases.isLive(revoke.lease())
                             ? executor.endLease(revoke.lease(), rules, batch)

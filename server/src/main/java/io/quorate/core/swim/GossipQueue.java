@@ -16,35 +16,35 @@ final class GossipQueue {
     private static final int RETRANSMIT_FACTOR = 3;
 
     private static final class Item {
-        private final MemberUpdate news;
+        private final MemberUpdate update;
         private int transmissions;
 
-        Item(MemberUpdate news) {
-            this.news = news;
+        Item(MemberUpdate update) {
+            this.update = update;
         }
     }
 
     private final List<Item> items = new ArrayList<>();
 
-    void add(MemberUpdate news) {
-        drop(news.member());
-        items.addFirst(new Item(news));
+    void add(MemberUpdate update) {
+        drop(update.member());
+        items.addFirst(new Item(update));
     }
 
     void drop(NodeId member) {
-        items.removeIf(item -> item.news.member().equals(member));
+        items.removeIf(item -> item.update.member().equals(member));
     }
 
     /** Fills a message up with the updates that were sent least often. */
-    void addTo(List<MemberUpdate> news, int members) {
+    void addTo(List<MemberUpdate> updates, int members) {
         if (items.isEmpty()) return;
         int freeBytes = SwimMessage.UPDATES_BYTES_MAX;
-        for (MemberUpdate each : news) freeBytes -= each.bytes();
+        for (MemberUpdate each : updates) freeBytes -= each.bytes();
         for (Item item : items) {
-            if (!news.contains(item.news)) {
-                freeBytes -= item.news.bytes();
+            if (!updates.contains(item.update)) {
+                freeBytes -= item.update.bytes();
                 if (freeBytes < 0) break;
-                news.add(item.news);
+                updates.add(item.update);
             }
             item.transmissions++;
         }

@@ -31,9 +31,9 @@ final class MessageSender {
      * Refutes an accusation of this member with a higher incarnation, unless it has done so before.
      * The accusation says which incarnation it takes, so none has to survive a restart.
      */
-    boolean refute(MemberUpdate news) {
-        if (!news.isAccusation() || own.isLaterThan(news)) return false;
-        own = MemberUpdate.alive(own.member(), news.incarnation() + 1);
+    boolean refute(MemberUpdate update) {
+        if (!update.isAccusation() || own.isLaterThan(update)) return false;
+        own = MemberUpdate.alive(own.member(), update.incarnation() + 1);
         return true;
     }
 
@@ -56,14 +56,14 @@ final class MessageSender {
      * each other what they know of the target. So nothing depends on the luck of gossip.
      */
     void send(NodeId to, Kind kind, Probe probe, SwimTransport transport) {
-        var news = new ArrayList<MemberUpdate>();
-        news.add(own);
-        updateOf(to).filter(MemberUpdate::isAccusation).ifPresent(news::add);
-        if (!to.equals(probe.target())) updateOf(probe.target()).ifPresent(news::add);
-        gossip.addTo(news, probeOrder.members());
+        var updates = new ArrayList<MemberUpdate>();
+        updates.add(own);
+        updateOf(to).filter(MemberUpdate::isAccusation).ifPresent(updates::add);
+        if (!to.equals(probe.target())) updateOf(probe.target()).ifPresent(updates::add);
+        gossip.addTo(updates, probeOrder.members());
         effects.accept(
                 new SwimEffect.Send(
-                        new SwimMessage(own.member(), to, kind, probe, news), transport));
+                        new SwimMessage(own.member(), to, kind, probe, updates), transport));
     }
 
     private Optional<MemberUpdate> updateOf(NodeId member) {

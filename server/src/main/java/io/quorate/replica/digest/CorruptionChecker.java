@@ -102,9 +102,9 @@ public final class CorruptionChecker implements Timed {
     private enum RowStatus {
         UNREAD,
         /** Not read yet, and an earlier process has reported corruption. */
-        DOUBTED,
-        SOUND,
-        ROTTEN
+        SUSPECT,
+        INTACT,
+        CORRUPT
     }
 
     private static final SortedSet<NodeId> NOBODY =
@@ -172,7 +172,7 @@ public final class CorruptionChecker implements Timed {
     }
 
     private boolean hasCorruptRows() {
-        return rows == RowStatus.DOUBTED || rows == RowStatus.ROTTEN;
+        return rows == RowStatus.SUSPECT || rows == RowStatus.CORRUPT;
     }
 
     /** Whether this state is waiting to be replaced. No entries are applied to it. */
@@ -321,7 +321,7 @@ public final class CorruptionChecker implements Timed {
         if (!(state.digestVerdict() instanceof DigestVerdict.Corrupt(var nodes, var matching)))
             return;
         if (!nodes.contains(self) || state.digestReports().index() <= installedIndex) return;
-        if (matching.isEmpty() && rows == RowStatus.UNREAD) rows = RowStatus.DOUBTED;
+        if (matching.isEmpty() && rows == RowStatus.UNREAD) rows = RowStatus.SUSPECT;
         majority = matching;
     }
 
@@ -378,9 +378,9 @@ public final class CorruptionChecker implements Timed {
 
     private void scrubbed(DigestEvent.Scrubbed done) {
         owner.event(done);
-        if (done.result() == DigestEvent.Result.BROKEN_OFF || rows == RowStatus.ROTTEN) return;
+        if (done.result() == DigestEvent.Result.ABORTED || rows == RowStatus.CORRUPT) return;
         boolean wasHealthy = isHealthy();
-        rows = done.result() == DigestEvent.Result.SOUND ? RowStatus.SOUND : RowStatus.ROTTEN;
+        rows = done.result() == DigestEvent.Result.INTACT ? RowStatus.INTACT : RowStatus.CORRUPT;
         if (wasHealthy && !isHealthy()) quarantine();
         if (!wasHealthy && isHealthy()) {
             owner.event(new DigestEvent.Cleared());
@@ -391,7 +391,7 @@ public final class CorruptionChecker implements Timed {
     /** A snapshot has replaced the state. Its rows were checked before. */
     public void installed() {
         if (!isHealthy()) owner.event(new DigestEvent.Replaced());
-        rows = RowStatus.SOUND;
+        rows = RowStatus.INTACT;
         majority = NOBODY;
         sources.reset();
         stateRequestThrottle.reset();

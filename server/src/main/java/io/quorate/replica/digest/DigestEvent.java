@@ -39,10 +39,10 @@ public sealed interface DigestEvent {
     /** The results of a scrub. */
     enum Result {
         /** All rows are as they were written. */
-        SOUND,
+        INTACT,
         /** Some rows are corrupt. */
-        ROTTEN,
+        CORRUPT,
         /** The state was replaced before the scrub ended. */
-        BROKEN_OFF
+        ABORTED
     }
 }

@@ -117,10 +117,10 @@ final class Scrubber implements Timed {
         run.get().bytes = scan.bytes();
         switch (progress) {
             case MORE -> readNext();
-            case CLOSED -> end(nowNanos, DigestEvent.Result.BROKEN_OFF);
+            case CLOSED -> end(nowNanos, DigestEvent.Result.ABORTED);
             case OVER -> {
                 boolean matches = scan.digest().equals(run.get().expected);
-                end(nowNanos, matches ? DigestEvent.Result.SOUND : DigestEvent.Result.ROTTEN);
+                end(nowNanos, matches ? DigestEvent.Result.INTACT : DigestEvent.Result.CORRUPT);
             }
         }
     }

@@ -54,7 +54,7 @@ public final class RedoRecord {
         RingMetadata metadata = persist.metadata();
         redo.put(
                 ColumnFamily.META,
-                RingStoreLayout.LEDGER,
+                RingStoreLayout.METADATA,
                 value -> RingMetadataCodec.write(value, metadata));
         if (metadata.ring().version() != journalledVersion) {
             redo.put(
@@ -156,7 +156,7 @@ public final class RedoRecord {
     static void set(StoreBatch batch, RingMetadata metadata) {
         var encoded = new RowWriter(USUAL_BYTES);
         RingMetadataCodec.write(encoded, metadata);
-        set(batch, ColumnFamily.META, RingStoreLayout.LEDGER, encoded.done());
+        set(batch, ColumnFamily.META, RingStoreLayout.METADATA, encoded.done());
         var ring = new RowWriter(USUAL_BYTES);
         RingCodec.write(ring, metadata.ring());
         set(batch, ColumnFamily.META, RingStoreLayout.RING, ring.done());

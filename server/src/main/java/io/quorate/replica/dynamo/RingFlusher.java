@@ -49,14 +49,14 @@ final class RingFlusher implements Timed {
 
     void catchUp(SegmentBacklog backlog) {
         requestedIndex = Math.max(requestedIndex, backlog.indexBehind(flushBytes));
-        ports.durability().release(group, durableIndex);
+        ports.journal().release(group, durableIndex);
     }
 
     void onFlushed(long nowNanos, LogId durable) {
         isFlushing = false;
         if (durable.index() <= durableIndex) retryNanos = OptionalLong.of(nowNanos + RETRY_NANOS);
         durableIndex = Math.max(durableIndex, durable.index());
-        ports.durability().release(group, durableIndex);
+        ports.journal().release(group, durableIndex);
     }
 
     @Override

@@ -47,8 +47,8 @@ record RingMessageReader(RowReader from) {
             case COMPARED -> new RingMessage.Compared(report());
             case PULL -> new RingMessage.Pull(dots());
             case MISSING -> new RingMessage.Missing(map(this::dot, this::key), page(), dots());
-            case WALK -> new RingMessage.Walk(from.varint(), from.sized());
-            case WALKED -> new RingMessage.Walked(from.varint(), page(), dots());
+            case WALK -> new RingMessage.FullSyncRequest(from.varint(), from.sized());
+            case WALKED -> new RingMessage.FullSyncResponse(from.varint(), page(), dots());
             case KEEP_HINT -> new RingMessage.KeepHint(from.varint(), hintId(), key(), row());
             case HINT_KEPT -> new RingMessage.HintKept(from.varint());
             case HINTS_WAIT -> new RingMessage.HintsWait();

@@ -44,8 +44,9 @@ record RingMessageWriter(RowWriter to) {
             case RingMessage.Pull it -> head(Kind.PULL).dots(it.wanted());
             case RingMessage.Missing it ->
                     head(Kind.MISSING).changes(it.changes()).page(it.page()).dots(it.closed());
-            case RingMessage.Walk it -> to.choice(Kind.WALK).varint(it.id()).sized(it.from());
-            case RingMessage.Walked it ->
+            case RingMessage.FullSyncRequest it ->
+                    to.choice(Kind.WALK).varint(it.id()).sized(it.from());
+            case RingMessage.FullSyncResponse it ->
                     head(Kind.WALKED, it.id()).page(it.page()).dots(it.closed());
             case RingMessage.KeepHint it ->
                     head(Kind.KEEP_HINT, it.id()).hintId(it.hint()).row(it.key(), it.row());

@@ -19,7 +19,7 @@ import java.util.function.LongSupplier;
  * @param log takes rare lines for the operator's log
  */
 public record RingPorts(
-        JournalPort durability,
+        JournalPort journal,
         Outbox outbox,
         Flusher flusher,
         Consumer<RingChange> directory,

@@ -84,7 +84,7 @@ public final class RingReplica implements GroupReplica {
         this.rows = new RingStore(store, limits);
         this.inbox = new RingInbox(rows, memory.inbox());
         this.flusher = new RingFlusher(group, ports, limits.flushBytes(), recovered.base());
-        this.log = new RingLog(group, store, recovered, ports.durability(), flusher, limits);
+        this.log = new RingLog(group, store, recovered, ports.journal(), flusher, limits);
         earlyInputs.add(new RingInput.ClusterChanged(new ClusterUpdate.RingChanged(ring)));
         if (log.hasHole()) earlyInputs.add(new RingInput.JournalHole());
     }

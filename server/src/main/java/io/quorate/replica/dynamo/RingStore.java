@@ -85,7 +85,7 @@ public final class RingStore implements RowStore {
                 .map(
                         ring ->
                                 RingMetadataCodec.read(
-                                        read(ColumnFamily.META, RingStoreLayout.LEDGER)
+                                        read(ColumnFamily.META, RingStoreLayout.METADATA)
                                                 .orElseThrow(),
                                         ring));
     }

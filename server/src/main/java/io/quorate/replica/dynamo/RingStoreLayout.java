@@ -22,7 +22,7 @@ import java.util.zip.CRC32C;
 public final class RingStoreLayout {
 
     static final Bytes APPLIED = Bytes.utf8("applied");
-    static final Bytes LEDGER = Bytes.utf8("ledger");
+    static final Bytes METADATA = Bytes.utf8("ledger");
     static final Bytes RING = Bytes.utf8("ring");
 
     /** Above the store keys of all rows. */

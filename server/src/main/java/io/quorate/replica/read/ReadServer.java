@@ -11,20 +11,20 @@ import java.util.Optional;
 /** Serves a replica's state to readers, and tracks the position that responses carry. */
 public final class ReadServer implements ReadQueue.StateAccess {
 
-    private final EngineView bearings;
+    private final EngineView engine;
     private final KeyValueMachine state;
     private ReplicaPosition position;
 
-    public ReadServer(EngineView bearings, KeyValueMachine state) {
-        this.bearings = bearings;
+    public ReadServer(EngineView engine, KeyValueMachine state) {
+        this.engine = engine;
         this.state = state;
-        this.position = ReplicaPosition.of(bearings.round(), state);
+        this.position = ReplicaPosition.of(engine.round(), state);
     }
 
     /** The same object is returned until the position changes. */
     @Override
     public ReplicaPosition position() {
-        long round = bearings.round();
+        long round = engine.round();
         if (!position.isAt(round, state)) position = ReplicaPosition.of(round, state);
         return position;
     }
@@ -36,6 +36,6 @@ public final class ReadServer implements ReadQueue.StateAccess {
 
     @Override
     public Optional<NodeId> leader() {
-        return bearings.leads() ? Optional.empty() : bearings.leader();
+        return engine.leads() ? Optional.empty() : engine.leader();
     }
 }

@@ -10,19 +10,19 @@ import io.quorate.core.engine.Members;
  */
 public final class SingleMemberReads {
 
-    private final EngineView bearings;
+    private final EngineView engine;
 
     /** The last entry that this member may have applied before its restart. */
     private long mayBeVisibleIndex = Long.MAX_VALUE;
 
-    public SingleMemberReads(EngineView bearings) {
-        this.bearings = bearings;
+    public SingleMemberReads(EngineView engine) {
+        this.engine = engine;
     }
 
     /** Under Paxos a member knows how far its log reaches only when it leads. */
     public void turnEnds() {
-        if (mayBeVisibleIndex == Long.MAX_VALUE && bearings.leads()) {
-            mayBeVisibleIndex = bearings.lastIndex();
+        if (mayBeVisibleIndex == Long.MAX_VALUE && engine.leads()) {
+            mayBeVisibleIndex = engine.lastIndex();
         }
     }
 
@@ -31,7 +31,7 @@ public final class SingleMemberReads {
      * member was removed, because it gets entries for a while, and may serve them.
      */
     public boolean hasAllVisibleEntries(long appliedIndex) {
-        Members members = bearings.members();
+        Members members = engine.members();
         boolean wasAlwaysAlone = members.members().size() == 1 && members.removed().isEmpty();
         return wasAlwaysAlone && appliedIndex >= mayBeVisibleIndex;
     }

@@ -184,7 +184,7 @@ public final class StateDirectories implements AutoCloseable {
         long missing = manifest.bytes() - received.stream().mapToLong(Long::longValue).sum();
         if (missing > disk.freeBytes()) {
             throw new DiskFullException(
-                    "no room for " + missing + " bytes, only for " + disk.freeBytes(), null);
+                    "no space for " + missing + " bytes, only for " + disk.freeBytes(), null);
         }
         return received;
     }

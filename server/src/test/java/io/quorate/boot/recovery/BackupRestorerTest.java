@@ -271,15 +271,16 @@ class BackupRestorerTest {
         Files.write(file, BackupFiles.ofGroups(1, parts.get(0), parts.get(1), new byte[0]));
         KvdConfig config = ClusterIdResolver.resolve(restoring("n1"));
         NodeStorage storage = NodeStorage.open(config, StoreListener.NONE);
-        List<KeyspaceLocation> homes = storage.roster().directory().locations();
+        List<KeyspaceLocation> locations = storage.roster().directory().locations();
         assertEquals(
-                List.of("orders"), homes.stream().map(home -> home.keyspace().name()).toList());
+                List.of("orders"), locations.stream().map(home -> home.keyspace().name()).toList());
         assertEquals(new GroupId(1_003), storage.roster().directory().last());
         assertEquals(storage.first().state().directory(), storage.roster().directory());
         try (StateDirectories shelf = shelf("n1/groups/2")) {
             var orders = new KeyValueMachine(shelf.live(), 0);
             assertEquals(1, orders.epoch());
-            assertTrue(orders.get(homes.getFirst().keyspace().id(), Bytes.utf8("k")).isPresent());
+            assertTrue(
+                    orders.get(locations.getFirst().keyspace().id(), Bytes.utf8("k")).isPresent());
             assertEquals(orders.applied().index(), storage.journal().lastIndex(new GroupId(2)));
         }
         storage.journal().close();

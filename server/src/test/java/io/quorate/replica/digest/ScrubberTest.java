@@ -101,7 +101,7 @@ class ScrubberTest {
             boolean hasMore = scan.readMore(1);
             scrub.read(now, scan, hasMore ? ScrubReads.Progress.MORE : ScrubReads.Progress.OVER);
         }
-        assertEquals(DigestEvent.Result.SOUND, ended.getFirst().result());
+        assertEquals(DigestEvent.Result.INTACT, ended.getFirst().result());
         long seconds = ended.getFirst().nanos() / 1_000_000_000L;
         assertTrue(seconds >= ROWS - 1, "took " + seconds + " s");
     }

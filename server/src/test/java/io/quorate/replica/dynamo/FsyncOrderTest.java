@@ -108,7 +108,7 @@ class FsyncOrderTest extends ScriptedRingFixture {
     @Test
     void aFullSyncGoesOnWhenItsLastPageIsSynced() {
         putKeys(a, 3, "a", "b", "c", "d", "e");
-        List<RingMessage.Walked> pages = capture(RingMessage.Walked.class);
+        List<RingMessage.FullSyncResponse> pages = capture(RingMessage.FullSyncResponse.class);
         c.crash();
         cluster.replace(c);
         await(() -> !pages.isEmpty());

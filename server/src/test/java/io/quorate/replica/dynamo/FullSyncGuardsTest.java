@@ -33,12 +33,15 @@ class FullSyncGuardsTest extends ScriptedRingFixture {
 
     /** Returns the id of the first question. */
     private long beginWalk() {
-        return responds(RingMessage.Walk.class, b, a, REPORT).getFirst().id();
+        return responds(RingMessage.FullSyncRequest.class, b, a, REPORT).getFirst().id();
     }
 
-    private List<RingMessage.Walk> show(long id, RowPage page) {
+    private List<RingMessage.FullSyncRequest> show(long id, RowPage page) {
         return responds(
-                RingMessage.Walk.class, b, a, new RingMessage.Walked(id, page, DotSet.NONE));
+                RingMessage.FullSyncRequest.class,
+                b,
+                a,
+                new RingMessage.FullSyncResponse(id, page, DotSet.NONE));
     }
 
     private static RowPage empty(Optional<Bytes> next, DotSet seen) {
@@ -61,7 +64,7 @@ class FullSyncGuardsTest extends ScriptedRingFixture {
         show(id, page(MILK));
         settle();
         assertEquals(0, a.status().keys());
-        assertEquals(List.of(), responds(RingMessage.Walk.class, b, a, REPORT));
+        assertEquals(List.of(), responds(RingMessage.FullSyncRequest.class, b, a, REPORT));
     }
 
     @Test
@@ -96,7 +99,7 @@ class FullSyncGuardsTest extends ScriptedRingFixture {
                 new RingMessage.NewRing(
                         without.after(new RingChange.Left(1), List.of(a.id), Zones.NONE)));
         time.advance(2_000);
-        List<RingMessage.Walk> asked = capture(RingMessage.Walk.class);
+        List<RingMessage.FullSyncRequest> asked = capture(RingMessage.FullSyncRequest.class);
         a.isJournalStalled = false;
         time.advance(100);
         assertEquals(List.of(), asked);

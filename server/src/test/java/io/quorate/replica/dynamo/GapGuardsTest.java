@@ -81,7 +81,7 @@ class GapGuardsTest extends ScriptedRingFixture {
 
     @Test
     void aLeaverStaysWhileANewcomerStillJoins() {
-        lose(RingMessage.Walked.class);
+        lose(RingMessage.FullSyncResponse.class);
         cluster.replace(c);
         settle();
         assertEquals(List.of(c.id), cluster.ring.at(Ring.Stage.LEAVING));
@@ -90,7 +90,7 @@ class GapGuardsTest extends ScriptedRingFixture {
     @Test
     void aLeaverStaysWhileNoReplicaServes() {
         begin(3, SMALL_PAGES);
-        lose(RingMessage.Walked.class);
+        lose(RingMessage.FullSyncResponse.class);
         startJoining(a);
         startJoining(b);
         cluster.members.remove(c.id);

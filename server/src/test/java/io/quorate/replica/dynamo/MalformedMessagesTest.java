@@ -55,7 +55,7 @@ class MalformedMessagesTest extends RingFixture {
         cluster.cutOff(c);
         tryPut(cluster.nodes.getLast(), 3, "milk");
         assertAllConvergeTo("milk");
-        lose(RingMessage.Walked.class);
+        lose(RingMessage.FullSyncResponse.class);
         cluster.replace(c);
         time.advance(1_000);
         tryGet(a, 3);

@@ -29,7 +29,7 @@ import java.util.TreeMap;
 /** What a member does not do while it is outside, joining, corrupt or full. */
 class ReplicaGuardsTest extends ScriptedRingFixture {
 
-    private static final RingMessage WALK = new RingMessage.Walk(1, Bytes.utf8("a"));
+    private static final RingMessage WALK = new RingMessage.FullSyncRequest(1, Bytes.utf8("a"));
     private static final RingMessage PULL = new RingMessage.Pull(DotSet.of(DOT));
     private static final RingMessage OFFER =
             new RingMessage.Compared(report(ReplicaCondition.SERVING, DotSet.of(DOT)));
@@ -40,24 +40,24 @@ class ReplicaGuardsTest extends ScriptedRingFixture {
 
     @Test
     void aCorruptReplicaAndAnOutsiderPassNoRowsOn() {
-        assertEquals(1, responds(RingMessage.Walked.class, b, c, WALK).size());
+        assertEquals(1, responds(RingMessage.FullSyncResponse.class, b, c, WALK).size());
         assertEquals(1, responds(RingMessage.Missing.class, b, c, PULL).size());
         corrupt(c);
         for (RingNode corrupt : List.of(c, outsider)) {
             assertEquals(
                     List.of(),
                     responds(
-                            RingMessage.Walked.class,
+                            RingMessage.FullSyncResponse.class,
                             b,
                             corrupt,
-                            new RingMessage.Walk(1, Bytes.utf8("z"))));
+                            new RingMessage.FullSyncRequest(1, Bytes.utf8("z"))));
             assertEquals(List.of(), responds(RingMessage.Missing.class, b, corrupt, PULL));
         }
     }
 
     @Test
     void onlyAHolderMayWalk() {
-        assertEquals(List.of(), responds(RingMessage.Walked.class, outsider, c, WALK));
+        assertEquals(List.of(), responds(RingMessage.FullSyncResponse.class, outsider, c, WALK));
     }
 
     @Test

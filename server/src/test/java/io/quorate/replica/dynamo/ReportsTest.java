@@ -117,7 +117,9 @@ class ReportsTest extends ScriptedRingFixture {
                         true,
                         DotSet.NONE);
         assertEquals(
-                1, responds(RingMessage.Walk.class, b, a, new RingMessage.Compared(pruned)).size());
+                1,
+                responds(RingMessage.FullSyncRequest.class, b, a, new RingMessage.Compared(pruned))
+                        .size());
     }
 
     @Test

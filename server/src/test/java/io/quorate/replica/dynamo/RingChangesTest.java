@@ -40,7 +40,10 @@ class RingChangesTest extends RingFixture {
     @Test
     void aLeaverThatWasNotAskedIsNotGivenUp() {
         begin(3, new RingSettings(2, 1, 1, RingSettings.Conflict.SIBLINGS), TIGHT);
-        lose(RingMessage.Merge.class, RingMessage.Missing.class, RingMessage.Walked.class);
+        lose(
+                RingMessage.Merge.class,
+                RingMessage.Missing.class,
+                RingMessage.FullSyncResponse.class);
         put(a, 1, "milk");
         settle();
         b.isJournalStalled = true;

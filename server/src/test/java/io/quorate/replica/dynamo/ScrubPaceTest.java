@@ -62,7 +62,7 @@ class ScrubPaceTest extends ScriptedRingFixture {
     void aScrubThatAWalkWaitsForHurriesEvenOnAFullDisk() {
         putLargeRows();
         a.fillDisk();
-        deliver(b, a, new RingMessage.Walk(1, Bytes.EMPTY));
+        deliver(b, a, new RingMessage.FullSyncRequest(1, Bytes.EMPTY));
         assertTrue(scrubsWithin(URGENT_MILLIS));
     }
 
@@ -88,7 +88,13 @@ class ScrubPaceTest extends ScriptedRingFixture {
     @Test
     void onlyTheFirstPageOfAWalkWaitsForAScrub() {
         assertEquals(
-                1, responds(RingMessage.Walked.class, b, a, new RingMessage.Walk(1, CART)).size());
+                1,
+                responds(
+                                RingMessage.FullSyncResponse.class,
+                                b,
+                                a,
+                                new RingMessage.FullSyncRequest(1, CART))
+                        .size());
         assertEquals(0, a.count(RingStatus.Count.SCRUBS));
     }
 }

@@ -83,7 +83,11 @@ class StraysTest extends ScriptedRingFixture {
         leaveAStray();
         assertEquals(
                 1,
-                responds(RingMessage.Walked.class, b, a, new RingMessage.Walk(1, Bytes.EMPTY))
+                responds(
+                                RingMessage.FullSyncResponse.class,
+                                b,
+                                a,
+                                new RingMessage.FullSyncRequest(1, Bytes.EMPTY))
                         .size());
         assertFalse(isAdopted());
         assertEquals(DotSet.of(DOT), a.clock().strays());

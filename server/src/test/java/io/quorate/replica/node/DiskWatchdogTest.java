@@ -32,9 +32,9 @@ final class DiskWatchdogTest {
                 group,
                 new GroupReplica() {
                     @Override
-                    public void turn(long begun, Queue<ReplicaInput> arrivals) {
-                        while (!arrivals.isEmpty()) {
-                            if (arrivals.remove()
+                    public void turn(long begun, Queue<ReplicaInput> inputs) {
+                        while (!inputs.isEmpty()) {
+                            if (inputs.remove()
                                     instanceof ReplicaInput.DiskStall(boolean isStalled)) {
                                 stalls.add(isStalled + " at " + begun / MILLI);
                             }

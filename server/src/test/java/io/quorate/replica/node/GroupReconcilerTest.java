@@ -78,8 +78,8 @@ final class GroupReconcilerTest {
         }
 
         @Override
-        public void turn(long begun, Queue<ReplicaInput> arrivals) {
-            for (ReplicaInput next = arrivals.poll(); next != null; next = arrivals.poll()) {
+        public void turn(long begun, Queue<ReplicaInput> inputs) {
+            for (ReplicaInput next = inputs.poll(); next != null; next = inputs.poll()) {
                 if (next instanceof ReplicaInput.Write write) apply(write.command());
                 if (next instanceof ReplicaInput.Transfer transfer) {
                     asked.add(id.value() + " to " + transfer.to().orElseThrow());

@@ -47,15 +47,15 @@ final class GroupSchedulerTest {
         }
 
         @Override
-        public void turn(long begun, Queue<ReplicaInput> arrivals) {
+        public void turn(long begun, Queue<ReplicaInput> inputs) {
             turns.add(
                     group.value()
                             + " "
-                            + arrivals.stream()
+                            + inputs.stream()
                                     .map(each -> each.getClass().getSimpleName())
                                     .toList());
-            while (!arrivals.isEmpty()) {
-                if (arrivals.remove() instanceof ReplicaInput.Request) requests++;
+            while (!inputs.isEmpty()) {
+                if (inputs.remove() instanceof ReplicaInput.Request) requests++;
             }
             now += turnNanos;
         }

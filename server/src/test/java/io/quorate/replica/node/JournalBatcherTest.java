@@ -32,8 +32,8 @@ final class JournalBatcherTest {
         }
 
         @Override
-        public void turn(long begun, Queue<ReplicaInput> arrivals) {
-            arrivals.clear();
+        public void turn(long begun, Queue<ReplicaInput> inputs) {
+            inputs.clear();
             posts.release(group, 1);
             now += turnNanos;
         }

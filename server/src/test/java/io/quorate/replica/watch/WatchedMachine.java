@@ -120,10 +120,10 @@ final class WatchedMachine {
     }
 
     /** What a store that has everything shows. */
-    List<KeyEvent> all(WatchSelector interest, long from) {
+    List<KeyEvent> all(WatchSelector selector, long from) {
         int all = Integer.MAX_VALUE;
         try (KeyValueView view = state.view()) {
-            return view.changes(interest, ChangeId.first(from), all, all).events();
+            return view.changes(selector, ChangeId.first(from), all, all).events();
         }
     }
 }

@@ -53,7 +53,7 @@ public final class CorruptionVerdictCheck {
             }
             case DigestEvent.Cleared _ -> isQuarantined = false;
             case DigestEvent.Scrubbed(long _, long _, var result) -> {
-                if (result == DigestEvent.Result.ROTTEN) world.hit(Situation.ROT_FOUND_BY_A_SCRUB);
+                if (result == DigestEvent.Result.CORRUPT) world.hit(Situation.ROT_FOUND_BY_A_SCRUB);
             }
         }
     }

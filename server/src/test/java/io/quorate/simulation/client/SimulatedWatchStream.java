@@ -33,7 +33,7 @@ final class SimulatedWatchStream implements SimulatedHost.Caller, ReadCallback, 
 
     /** What a watch asks of a node. */
     record Wish(
-            WatchSelector interest, long from, ReplicaInput.ReadLevel level, long progressNanos) {}
+            WatchSelector selector, long from, ReplicaInput.ReadLevel level, long progressNanos) {}
 
     /** Whom the stream tells. */
     interface Owner {
@@ -106,7 +106,7 @@ final class SimulatedWatchStream implements SimulatedHost.Caller, ReadCallback, 
         host().crashPoint();
         if (isGivenUp) return;
         var hub = link.replica().orElseThrow().watches();
-        watch = hub.open(request.interest(), request.from(), request.progressNanos(), this);
+        watch = hub.open(request.selector(), request.from(), request.progressNanos(), this);
     }
 
     @Override

@@ -52,7 +52,7 @@ public final class SimulatedWatcher implements SimulatedWatchStream.Owner {
     private final SplittableRandom random;
     private final int number;
     private final int keyspace;
-    private final WatchSelector interest;
+    private final WatchSelector selector;
     private final String start;
     private final String end;
     private final List<Watched> before = new ArrayList<>();
@@ -113,7 +113,7 @@ public final class SimulatedWatcher implements SimulatedWatchStream.Owner {
                 isOne
                         ? KeySpan.ofKey(keyspace, Bytes.utf8(key))
                         : KeySpan.ofRange(keyspace, Bytes.utf8(start), Bytes.utf8(end));
-        interest =
+        selector =
                 new WatchSelector(
                         span,
                         random.nextInt(3) > 0
@@ -182,7 +182,7 @@ public final class SimulatedWatcher implements SimulatedWatchStream.Owner {
                 if (revision > 0 && !shown.isEmpty()) world.hit(Situation.WATCH_RESUMED);
                 isAhead = world.swarm().size() == 1 && !world.history().wasHeld(revision - 1);
                 var request =
-                        new SimulatedWatchStream.Wish(interest, revision, level, progressNanos);
+                        new SimulatedWatchStream.Wish(selector, revision, level, progressNanos);
                 var opened = new SimulatedWatchStream(client.link(to), request, this);
                 attempt = Optional.of(opened);
                 opened.begin();
@@ -346,16 +346,16 @@ public final class SimulatedWatcher implements SimulatedWatchStream.Owner {
     private Watched watched() {
         return new Watched(
                 "watcher " + number,
-                interest.span().isOneKey() && start.isEmpty() ? "k0" : start,
+                selector.span().isOneKey() && start.isEmpty() ? "k0" : start,
                 end,
                 from,
                 floor,
-                switch (interest.kinds()) {
+                switch (selector.kinds()) {
                     case ALL -> Watched.Kinds.ALL;
                     case PUTS -> Watched.Kinds.PUTS;
                     case DELETES -> Watched.Kinds.DELETES;
                 },
-                switch (interest.previous()) {
+                switch (selector.previous()) {
                     case SHOWN -> Watched.Previous.SHOWN;
                     case LEFT_OUT -> Watched.Previous.LEFT_OUT;
                 },

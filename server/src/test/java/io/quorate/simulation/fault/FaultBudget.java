@@ -59,6 +59,7 @@ public final class FaultBudget {
     /** A ring must keep its data through any number of removals, as long as the nodes run. */
     private boolean hasLeftConsensus(NodeId node) {
         return groups.first().memberships().isCommittedAsRemoved(node)
-                && groups.homes().stream().noneMatch(group -> group.memberships().mayCount(node));
+                && groups.locations().stream()
+                        .noneMatch(group -> group.memberships().mayCount(node));
     }
 }

@@ -61,11 +61,12 @@ public final class GroupOperator {
         List<KeyspaceLocation> ever = groups.directory().ever();
         while (known < ever.size()) addClients(ever.get(known++));
         groups.all().stream().filter(SimulatedGroup::hasEnded).forEach(SimulatedGroup::stop);
-        List<KeyspaceLocation> homes = groups.directory().now();
+        List<KeyspaceLocation> locations = groups.directory().now();
         if (known + 1 < EVER_MAX) {
-            if (homes.size() + 1 < world.swarm().groups()) cluster.leader().ifPresent(this::create);
-            if (!homes.isEmpty() && random.nextInt(TICKS_PER_DELETE) == 0)
-                delete(homes.get(random.nextInt(homes.size())));
+            if (locations.size() + 1 < world.swarm().groups())
+                cluster.leader().ifPresent(this::create);
+            if (!locations.isEmpty() && random.nextInt(TICKS_PER_DELETE) == 0)
+                delete(locations.get(random.nextInt(locations.size())));
         }
         begin();
     }

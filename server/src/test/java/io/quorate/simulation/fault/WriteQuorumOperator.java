@@ -45,7 +45,7 @@ public final class WriteQuorumOperator {
     }
 
     private void change() {
-        for (SimulatedGroup group : groups.homes()) {
+        for (SimulatedGroup group : groups.locations()) {
             if (group.world().invariants().kind() != EngineKind.PAXOS) continue;
             for (SimulatedHost host : cluster.hosts()) {
                 if (host.replica(group.id()).filter(SimulatedReplica::leads).isPresent())

@@ -10,26 +10,26 @@ import io.quorate.replica.watch.WatchSignal;
 final class SimulatedReadPool implements WatchPorts {
 
     private final SimulatedJournal.Host host;
-    private final ReplicaMailbox arrivals;
+    private final ReplicaMailbox mailbox;
     private final Runnable reading;
 
     /**
      * @param reading told of each page
      */
-    SimulatedReadPool(SimulatedJournal.Host host, ReplicaMailbox arrivals, Runnable reading) {
+    SimulatedReadPool(SimulatedJournal.Host host, ReplicaMailbox mailbox, Runnable reading) {
         this.reading = reading;
         this.host = host;
-        this.arrivals = arrivals;
+        this.mailbox = mailbox;
     }
 
     @Override
     public void read(WatchPageTask work) {
         reading.run();
-        host.later(host.readNanos(), () -> arrivals.post(new ReplicaInput.FromWatch(work.read())));
+        host.later(host.readNanos(), () -> mailbox.post(new ReplicaInput.FromWatch(work.read())));
     }
 
     @Override
     public void requestTurn() {
-        arrivals.post(new ReplicaInput.FromWatch(new WatchSignal.Resume()));
+        mailbox.post(new ReplicaInput.FromWatch(new WatchSignal.Resume()));
     }
 }

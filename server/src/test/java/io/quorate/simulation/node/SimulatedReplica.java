@@ -167,9 +167,9 @@ public final class SimulatedReplica
     }
 
     @Override
-    public void turn(long now, Queue<ReplicaInput> arrivals) {
-        if (losesChanges) arrivals.removeIf(arrival -> arrival instanceof ReplicaInput.Change);
-        replica.turn(now, arrivals);
+    public void turn(long now, Queue<ReplicaInput> inputs) {
+        if (losesChanges) inputs.removeIf(arrival -> arrival instanceof ReplicaInput.Change);
+        replica.turn(now, inputs);
         ReplicaStatus status = replica.status();
         if (isWitness) {
             world.historyCheck().applied(status.revision());

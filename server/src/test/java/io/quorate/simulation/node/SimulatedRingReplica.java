@@ -97,11 +97,11 @@ final class SimulatedRingReplica implements GroupReplica, Outbox {
 
     /** A turn that a crash ends may have changed the store, and may have said so. */
     @Override
-    public void turn(long now, Queue<ReplicaInput> arrivals) {
+    public void turn(long now, Queue<ReplicaInput> inputs) {
         ring.follow();
         LogId before = RingStore.applied(shelf.live());
         try {
-            replica.turn(now, arrivals);
+            replica.turn(now, inputs);
         } finally {
             if (!before.equals(RingStore.applied(shelf.live()))) ring.checks().applied(node);
         }
@@ -137,7 +137,7 @@ final class SimulatedRingReplica implements GroupReplica, Outbox {
 
     @Override
     public void send(GroupId group, NodeId to, PeerMessage message) {
-        if (message instanceof RingEnvelope letter) ring.checks().sent(node, letter.message());
+        if (message instanceof RingEnvelope envelope) ring.checks().sent(node, envelope.message());
         process.send(group, to, message);
     }
 

@@ -42,7 +42,7 @@ public final class SimulatedGroups {
                         bases.get(GroupId.FIRST).index());
         first().welcomeBack(old.first(), saved.indexes().get(GroupId.FIRST), cluster);
         directory().restore(old.directory(), saved.version());
-        for (SimulatedGroup group : homes()) {
+        for (SimulatedGroup group : locations()) {
             GroupId id = group.id();
             group.restore(old.of(id), saved.indexes().get(id), bases.get(id).index());
             group.world().hit(Situation.GROUP_RESTORED);
@@ -72,9 +72,9 @@ public final class SimulatedGroups {
 
     /** All consensus groups that there ever were, by their numbers. The list grows. */
     public List<SimulatedGroup> all() {
-        List<KeyspaceLocation> homes = directory().ever();
-        while (all.size() + rings.size() <= homes.size()) {
-            KeyspaceLocation home = homes.get(all.size() + rings.size() - 1);
+        List<KeyspaceLocation> locations = directory().ever();
+        while (all.size() + rings.size() <= locations.size()) {
+            KeyspaceLocation home = locations.get(all.size() + rings.size() - 1);
             if (home.ring().isEmpty()) all.add(new SimulatedGroup(stage, home, firstMembers));
             else rings.add(new SimulatedRing(stage, first().world(), home));
         }
@@ -88,7 +88,7 @@ public final class SimulatedGroups {
     }
 
     /** The consensus groups that the directory names now. */
-    public List<SimulatedGroup> homes() {
+    public List<SimulatedGroup> locations() {
         return directory().now().stream()
                 .filter(home -> home.ring().isEmpty())
                 .map(home -> of(home.group()))

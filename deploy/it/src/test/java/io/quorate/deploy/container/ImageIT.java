@@ -75,7 +75,7 @@ class ImageIT {
             cluster.compose("stop", leader).orFail();
             assertEquals("0", cluster.inspect(leader, "{{.State.ExitCode}}"));
             String log = cluster.log(leader);
-            if (log.contains("handed over to")) return leader;
+            if (log.contains("transferred leadership to")) return leader;
             assertTrue(stops < STOPS_MAX, log);
             cluster.compose("start", leader).orFail();
             cluster.awaitHealthy(leader);

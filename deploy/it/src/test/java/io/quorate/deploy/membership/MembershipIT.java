@@ -61,7 +61,7 @@ class MembershipIT {
 
             KvdProcess stopped = cluster.awaitLeader();
             assertEquals(0, stopped.terminate());
-            assertTrue(stopped.log().contains("handed over"), stopped.log());
+            assertTrue(stopped.log().contains("transferred leadership to"), stopped.log());
             writer.awaitAcknowledged(100);
             writer.stop();
 

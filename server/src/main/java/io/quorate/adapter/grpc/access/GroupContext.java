@@ -10,7 +10,7 @@ import java.util.concurrent.Executor;
 
 /** What the services of one consensus group share: their ways to its replica, and to respond. */
 public record GroupContext(
-        ReplicaMailbox arrivals,
+        ReplicaMailbox mailbox,
         KeyspaceResolver names,
         WriteSubmitter writes,
         ViewReads reads,
@@ -21,16 +21,16 @@ public record GroupContext(
      * @param pool reads views; must not be the loop
      */
     public static GroupContext of(
-            ReplicaMailbox arrivals,
+            ReplicaMailbox mailbox,
             KeyspaceResolver names,
             ResponseHeaders headers,
             GrpcErrors failures,
             CallListener calls,
             Executor pool,
             CallMemory memory) {
-        var writes = new WriteSubmitter(arrivals, failures, calls);
+        var writes = new WriteSubmitter(mailbox, failures, calls);
         var reads =
                 new ViewReads(names, headers, failures, pool, memory.responses(), memory.reads());
-        return new GroupContext(arrivals, names, writes, reads, headers, failures);
+        return new GroupContext(mailbox, names, writes, reads, headers, failures);
     }
 }

@@ -39,30 +39,30 @@ public final class KeyspaceResolver {
         void serve(KeyValueMachine state, ReplicaPosition position, int keyspace);
     }
 
-    private final Consumer<ReplicaInput> arrivals;
+    private final Consumer<ReplicaInput> mailbox;
     private final GrpcErrors failures;
     private final Function<String, Optional<Keyspace>> applied;
     private final Supplier<Directory> directory;
 
     /** For a group that knows no keyspaces but its own. */
     public KeyspaceResolver(
-            Consumer<ReplicaInput> arrivals,
+            Consumer<ReplicaInput> mailbox,
             GrpcErrors failures,
             Function<String, Optional<Keyspace>> applied) {
-        this(arrivals, failures, applied, () -> Directory.EMPTY);
+        this(mailbox, failures, applied, () -> Directory.EMPTY);
     }
 
     /**
-     * @param arrivals takes the requests to the replica
+     * @param mailbox takes the requests to the replica
      * @param applied finds a keyspace whose keys are in the applied state
      * @param directory knows where other keyspaces live
      */
     public KeyspaceResolver(
-            Consumer<ReplicaInput> arrivals,
+            Consumer<ReplicaInput> mailbox,
             GrpcErrors failures,
             Function<String, Optional<Keyspace>> applied,
             Supplier<Directory> directory) {
-        this.arrivals = arrivals;
+        this.mailbox = mailbox;
         this.failures = failures;
         this.applied = applied;
         this.directory = directory;
@@ -71,7 +71,7 @@ public final class KeyspaceResolver {
     /** The same names, and further ones that this group is responsible for. */
     public KeyspaceResolver with(Function<String, Optional<Keyspace>> others) {
         return new KeyspaceResolver(
-                arrivals,
+                mailbox,
                 failures,
                 name -> applied.apply(name).or(() -> others.apply(name)),
                 directory);
@@ -195,7 +195,7 @@ public final class KeyspaceResolver {
         }
 
         void post() {
-            arrivals.accept(request.apply(this));
+            mailbox.accept(request.apply(this));
         }
 
         @Override
@@ -229,7 +229,7 @@ public final class KeyspaceResolver {
                     if (state.keyspaces().isLive(keyspace)) then.serve(state, position, keyspace);
                     else caller.refused(KeyspaceErrors.deleted());
                 };
-        arrivals.accept(level.read(callback(caller::failed, ifLive)));
+        mailbox.accept(level.read(callback(caller::failed, ifLive)));
     }
 
     /** Finds a keyspace in a state that is as current as the cluster's. */
@@ -238,7 +238,7 @@ public final class KeyspaceResolver {
                 (_, _) ->
                         find(name)
                                 .ifPresentOrElse(then::accept, () -> caller.refused(notHere(name)));
-        arrivals.accept(
+        mailbox.accept(
                 new ReplicaInput.Read(
                         ReplicaInput.ReadLevel.LINEARIZABLE,
                         callback(routeOrFail(name, caller), lookup)));

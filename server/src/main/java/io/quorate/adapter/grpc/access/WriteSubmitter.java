@@ -26,12 +26,12 @@ import java.util.function.UnaryOperator;
 /** Submits commands to the replica, and responds to calls with their outcomes. */
 public final class WriteSubmitter {
 
-    private final ReplicaMailbox arrivals;
+    private final ReplicaMailbox mailbox;
     private final GrpcErrors failures;
     private final CallListener calls;
 
-    public WriteSubmitter(ReplicaMailbox arrivals, GrpcErrors failures, CallListener calls) {
-        this.arrivals = arrivals;
+    public WriteSubmitter(ReplicaMailbox mailbox, GrpcErrors failures, CallListener calls) {
+        this.mailbox = mailbox;
         this.failures = failures;
         this.calls = calls;
     }
@@ -100,6 +100,6 @@ public final class WriteSubmitter {
                         return isWanted.getAsBoolean();
                     }
                 };
-        arrivals.post(new ReplicaInput.Write(CommandCodec.encode(command), callback));
+        mailbox.post(new ReplicaInput.Write(CommandCodec.encode(command), callback));
     }
 }

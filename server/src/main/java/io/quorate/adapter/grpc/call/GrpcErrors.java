@@ -183,10 +183,10 @@ public final class GrpcErrors {
                             "too few of the voters that would remain have a sound state, so damaged"
                                     + " members could not be repaired; not done",
                             notDone(ErrorReason.WOULD_LOSE_SOUND_MAJORITY));
-            case Failure.InvalidChange unfit ->
+            case Failure.InvalidChange invalid ->
                     status(
                             Code.FAILED_PRECONDITION,
-                            describe(unfit.refusal()) + "; not done",
+                            describe(invalid.refusal()) + "; not done",
                             notDone(ErrorReason.UNFIT_CHANGE));
             case Failure.UnhealthyTransferee(var member, var health) ->
                     status(
@@ -248,9 +248,9 @@ public final class GrpcErrors {
         };
     }
 
-    private static String describe(Refusal.InvalidChange unfit) {
-        String node = unfit.node().map(NodeId::name).orElse("");
-        return switch (unfit.problem()) {
+    private static String describe(Refusal.InvalidChange invalid) {
+        String node = invalid.node().map(NodeId::name).orElse("");
+        return switch (invalid.problem()) {
             case NOT_A_MEMBER -> node + " is not a member";
             case ALREADY_A_MEMBER -> node + " is already a member";
             case ALREADY_A_VOTER -> node + " is already a voter, or is being promoted";

@@ -42,9 +42,9 @@ public final class DynamoCodec {
         };
     }
 
-    private static RingEnvelope envelope(ByteString letter) throws MalformedMessage {
-        return RingEnvelopeCodec.decode(Payloads.fromWire(letter))
-                .orElseThrow(() -> new MalformedMessage("a ring's letter that cannot be read"));
+    private static RingEnvelope envelope(ByteString bytes) throws MalformedMessage {
+        return RingEnvelopeCodec.decode(Payloads.fromWire(bytes))
+                .orElseThrow(() -> new MalformedMessage("a ring's message that cannot be read"));
     }
 
     /** A change of a seat that does not exist has no effect, so any number may pass. */

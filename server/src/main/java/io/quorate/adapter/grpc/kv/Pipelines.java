@@ -43,7 +43,7 @@ public final class Pipelines {
     static final int STREAMS_MAX = 1_024;
 
     private final Executor loop;
-    private final ReplicaMailbox arrivals;
+    private final ReplicaMailbox mailbox;
     private final KeyspaceResolver names;
     private final ResponseHeaders headers;
     private final GrpcErrors failures;
@@ -61,7 +61,7 @@ public final class Pipelines {
             CallListener calls,
             CallMemory memory) {
         this.loop = loop;
-        this.arrivals = context.arrivals();
+        this.mailbox = context.mailbox();
         this.headers = context.headers();
         this.failures = context.failures();
         this.names = context.names();
@@ -121,11 +121,11 @@ public final class Pipelines {
     }
 
     void post(Command command, PipelineWrite callback) {
-        arrivals.post(new ReplicaInput.Write(CommandCodec.encode(command), callback));
+        mailbox.post(new ReplicaInput.Write(CommandCodec.encode(command), callback));
     }
 
     void post(ReadLevel level, PipelineGet callback) {
-        arrivals.post(level.read(callback));
+        mailbox.post(level.read(callback));
     }
 
     void readHistorical(PipelineGet get, ReadLevel.AtRevision level) {

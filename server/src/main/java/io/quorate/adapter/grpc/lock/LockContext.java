@@ -31,8 +31,8 @@ public record LockContext(GroupContext group, WatchHub hub, LongSupplier clock) 
     }
 
     OneShotWatch nextChange(
-            WatchSelector interest, long from, long timeoutNanos, OneShotWatch.Listener waiter) {
-        return new OneShotWatch(group.arrivals(), hub, interest, from, timeoutNanos, waiter);
+            WatchSelector selector, long from, long timeoutNanos, OneShotWatch.Listener waiter) {
+        return new OneShotWatch(group.mailbox(), hub, selector, from, timeoutNanos, waiter);
     }
 
     /**
@@ -63,7 +63,7 @@ public record LockContext(GroupContext group, WatchHub hub, LongSupplier clock) 
 
     /** Runs a task on the loop. Any thread may call this. */
     void onLoop(StreamObserver<?> call, Runnable what) {
-        group.arrivals()
+        group.mailbox()
                 .post(
                         new ReplicaInput.Read(
                                 ReplicaInput.ReadLevel.EVENTUAL,

@@ -196,12 +196,12 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
             respond(header, false);
             return;
         }
-        var interest =
+        var selector =
                 new WatchSelector(
                         KeySpan.ofKey(request.queue().keyspace(), predecessor),
                         WatchSelector.Kinds.ALL,
                         WatchSelector.Previous.LEFT_OUT);
-        var next = context.nextChange(interest, revision + 1, left, this);
+        var next = context.nextChange(selector, revision + 1, left, this);
         watch = Optional.of(next);
         next.begin();
     }

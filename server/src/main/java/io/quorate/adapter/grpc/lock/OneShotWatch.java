@@ -46,7 +46,7 @@ final class OneShotWatch implements ReadCallback, WatchSink {
         void idle();
     }
 
-    private final ReplicaMailbox arrivals;
+    private final ReplicaMailbox mailbox;
     private final WatchHub hub;
     private final WatchSelector filter;
     private final long from;
@@ -61,13 +61,13 @@ final class OneShotWatch implements ReadCallback, WatchSink {
      * @param idleNanos how often to call {@link Listener#idle}
      */
     OneShotWatch(
-            ReplicaMailbox arrivals,
+            ReplicaMailbox mailbox,
             WatchHub hub,
             WatchSelector filter,
             long from,
             long idleNanos,
             Listener listener) {
-        this.arrivals = arrivals;
+        this.mailbox = mailbox;
         this.hub = hub;
         this.filter = filter;
         this.from = from;
@@ -77,14 +77,13 @@ final class OneShotWatch implements ReadCallback, WatchSink {
 
     /** Begins to wait. Any thread may call this. */
     void begin() {
-        arrivals.post(new ReplicaInput.Read(ReplicaInput.ReadLevel.EVENTUAL, this));
+        mailbox.post(new ReplicaInput.Read(ReplicaInput.ReadLevel.EVENTUAL, this));
     }
 
     /** Ends the wait, because nobody needs it any more. */
     void cancel() {
         isOver = true;
-        watch.ifPresent(
-                id -> arrivals.post(new ReplicaInput.FromWatch(new WatchSignal.Closed(id))));
+        watch.ifPresent(id -> mailbox.post(new ReplicaInput.FromWatch(new WatchSignal.Closed(id))));
     }
 
     @Override

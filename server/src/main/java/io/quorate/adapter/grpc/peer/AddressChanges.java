@@ -41,12 +41,12 @@ final class AddressChanges {
      */
     private record Move(String from, String to) {}
 
-    private final ReplicaMailbox arrivals;
+    private final ReplicaMailbox mailbox;
     private final SortedMap<NodeId, Move> moves = new TreeMap<>();
     private long recordedNanos = System.nanoTime();
 
-    AddressChanges(ReplicaMailbox arrivals) {
-        this.arrivals = arrivals;
+    AddressChanges(ReplicaMailbox mailbox) {
+        this.mailbox = mailbox;
     }
 
     /** A member has announced its new address. */
@@ -67,13 +67,13 @@ final class AddressChanges {
     void record(long nowNanos, Members members, BiPredicate<NodeId, String> isThere) {
         if (moves.isEmpty() || nowNanos - recordedNanos < RECORD_NANOS) return;
         recordedNanos = nowNanos;
-        EngineStatus engine = arrivals.status().engine();
+        EngineStatus engine = mailbox.status().engine();
         if (engine.commitIndex() >= engine.membersIndex()) removeCommitted(members);
         if (engine.role() != EngineStatus.Role.LEADER) return;
         SortedMap<NodeId, String> missing = missing(members, isThere);
         if (missing.isEmpty()) return;
         var change = new MembershipChange.Readdress(missing);
-        arrivals.post(new ReplicaInput.Change(change, new LoggingCallback(missing)));
+        mailbox.post(new ReplicaInput.Change(change, new LoggingCallback(missing)));
     }
 
     /**

@@ -62,7 +62,7 @@ public final class GrpcPeers implements Outbox {
     private final PeerDirectory directory;
     private final Handshake handshake;
     private final LostDiskGuard lostDiskGuard;
-    private final ReplicaMailbox arrivals;
+    private final ReplicaMailbox mailbox;
     private final IntSupplier clusterVersion;
     private final SortedMap<NodeId, String> movedTo;
     private final SortedMap<NodeId, PeerLink> links = new TreeMap<>();
@@ -78,7 +78,7 @@ public final class GrpcPeers implements Outbox {
     /**
      * Creates the peers without opening a connection.
      *
-     * @param arrivals knows the status of this node's engine, and takes changes of the members
+     * @param mailbox knows the status of this node's engine, and takes changes of the members
      * @param clusterVersion the version that every member has to support; called on the loop
      * @param lostDiskGuard decides whether this node may exchange messages with its peers
      * @param listener is notified of link events
@@ -88,7 +88,7 @@ public final class GrpcPeers implements Outbox {
     public GrpcPeers(
             EventLoop loop,
             LocalNodeInfo self,
-            ReplicaMailbox arrivals,
+            ReplicaMailbox mailbox,
             IntSupplier clusterVersion,
             PeerCodec codec,
             IncarnationCheck.PeerIncarnations known,
@@ -99,9 +99,9 @@ public final class GrpcPeers implements Outbox {
         this.self = self;
         this.codec = codec;
         this.lostDiskGuard = lostDiskGuard;
-        this.arrivals = arrivals;
+        this.mailbox = mailbox;
         this.movedTo = movedTo;
-        this.moves = new AddressChanges(arrivals);
+        this.moves = new AddressChanges(mailbox);
         this.clusterVersion = clusterVersion;
         this.directory = new PeerDirectory(self.clusterId(), listener);
         directory.setZone(self.node(), self.zone());
@@ -111,7 +111,7 @@ public final class GrpcPeers implements Outbox {
     }
 
     private EngineStatus status() {
-        return arrivals.status().engine();
+        return mailbox.status().engine();
     }
 
     /** A channel to a peer. It resolves the name again for each connection. */

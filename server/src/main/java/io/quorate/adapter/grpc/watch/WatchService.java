@@ -37,7 +37,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
     /** The default. With 10,000 idle watches, it makes about 170 responses a second. */
     private static final long PROGRESS_MS_DEFAULT = TimeUnit.MINUTES.toMillis(1);
 
-    private final ReplicaMailbox arrivals;
+    private final ReplicaMailbox mailbox;
     private final ResponseHeaders headers;
     private final GrpcErrors failures;
     private final KeyspaceResolver names;
@@ -52,7 +52,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
             WireEventCache events) {
         this.events = events;
         this.names = context.names();
-        this.arrivals = context.arrivals();
+        this.mailbox = context.mailbox();
         this.headers = context.headers();
         this.failures = context.failures();
         this.hub = hub;
@@ -71,15 +71,15 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
                     "a watch begins at from_revision; at_revision is only for reads");
         }
         if (request.getFromRevision() < 0) throw GrpcErrors.invalid("from_revision is over 2^63");
-        var _ = interest(request, Keyspaces.DEFAULT); // refuses wrong keys and filters at once
+        var _ = selector(request, Keyspaces.DEFAULT); // refuses wrong keys and filters at once
         var stream =
                 new WatchStream(
                         (ServerCallStreamObserver<WatchResponse>) responses,
-                        arrivals,
+                        mailbox,
                         headers,
                         failures,
                         hub,
-                        keyspace -> interest(request, keyspace),
+                        keyspace -> selector(request, keyspace),
                         request.getFromRevision(),
                         TimeUnit.MILLISECONDS.toNanos(progressMs(request)),
                         responseBudget,
@@ -87,7 +87,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
         stream.begin(level, request.getContext().getKeyspace(), names);
     }
 
-    private static WatchSelector interest(WatchRequest request, int keyspace) {
+    private static WatchSelector selector(WatchRequest request, int keyspace) {
         return new WatchSelector(
                 span(request, keyspace),
                 kinds(request),

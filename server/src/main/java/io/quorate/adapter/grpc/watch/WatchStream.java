@@ -38,7 +38,7 @@ final class WatchStream implements WatchSink {
     private static final int WAITING_BYTES_MAX = 16 << 10;
 
     private final ServerCallStreamObserver<WatchResponse> call;
-    private final ReplicaMailbox arrivals;
+    private final ReplicaMailbox mailbox;
     private final ResponseHeaders headers;
     private final GrpcErrors failures;
     private final WatchHub hub;
@@ -54,7 +54,7 @@ final class WatchStream implements WatchSink {
 
     WatchStream(
             ServerCallStreamObserver<WatchResponse> call,
-            ReplicaMailbox arrivals,
+            ReplicaMailbox mailbox,
             ResponseHeaders headers,
             GrpcErrors failures,
             WatchHub hub,
@@ -64,7 +64,7 @@ final class WatchStream implements WatchSink {
             ResponseBudget responseBudget,
             WireEventCache events) {
         this.call = call;
-        this.arrivals = arrivals;
+        this.mailbox = mailbox;
         this.headers = headers;
         this.failures = failures;
         this.hub = hub;
@@ -102,7 +102,7 @@ final class WatchStream implements WatchSink {
     }
 
     private void signal(LongFunction<WatchSignal> what) {
-        watch.ifPresent(id -> arrivals.post(new ReplicaInput.FromWatch(what.apply(id))));
+        watch.ifPresent(id -> mailbox.post(new ReplicaInput.FromWatch(what.apply(id))));
     }
 
     private void open(KeyValueMachine state, ReplicaPosition position, int keyspace) {

@@ -46,8 +46,8 @@ public record RingEnvelope(long version, RingMessage message) implements PeerMes
                                     + it.closed().bytes()
                                     + DOT_BYTES * it.changes().size()
                                     + it.changes().values().stream().mapToInt(Bytes::size).sum();
-                    case RingMessage.Walk it -> it.from().size();
-                    case RingMessage.Walked it -> it.page().bytes() + it.closed().bytes();
+                    case RingMessage.FullSyncRequest it -> it.from().size();
+                    case RingMessage.FullSyncResponse it -> it.page().bytes() + it.closed().bytes();
                     case RingMessage.Hints it -> it.hints().stream().mapToInt(Hint::bytes).sum();
                     case RingMessage.TakeHints it -> DOT_BYTES * it.taken().size();
                     case RingMessage.NewRing it -> NODE_BYTES * it.ring().seats().size();

@@ -101,9 +101,9 @@ public sealed interface RingMessage {
     record Missing(SortedMap<Dot, Bytes> changes, RowPage page, DotSet closed) implements Fenced {}
 
     /** Send the rows from this key on, for a full sync. It begins with no bytes. */
-    record Walk(long id, Bytes from) implements SameVersion {}
+    record FullSyncRequest(long id, Bytes from) implements SameVersion {}
 
-    record Walked(long id, RowPage page, DotSet closed) implements Fenced {}
+    record FullSyncResponse(long id, RowPage page, DotSet closed) implements Fenced {}
 
     record KeepHint(long id, Hint.Id hint, Bytes key, Row row) implements Fenced {}
 

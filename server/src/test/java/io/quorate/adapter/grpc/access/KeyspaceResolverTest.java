@@ -33,11 +33,11 @@ class KeyspaceResolverTest {
     private static final ReplicaPosition STANDING = new ReplicaPosition(1, new Floor(0, 0));
 
     private final KeyValueMachine state = new KeyValueMachine(new MemoryStore());
-    private final ArrayDeque<ReplicaInput> arrivals = new ArrayDeque<>();
+    private final ArrayDeque<ReplicaInput> mailbox = new ArrayDeque<>();
     private final List<String> met = new ArrayList<>();
     private final GrpcErrors failures = new GrpcErrors(new PeerDirectory());
     private final KeyspaceResolver names =
-            new KeyspaceResolver(arrivals::add, failures, name -> state.keyspaces().named(name));
+            new KeyspaceResolver(mailbox::add, failures, name -> state.keyspaces().named(name));
 
     private final StreamObserver<String> call =
             new StreamObserver<>() {
@@ -60,7 +60,7 @@ class KeyspaceResolverTest {
         names.resolve("", call, this::meet);
         names.resolve("default", call, this::meet);
         assertEquals(List.of("1", "1"), met);
-        assertEquals(0, arrivals.size());
+        assertEquals(0, mailbox.size());
     }
 
     @Test
@@ -68,7 +68,7 @@ class KeyspaceResolverTest {
         apply(create("a"));
         names.resolve("a", call, this::meet);
         assertEquals(List.of("2"), met);
-        assertEquals(0, arrivals.size());
+        assertEquals(0, mailbox.size());
     }
 
     @Test
@@ -90,7 +90,7 @@ class KeyspaceResolverTest {
     @Test
     void aFailedConfirmationIsNotReportedAsAnUnknownName() {
         names.resolve("a", call, this::meet);
-        var read = (ReplicaInput.Read) arrivals.remove();
+        var read = (ReplicaInput.Read) mailbox.remove();
         read.callback().failed(new Failure.NotConfirmed());
         assertEquals(List.of("UNAVAILABLE"), met);
     }
@@ -124,7 +124,7 @@ class KeyspaceResolverTest {
         apply(new Command.DeleteKeyspace(2));
         serve(ReplicaInput.ReadLevel.EVENTUAL);
         assertEquals(List.of("NOT_FOUND"), met);
-        assertEquals(0, arrivals.size());
+        assertEquals(0, mailbox.size());
     }
 
     @Test
@@ -146,7 +146,7 @@ class KeyspaceResolverTest {
     }
 
     private void serve(ReplicaInput.ReadLevel level) {
-        var read = (ReplicaInput.Read) arrivals.remove();
+        var read = (ReplicaInput.Read) mailbox.remove();
         assertEquals(level, read.level());
         read.callback().serve(state, STANDING);
     }

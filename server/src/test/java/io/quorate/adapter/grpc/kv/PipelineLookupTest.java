@@ -50,7 +50,7 @@ final class PipelineLookupTest {
 
     private final KeyValueMachine state = new KeyValueMachine(new MemoryStore());
     private final ArrayDeque<Runnable> loop = new ArrayDeque<>();
-    private final ArrayDeque<ReplicaInput> arrivals = new ArrayDeque<>();
+    private final ArrayDeque<ReplicaInput> mailbox = new ArrayDeque<>();
     private PipelineClient client;
 
     @BeforeEach
@@ -64,7 +64,7 @@ final class PipelineLookupTest {
                 new ReplicaMailbox() {
                     @Override
                     public void post(ReplicaInput arrival) {
-                        arrivals.add(arrival);
+                        mailbox.add(arrival);
                     }
 
                     @Override
@@ -73,8 +73,7 @@ final class PipelineLookupTest {
                     }
                 };
         var names =
-                new KeyspaceResolver(
-                        arrivals::add, failures, name -> state.keyspaces().named(name));
+                new KeyspaceResolver(mailbox::add, failures, name -> state.keyspaces().named(name));
         var memory = CallMemory.of(64 << 20, 64 << 20);
         var context =
                 GroupContext.of(
@@ -100,7 +99,7 @@ final class PipelineLookupTest {
     @Test
     void laterOperationsWaitForAKeyspaceLookup() {
         client.sends(put("", "0"), put("a", "1"), put("", "2"), get(in("a")), get(in("")));
-        assertEquals(2, arrivals.size(), "the first put, and a look for the name");
+        assertEquals(2, mailbox.size(), "the first put, and a look for the name");
         apply(create("a"));
         settle();
         assertEquals(List.of("done", "done", "done", "k=1", "k=2"), client.results());
@@ -120,7 +119,7 @@ final class PipelineLookupTest {
     @Test
     void aFailedLookupEndsTheStreamAndNoLaterOperationIsDone() {
         client.sends(put("a", "1"), put("", "2"));
-        ((ReplicaInput.Read) arrivals.remove()).callback().failed(new Failure.NotConfirmed());
+        ((ReplicaInput.Read) mailbox.remove()).callback().failed(new Failure.NotConfirmed());
         settle();
         assertTrue(client.isEnded());
         assertEquals(ErrorReason.NOT_CONFIRMED, client.end().getReason());
@@ -195,8 +194,8 @@ final class PipelineLookupTest {
     }
 
     private void settle() {
-        while (!loop.isEmpty() || !arrivals.isEmpty()) {
-            if (!arrivals.isEmpty()) take(arrivals.remove());
+        while (!loop.isEmpty() || !mailbox.isEmpty()) {
+            if (!mailbox.isEmpty()) take(mailbox.remove());
             while (!loop.isEmpty()) loop.remove().run();
         }
     }

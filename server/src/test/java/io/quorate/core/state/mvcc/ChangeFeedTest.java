@@ -274,26 +274,26 @@ class ChangeFeedTest {
             KeyValueMachine machine, SplittableRandom random, Supplier<Bytes> keys, long seed) {
         try (KeyValueView view = machine.view()) {
             for (int i = 0; i < 12; i++) {
-                WatchSelector interest = anyInterest(random, keys);
+                WatchSelector selector = anySelector(random, keys);
                 long from = 1 + random.nextLong(view.revision() + 1);
                 List<KeyEvent> expected =
                         made.stream()
                                 .filter(event -> event.change().revision() >= from)
-                                .filter(interest::matches)
-                                .map(interest::project)
+                                .filter(selector::matches)
+                                .map(selector::project)
                                 .toList();
-                assertEquals(expected, read(view, interest, from, random), "seed " + seed);
+                assertEquals(expected, read(view, selector, from, random), "seed " + seed);
             }
         }
     }
 
     private static List<KeyEvent> read(
-            KeyValueView view, WatchSelector interest, long from, SplittableRandom random) {
+            KeyValueView view, WatchSelector selector, long from, SplittableRandom random) {
         List<KeyEvent> read = new ArrayList<>();
         ChangeId next = ChangeId.first(from);
         while (next.revision() <= view.revision()) {
             int rowsMax = 1 + random.nextInt(20);
-            FeedPage page = view.changes(interest, next, random.nextInt(2_000), rowsMax);
+            FeedPage page = view.changes(selector, next, random.nextInt(2_000), rowsMax);
             assertTrue(page.next().compareTo(next) > 0);
             read.addAll(page.events());
             next = page.next();
@@ -301,7 +301,7 @@ class ChangeFeedTest {
         return read;
     }
 
-    private static WatchSelector anyInterest(SplittableRandom random, Supplier<Bytes> keys) {
+    private static WatchSelector anySelector(SplittableRandom random, Supplier<Bytes> keys) {
         KeySpan span =
                 random.nextBoolean()
                         ? KeySpan.ofKey(KEYSPACE, keys.get())

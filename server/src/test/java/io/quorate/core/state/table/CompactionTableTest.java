@@ -200,14 +200,14 @@ class CompactionTableTest {
         puts(20);
         compact(21);
         forgetAll();
-        var interest =
+        var selector =
                 new WatchSelector(
                         KeySpan.ofKey(1, KEY),
                         WatchSelector.Kinds.ALL,
                         WatchSelector.Previous.SHOWN);
         try (KeyValueView view = machine.view()) {
             int all = Integer.MAX_VALUE;
-            List<KeyEvent> events = view.changes(interest, ChangeId.first(21), all, all).events();
+            List<KeyEvent> events = view.changes(selector, ChangeId.first(21), all, all).events();
             assertEquals(21, events.size());
             assertTrue(events.getFirst().version().isEmpty());
             assertEquals(20, events.getFirst().previous().orElseThrow().modRevision());

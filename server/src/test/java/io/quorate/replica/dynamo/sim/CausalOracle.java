@@ -219,7 +219,7 @@ final class CausalOracle implements RingObserver {
             case RingMessage.KeepHint it -> requireSyncedOrOverdue(it.row());
             case RingMessage.Fetched it -> requireSynced(from, it.page().seen());
             case RingMessage.Missing it -> requireSynced(from, it.page().seen());
-            case RingMessage.Walked it -> requireSynced(from, it.page().seen());
+            case RingMessage.FullSyncResponse it -> requireSynced(from, it.page().seen());
             case RingMessage.Compare it -> requireSynced(from, it.report().seen());
             case RingMessage.Compared it -> requireSynced(from, it.report().seen());
             default -> {}
