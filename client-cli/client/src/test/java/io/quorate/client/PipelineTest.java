@@ -96,7 +96,7 @@ final class PipelineTest extends ClientCases {
             assertEquals(Outcome.UNKNOWN, outcomeOf(pipeline.put(KEY, VALUE)));
         }
         try (var another = client.pipeline()) {
-            assertEquals("n1", another.get(KEY).join().header().node());
+            assertEquals(VALUE, another.get(KEY).join().kv().orElseThrow().value());
         }
     }
 
