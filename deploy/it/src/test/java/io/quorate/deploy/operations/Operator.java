@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /**
@@ -53,11 +54,19 @@ final class Operator {
         configure(cluster, kind);
     }
 
+    /** A new group may get another leader meanwhile, which leaves the outcome unknown. */
     private static void configure(BalancedCluster cluster, KeyspaceKind kind) {
         if (kind.writeQuorum == 0) return;
         int group = cluster.client.groups().of(kind.keyspace());
+        var mayBeDone = new AtomicBoolean();
         Eventually.holds(
-                () -> cluster.query("member write-quorum " + kind.writeQuorum + " " + group));
+                () -> {
+                    ProgramResult ended =
+                            cluster.kvctl("member write-quorum " + kind.writeQuorum + " " + group);
+                    if (ended.exitCode() == OUTCOME_UNKNOWN) mayBeDone.set(true);
+                    if (mayBeDone.get() && ended.err().contains("would change nothing")) return;
+                    ended.expect(0);
+                });
     }
 
     void add() {
