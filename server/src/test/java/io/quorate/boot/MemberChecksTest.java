@@ -81,7 +81,8 @@ final class MemberChecksTest {
     @Test
     void aGroupThatCannotFollowTheClusterSaysWhy() throws StartupException {
         start(5);
-        until("member write-quorum 2 2", 0, "");
+        // The new group may get another leader meanwhile, which leaves the outcome unknown.
+        until("member write-quorum 2 2", 1, "this would change nothing");
         String status = expect("status -o json", 0, "last_term");
         assertTrue(status.matches("(?s).*\"last_term\":[1-9].*"), status);
         nodes.values().forEach(Node::close);

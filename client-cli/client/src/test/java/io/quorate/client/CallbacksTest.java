@@ -59,15 +59,14 @@ final class CallbacksTest extends ClientCases {
     void stagesMayWaitForOtherStages() throws Exception {
         KvClient client = client();
         var release = new CountDownLatch(MANY);
+        Runnable meet =
+                () -> {
+                    release.countDown();
+                    await(release);
+                };
         List<CompletableFuture<Void>> all = new ArrayList<>();
         for (int i = 0; i < MANY; i++) {
-            all.add(
-                    client.getAsync(KEY)
-                            .thenAccept(
-                                    found -> {
-                                        release.countDown();
-                                        await(release);
-                                    }));
+            all.add(whileLoopIsHeld(client, () -> client.getAsync(KEY).thenRun(meet)));
         }
         ended(CompletableFuture.allOf(all.toArray(CompletableFuture[]::new)));
     }
@@ -76,7 +75,7 @@ final class CallbacksTest extends ClientCases {
     @Test
     void stagesMayWaitForOtherStagesWhenTheClientIsClosed() throws Exception {
         for (int round = 1; round <= 20; round++) {
-            KvClient client = client();
+            KvClient client = clientOfFirstMember();
             var release = new CountDownLatch(2);
             List<CompletableFuture<Void>> both = new ArrayList<>();
             for (int i = 0; i < 2; i++) {
@@ -108,10 +107,8 @@ final class CallbacksTest extends ClientCases {
     void aStageThatBlocksHoldsUpNoCallAndNoTimeOut() throws Exception {
         KvClient client = client();
         var release = new CountDownLatch(1);
-        var gate = new CompletableFuture<Void>();
-        client.execute(gate::join); // or the stage may run on this thread
-        var blocked = client.getAsync(KEY).thenRun(() -> await(release));
-        gate.complete(null);
+        var blocked =
+                whileLoopIsHeld(client, () -> client.getAsync(KEY).thenRun(() -> await(release)));
         client.put(KEY, VALUE);
         cluster.close();
         KvClient hasty = withTimeout(client, Duration.ofMillis(300));
@@ -213,7 +210,10 @@ final class CallbacksTest extends ClientCases {
     @Test
     void threadsEndWithTheClient() throws Exception {
         KvClient client = client();
-        var thread = client.getAsync(KEY).thenApply(found -> Thread.currentThread());
+        var thread =
+                whileLoopIsHeld(
+                        client,
+                        () -> client.getAsync(KEY).thenApply(found -> Thread.currentThread()));
         Thread itsThread = ended(thread);
         client.close();
         itsThread.join(20_000);

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
@@ -34,6 +35,15 @@ abstract class ClientCases {
         GRPC.setLevel(Level.OFF);
     }
 
+    /** A JVM's first connection can take so long that the client turns to another member. */
+    @BeforeAll
+    static void warmUp() {
+        try (var cluster = new FakeCluster(1);
+                var client = KvClient.builder().endpoints(cluster.addresses()).build()) {
+            withTimeout(client, Duration.ofSeconds(20)).put(KEY, VALUE);
+        }
+    }
+
     final FakeCluster cluster = new FakeCluster(3);
     final List<KvClient> opened = new ArrayList<>();
 
@@ -45,6 +55,11 @@ abstract class ClientCases {
 
     KvClient client() {
         return client(Duration.ofSeconds(20), cluster.addresses());
+    }
+
+    /** It knows of one member alone, however long it takes to connect to that. */
+    KvClient clientOfFirstMember() {
+        return client(Duration.ofSeconds(20), List.of(cluster.member(1).address()));
     }
 
     KvClient client(Duration timeout, List<String> endpoints) {
@@ -66,6 +81,17 @@ abstract class ClientCases {
                         .build();
         opened.add(client);
         return client;
+    }
+
+    /** No call ends meanwhile, so a stage that is added does not run on the test's thread. */
+    static <T> T whileLoopIsHeld(KvClient client, Supplier<T> action) {
+        var gate = new CompletableFuture<Void>();
+        client.execute(gate::join);
+        try {
+            return action.get();
+        } finally {
+            gate.complete(null);
+        }
     }
 
     /** Waits for what comes soon if nothing is wrong. */

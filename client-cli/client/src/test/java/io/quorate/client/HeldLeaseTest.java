@@ -92,7 +92,10 @@ final class HeldLeaseTest extends ClientCases {
 
     @Test
     void aLeaseThatIsCancelledAsItIsGrantedIsGivenBack() {
-        client().leases().holdAsync(Duration.ofDays(1)).cancel(false);
+        KvClient client = client();
+        assertTrue(
+                whileLoopIsHeld(
+                        client, () -> client.leases().holdAsync(Duration.ofDays(1)).cancel(false)));
         awaitRequests(2); // the grant and its end
         while (cluster.leaseCount() > 0) Thread.onSpinWait();
     }

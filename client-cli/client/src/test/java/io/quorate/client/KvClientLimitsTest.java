@@ -64,10 +64,7 @@ final class KvClientLimitsTest extends ClientCases {
         cluster.member(1).script(new Behaviour.ServeAndStaySilent());
         client.putAsync(KEY, VALUE);
         while (cluster.member(1).requests() < 1) Thread.onSpinWait();
-        var gate = new CompletableFuture<Void>();
-        client.execute(gate::join);
-        assertTrue(client.putAsync(KEY, VALUE).cancel(true));
-        gate.complete(null);
+        assertTrue(whileLoopIsHeld(client, () -> client.putAsync(KEY, VALUE).cancel(true)));
         var refused = assertThrows(NotDoneException.class, () -> client.get(KEY));
         assertEquals(Reason.OVERLOADED, refused.reason());
     }

@@ -102,11 +102,13 @@ final class ListenersTest extends ClientCases {
         KvClient client = client();
         var release = new CountDownLatch(1);
         HeldLock lock = client.locks().withTtl(Duration.ofSeconds(3)).lock(Bytes.utf8("jobs"));
-        client.getAsync(KEY).thenRun(() -> await(release));
+        var blocked =
+                whileLoopIsHeld(client, () -> client.getAsync(KEY).thenRun(() -> await(release)));
         int before = cluster.member(1).requests();
         await(() -> cluster.member(1).requests() >= before + 5);
         assertTrue(lock.isHeld());
         assertFalse(lock.lost().isDone());
+        assertFalse(blocked.isDone());
         release.countDown();
         lock.close();
     }

@@ -75,10 +75,8 @@ final class MetricsTest extends ClientCases {
         assertEquals(0, registry.get("quorate.client.reconnects").counter().count());
         cluster.member(1).kill();
         cluster.member(1).start();
-        client.put(KEY, VALUE);
-        while (registry.get("quorate.client.reconnects").counter().count() < 1) {
-            Thread.onSpinWait();
-        }
+        // A write could still meet the old connection, and be unknown.
+        while (registry.get("quorate.client.reconnects").counter().count() < 1) client.get(KEY);
     }
 
     @Test

@@ -31,10 +31,9 @@ final class SessionTest extends ClientCases {
 
     private static final long CLUSTER = 0x51C0FFEEL;
 
-    /** It knows of one member alone, however long it takes to connect to that. */
     @Override
     KvClient client() {
-        return client(Duration.ofSeconds(20), List.of(cluster.member(1).address()));
+        return clientOfFirstMember();
     }
 
     private RequestContext context() {

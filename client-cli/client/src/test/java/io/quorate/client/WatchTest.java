@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -58,12 +59,12 @@ final class WatchTest extends ClientCases {
         var client = KvClient.builder().endpoints(cluster.addresses()).outstandingMax(1).build();
         opened.add(client);
         end(client.watch(WatchQuery.key(KEY)));
-        assertEquals("n1", client.get(KEY).header().node());
+        assertEquals(Optional.empty(), client.get(KEY).kv());
     }
 
     @Test
     void anEndedWatchFreesCapacityOnItsConnection() {
-        KvClient client = client();
+        KvClient client = clientOfFirstMember();
         Watch watch = client.watch(WatchQuery.key(KEY));
         var found = new CompletableFuture<WatchConnection>();
         client.execute(() -> found.complete(laneToFirst(client.core)));
