@@ -19,7 +19,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Measures the processor time that apply takes for keys with a time to live, on RocksDB. The load
- * is that of {@code deploy/bench/due-leases.sh}. The argument is an empty directory.
+ * is that of {@code deploy/bench/run.sh due-leases}. The argument is an empty directory.
  */
 final class LeaseBenchmark {
     private static final long SECOND = 1_000_000_000L;

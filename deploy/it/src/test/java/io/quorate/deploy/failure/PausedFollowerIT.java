@@ -18,7 +18,7 @@ import java.util.List;
 /**
  * Real processes, and a follower that stands still while its connections stay open: what is meant
  * for it must not pile up at the leader, whichever of the others that is meanwhile. {@code
- * deploy/bench/paused-follower.sh} does it for long.
+ * deploy/bench/run.sh paused-follower} does it for long.
  */
 class PausedFollowerIT {
 

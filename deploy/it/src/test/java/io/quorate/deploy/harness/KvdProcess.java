@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import java.util.regex.Pattern;
 
 /**
  * One node: a data directory and addresses that stay, and the {@code kvd} process that runs on
@@ -21,8 +20,6 @@ public final class KvdProcess implements AutoCloseable {
 
     private static final Duration START_DEADLINE = Duration.ofMinutes(2);
     private static final Duration PAUSE_MAX = Duration.ofMillis(400);
-    private static final Pattern GENERATION_USED =
-            Pattern.compile("^(?:DefNew|Tenured) .* used ([0-9]+)K", Pattern.MULTILINE);
 
     private final String id;
     private final Path dataDir;
@@ -239,32 +236,12 @@ public final class KvdProcess implements AutoCloseable {
     /** What is live on its heap: what a full collection leaves of it, in bytes. */
     public long liveHeapBytes() {
         Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
-        String pid = Long.toString(pid());
-        SystemCommands.run(jcmd.toString(), pid, "GC.run");
-        String heap = SystemCommands.run(jcmd.toString(), pid, "GC.heap_info");
-        List<Long> used =
-                GENERATION_USED
-                        .matcher(heap)
-                        .results()
-                        .map(match -> Long.parseLong(match.group(1)))
-                        .toList();
-        if (used.size() != 2) throw new AssertionError("not the heap that was expected: " + heap);
-        return (used.getFirst() + used.getLast()) << 10;
+        return ProcessStats.liveHeapBytes(jcmd, pid());
     }
 
     /** What it takes of the machine's memory, in bytes. */
     public long residentBytes() {
-        var status = Path.of("/proc", Long.toString(pid()), "status");
-        try {
-            for (String line : Files.readAllLines(status)) {
-                if (line.startsWith("VmRSS:")) {
-                    return Long.parseLong(line.replaceAll("\\D", "")) << 10;
-                }
-            }
-        } catch (IOException gone) {
-            throw new UncheckedIOException(gone);
-        }
-        throw new AssertionError("no VmRSS in " + status);
+        return ProcessStats.residentBytes(pid());
     }
 
     /** SIGKILL, without waiting for the end. */

@@ -1,0 +1,82 @@
+package io.quorate.deploy.bench;
+
+import io.grpc.netty.shaded.io.netty.util.internal.logging.InternalLoggerFactory;
+import io.grpc.netty.shaded.io.netty.util.internal.logging.JdkLoggerFactory;
+
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.TypeConversionException;
+
+import java.util.Locale;
+
+/** The command line of {@code deploy/bench/run.sh}. */
+@Command(
+        name = "run.sh",
+        scope = ScopeType.INHERIT,
+        showDefaultValues = true,
+        sortOptions = false,
+        synopsisSubcommandLabel = "SCENARIO",
+        commandListHeading = "Scenarios:%n",
+        footer = {
+            "",
+            "Nodes run on loopback, and are stopped at the end, also on Ctrl-C. Data goes",
+            "under TMPDIR or /tmp, which must be a disk. Exit code 1 means that the run",
+            "or one of its checks failed, and 2 that the arguments are wrong."
+        },
+        subcommands = {
+            EtcdComparison.class,
+            ReleaseComparison.class,
+            EngineComparison.class,
+            RollingRestart.class,
+            SnapshotLatency.class,
+            CompactionLatency.class,
+            PausedFollower.class,
+            DueLeases.class,
+            TenMillionKeys.class,
+            ManyGroups.class,
+            IdleNodes.class,
+            QuorumComparison.class,
+            StoreRound.class,
+            PhasedLoad.Child.class
+        })
+public final class Bench {
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            scope = ScopeType.INHERIT,
+            description = "Show this help.")
+    boolean help;
+
+    private Bench() {}
+
+    public static void main(String[] arguments) {
+        Locale.setDefault(Locale.ROOT);
+        InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
+        var line =
+                new CommandLine(new Bench()).registerConverter(int.class, text -> number(text, 1));
+        try {
+            System.exit(line.execute(arguments));
+        } catch (AssertionError failed) {
+            System.err.println("bench: " + failed.getMessage());
+            System.exit(1);
+        }
+    }
+
+    private static int number(String text, int min) {
+        if (text.matches("[0-9]{1,6}") && Integer.parseInt(text) >= min)
+            return Integer.parseInt(text);
+        throw new TypeConversionException("'" + text + "' is not " + min + " to 999999");
+    }
+
+    /** Reads a number that may be 0. All others are at least 1. */
+    static final class FromZero implements ITypeConverter<Integer> {
+        @Override
+        public Integer convert(String text) {
+            return number(text, 0);
+        }
+    }
+}

@@ -1,0 +1,197 @@
+package io.quorate.deploy.bench;
+
+import static java.util.stream.Collectors.joining;
+
+import io.quorate.deploy.harness.Distribution;
+import io.quorate.deploy.harness.ProcessStats;
+import io.quorate.testkit.process.FreePorts;
+import io.quorate.testkit.process.NodeProcess;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Three nodes on loopback, n0 to n2, of Quorate or of etcd. Used by one thread. */
+final class Cluster implements AutoCloseable {
+
+    static final List<Integer> ALL = List.of(0, 1, 2);
+
+    private static final Duration START_DEADLINE = Duration.ofMinutes(2);
+    private static final Duration METRIC_DEADLINE = Duration.ofMinutes(10);
+    private static final Duration METRIC_PAUSE_MAX = Duration.ofMillis(100);
+
+    private final Path directory;
+    private final String readyPage;
+    private final List<String> clientAddresses = freeAddresses();
+    private final List<String> peerAddresses = freeAddresses();
+    private final List<NodeProcess> nodes = new ArrayList<>();
+    private final List<List<String>> commands = new ArrayList<>();
+
+    private Cluster(Path directory, String readyPage) {
+        this.directory = directory;
+        this.readyPage = readyPage;
+    }
+
+    /** Starts a distribution's {@code kvd} with these flags, and waits until all are ready. */
+    static Cluster ofKvd(Path home, Path directory, List<String> flags) {
+        var cluster = new Cluster(directory, "/readyz");
+        List<String> httpAddresses = freeAddresses();
+        for (int i : ALL) {
+            var command =
+                    new ArrayList<>(
+                            List.of(
+                                    Distribution.program(home, "kvd").toString(),
+                                    "--id=n" + i,
+                                    "--data-dir=" + cluster.dataDir(i),
+                                    "--client-listen=" + cluster.clientAddresses.get(i),
+                                    "--peer-listen=" + cluster.peerAddresses.get(i),
+                                    "--http-listen=" + httpAddresses.get(i),
+                                    "--initial-cluster=" + cluster.members("")));
+            command.addAll(flags);
+            cluster.add(httpAddresses.get(i), command);
+        }
+        ALL.forEach(cluster::awaitReady);
+        return cluster;
+    }
+
+    /** Starts the {@code etcd} of the path, and waits until all are ready. */
+    static Cluster ofEtcd(Path directory) {
+        var cluster = new Cluster(directory, "/health");
+        for (int i : ALL) {
+            String client = "http://" + cluster.clientAddresses.get(i);
+            String peer = "http://" + cluster.peerAddresses.get(i);
+            cluster.add(
+                    cluster.clientAddresses.get(i),
+                    List.of(
+                            "etcd",
+                            "--name=n" + i,
+                            "--data-dir=" + cluster.dataDir(i),
+                            "--logger=zap",
+                            "--listen-client-urls=" + client,
+                            "--advertise-client-urls=" + client,
+                            "--listen-peer-urls=" + peer,
+                            "--initial-advertise-peer-urls=" + peer,
+                            "--initial-cluster=" + cluster.members("http://"),
+                            "--initial-cluster-token=" + directory.getFileName()));
+        }
+        ALL.forEach(cluster::awaitReady);
+        return cluster;
+    }
+
+    private static List<String> freeAddresses() {
+        return ALL.stream().map(_ -> "127.0.0.1:" + FreePorts.take()).toList();
+    }
+
+    private String members(String scheme) {
+        return ALL.stream()
+                .map(i -> "n" + i + "=" + scheme + peerAddresses.get(i))
+                .collect(joining(","));
+    }
+
+    private void add(String httpAddress, List<String> command) {
+        int i = nodes.size();
+        nodes.add(new NodeProcess("n" + i, httpAddress, directory.resolve(i + ".log")));
+        commands.add(command);
+        start(i);
+    }
+
+    NodeProcess node(int i) {
+        return nodes.get(i);
+    }
+
+    List<Long> pids() {
+        return nodes.stream().map(NodeProcess::pid).toList();
+    }
+
+    Path dataDir(int i) {
+        return directory.resolve("data-" + i);
+    }
+
+    List<String> addresses() {
+        return clientAddresses;
+    }
+
+    String endpoints() {
+        return String.join(",", clientAddresses);
+    }
+
+    /** Does not wait. */
+    void start(int i) {
+        node(i).start(commands.get(i));
+    }
+
+    void awaitReady(int i) {
+        node(i).await(START_DEADLINE, "is ready", () -> node(i).page(readyPage).isPresent());
+    }
+
+    /** SIGTERM: the node hands over what it leads, and must end well. */
+    void stop(int i) {
+        if (node(i).terminate() != 0)
+            throw new AssertionError("n" + i + " did not end well:\n" + node(i).log());
+    }
+
+    /** Waits until a node leads group 1. */
+    int leader() {
+        List<Integer> alive = ALL.stream().filter(i -> node(i).isAlive()).toList();
+        Scenario.check(!alive.isEmpty(), "all nodes have ended");
+        List<Integer> found = new ArrayList<>();
+        node(alive.getFirst())
+                .await(
+                        START_DEADLINE,
+                        METRIC_PAUSE_MAX,
+                        "or another leads",
+                        () ->
+                                alive.stream()
+                                        .anyMatch(
+                                                i ->
+                                                        hasReached(i, "quorate_server_is_leader", 1)
+                                                                && found.add(i)));
+        return found.getFirst();
+    }
+
+    void checkLeader(int expected) {
+        Scenario.check(
+                leader() == expected, "the leader changed: this machine was too busy to tell");
+    }
+
+    /** The sum of a metric over all labels; 0 if the node has none. */
+    long metric(int i, String name) {
+        return (long) node(i).metric(name).orElse(0);
+    }
+
+    /** The same over all nodes. */
+    long metric(String name) {
+        return ALL.stream().mapToLong(i -> metric(i, name)).sum();
+    }
+
+    void awaitMetric(int i, String name, long min) {
+        node(i).await(
+                        METRIC_DEADLINE,
+                        METRIC_PAUSE_MAX,
+                        "has " + name + " " + min,
+                        () -> hasReached(i, name, min));
+    }
+
+    private boolean hasReached(int i, String name, long min) {
+        return NodeProcess.sum(name, node(i).page("/metrics").orElse("")).orElse(0) >= min;
+    }
+
+    /** The processor time that all nodes have taken. */
+    Duration cpu() {
+        return pids().stream().map(ProcessStats::cpu).reduce(Duration.ZERO, Duration::plus);
+    }
+
+    /** Starts this build's {@code kvctl} against all nodes, with a timeout of a minute. */
+    Program kvctl(String words) throws IOException {
+        return Program.kvctl(Distribution.home(), endpoints(), words + " --timeout 60s");
+    }
+
+    /** Kills the nodes, and deletes their data. */
+    @Override
+    public void close() {
+        nodes.forEach(NodeProcess::killAndWait);
+        Distribution.deleteTree(directory);
+    }
+}

@@ -1,0 +1,137 @@
+package io.quorate.deploy.bench;
+
+import io.quorate.client.Bytes;
+import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
+import io.quorate.client.MemberStatus;
+import io.quorate.client.RequestOptions;
+import io.quorate.deploy.bench.StoreRound.Store;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Kills the leader again and again while one client writes. Measures each time how long it takes
+ * until a write that was begun after the kill is acknowledged.
+ */
+final class Failover {
+
+    private static final Duration DEADLINE = Duration.ofMinutes(1);
+
+    /** What the two stores do differently. */
+    interface Writer extends AutoCloseable {
+        /** Waits for one write, and returns whether it was acknowledged. */
+        boolean put(String key, String value);
+
+        /** The node that leads; below zero unless all members are up. */
+        int leaderOfAll();
+
+        @Override
+        void close();
+    }
+
+    /** A kill, and how many nanoseconds later a write was acknowledged. */
+    private record Kill(long atNanos, CompletableFuture<Long> gapNanos) {}
+
+    private volatile Optional<Kill> last = Optional.empty();
+    private volatile boolean isOver;
+
+    /** The milliseconds after each kill. */
+    List<Long> measure(Store store, Cluster cluster, int kills) throws InterruptedException {
+        List<String> endpoints = cluster.addresses();
+        try (Writer writer =
+                store == Store.etcd ? new EtcdTarget(endpoints) : new Quorate(endpoints)) {
+            Thread writing = Thread.ofPlatform().start(() -> write(writer));
+            List<Long> millis = new ArrayList<>();
+            try {
+                while (millis.size() < kills) millis.add(killOnce(cluster, writer));
+            } finally {
+                isOver = true;
+                writing.join();
+            }
+            return millis;
+        }
+    }
+
+    private void write(Writer writer) {
+        for (long n = 0; !isOver; n++) {
+            long begunNanos = System.nanoTime();
+            if (!writer.put("failover", Long.toString(n))) continue;
+            last.filter(kill -> begunNanos - kill.atNanos >= 0)
+                    .ifPresent(kill -> kill.gapNanos.complete(System.nanoTime() - kill.atNanos));
+        }
+    }
+
+    private long killOnce(Cluster cluster, Writer writer) throws InterruptedException {
+        var leader = new AtomicInteger();
+        cluster.node(0)
+                .await(
+                        DEADLINE,
+                        Duration.ofMillis(50),
+                        "and the others are up",
+                        () -> {
+                            leader.set(writer.leaderOfAll());
+                            return leader.get() >= 0;
+                        });
+        Scenario.sleep(2);
+        var gapNanos =
+                new CompletableFuture<Long>().orTimeout(DEADLINE.toSeconds(), TimeUnit.SECONDS);
+        last = Optional.of(new Kill(System.nanoTime(), gapNanos));
+        cluster.node(leader.get()).killAndWait();
+        long millis = Math.round(gapNanos.join() / 1e6);
+        cluster.start(leader.get());
+        return millis;
+    }
+
+    private static final class Quorate implements Writer {
+        private static final long LAG_MAX = 1_000;
+
+        private final List<String> endpoints;
+        private final KvClient client;
+
+        Quorate(List<String> endpoints) {
+            this.endpoints = endpoints;
+            var options = RequestOptions.defaults().withTimeout(Duration.ofSeconds(10));
+            this.client = KvClient.builder().endpoints(endpoints).options(options).build();
+        }
+
+        @Override
+        public boolean put(String key, String value) {
+            try {
+                client.put(Bytes.utf8(key), Bytes.utf8(value));
+                return true;
+            } catch (KvException failed) {
+                return false;
+            }
+        }
+
+        @Override
+        public int leaderOfAll() {
+            try {
+                List<MemberStatus> all =
+                        endpoints.stream().map(one -> client.statusAsync(one).join()).toList();
+                double lag =
+                        Samples.of(all, MemberStatus::commitIndex).max()
+                                - Samples.of(all, MemberStatus::appliedIndex).min();
+                if (lag > LAG_MAX) return -1;
+                return all.stream()
+                        .map(MemberStatus::role)
+                        .toList()
+                        .lastIndexOf(MemberStatus.Role.LEADER);
+            } catch (CompletionException down) {
+                return -1;
+            }
+        }
+
+        @Override
+        public void close() {
+            client.close();
+        }
+    }
+}

@@ -1,0 +1,52 @@
+package io.quorate.deploy.bench;
+
+import com.google.gson.Gson;
+
+import io.quorate.cli.bench.BenchReport;
+
+import java.util.List;
+
+/** The figures of one part of a load. Latencies are in milliseconds. */
+record Phase(
+        String name,
+        double seconds,
+        double perSecond,
+        double p50,
+        double p99,
+        double p999,
+        double max,
+        long errors) {
+
+    static Phase of(String name, BenchReport report) {
+        return new Phase(
+                name,
+                report.nanos() / 1e9,
+                report.throughput(),
+                report.millisAt(50),
+                report.millisAt(99),
+                report.millisAt(99.9),
+                report.millisAt(100),
+                report.errorCount());
+    }
+
+    static List<Phase> named(String name, List<Phase> phases) {
+        return phases.stream().filter(phase -> phase.name.equals(name)).toList();
+    }
+
+    static long errorsOf(List<Phase> phases) {
+        return phases.stream().mapToLong(Phase::errors).sum();
+    }
+
+    /** Prints phases for {@link Program#awaitPhases}. */
+    static void printJson(List<Phase> phases) {
+        System.out.println(new Gson().toJson(phases));
+    }
+
+    Phase print() {
+        Scenario.print(
+                "%-10s %6.1f s, %8.0f puts/s, p50 %6.1f ms, p99 %6.1f ms,"
+                        + " p99.9 %6.1f ms, max %6.0f ms, %d errors",
+                name, seconds, perSecond, p50, p99, p999, max, errors);
+        return this;
+    }
+}

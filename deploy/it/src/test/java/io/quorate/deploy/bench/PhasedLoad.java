@@ -1,0 +1,102 @@
+package io.quorate.deploy.bench;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorate.cli.bench.ClosedLoop;
+import io.quorate.cli.bench.KvTarget;
+import io.quorate.client.Batching;
+import io.quorate.client.KvClient;
+import io.quorate.client.RequestOptions;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** Single puts of 256 bytes in a closed loop, by one client that is warm after the first phase. */
+final class PhasedLoad {
+
+    private static final long PHASE_NANOS_MAX = TimeUnit.DAYS.toNanos(1);
+
+    private final KvClient client;
+    private final Supplier<ClosedLoop> loops;
+    private final ExecutorService runner = Executors.newSingleThreadExecutor();
+    private final List<CompletableFuture<Phase>> phases = new ArrayList<>();
+    private Optional<ClosedLoop> running = Optional.empty();
+
+    PhasedLoad(List<String> endpoints, int clients, int keys) {
+        client = unbatchedClient(endpoints, Duration.ofSeconds(30));
+        var target = new KvTarget(client, 256);
+        loops = () -> new ClosedLoop(target.puts(), clients, keys);
+    }
+
+    /** A client that sends each request in a call of its own. */
+    static KvClient unbatchedClient(List<String> endpoints, Duration timeout) {
+        var options = RequestOptions.defaults().withTimeout(timeout);
+        return KvClient.builder()
+                .endpoints(endpoints)
+                .options(options)
+                .batching(Batching.NEVER)
+                .build();
+    }
+
+    /** Ends the phase that runs. The next begins when its last request is answered. */
+    void begin(String name) {
+        running.ifPresent(ClosedLoop::stop);
+        ClosedLoop loop = loops.get();
+        running = Optional.of(loop);
+        phases.add(CompletableFuture.supplyAsync(() -> run(name, loop), runner));
+    }
+
+    /** Begins a phase, and returns after so many seconds. */
+    void run(String name, int seconds) throws InterruptedException {
+        begin(name);
+        Scenario.sleep(seconds);
+    }
+
+    private static Phase run(String name, ClosedLoop loop) {
+        try {
+            return Phase.of(name, loop.run(0, PHASE_NANOS_MAX));
+        } catch (InterruptedException interrupted) {
+            throw new AssertionError("nobody interrupts this", interrupted);
+        }
+    }
+
+    /** Ends the load, and returns all its phases. */
+    List<Phase> end() {
+        running.ifPresent(ClosedLoop::stop);
+        try (client;
+                runner) {
+            return phases.stream().map(CompletableFuture::join).toList();
+        }
+    }
+
+    /** The load in a process that can be paused. Each line of the input begins a phase. */
+    @Command(name = "phased-load", hidden = true)
+    static final class Child implements Runnable {
+        @Parameters(index = "0", split = ",")
+        List<String> endpoints;
+
+        @Parameters(index = "1")
+        int clients;
+
+        @Override
+        public void run() {
+            var load = new PhasedLoad(endpoints, clients, 10_000);
+            new BufferedReader(new InputStreamReader(System.in, UTF_8))
+                    .lines()
+                    .forEach(load::begin);
+            Phase.printJson(load.end());
+        }
+    }
+}

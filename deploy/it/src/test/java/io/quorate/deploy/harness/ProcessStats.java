@@ -1,0 +1,53 @@
+package io.quorate.deploy.harness;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** What a running process takes of the machine. */
+public final class ProcessStats {
+
+    private static final Pattern GENERATION_USED =
+            Pattern.compile("^(?:DefNew|Tenured) .* used ([0-9]+)K", Pattern.MULTILINE);
+
+    private ProcessStats() {}
+
+    /** Its processor time so far. */
+    public static Duration cpu(long pid) {
+        return ProcessHandle.of(pid)
+                .flatMap(process -> process.info().totalCpuDuration())
+                .orElseThrow(() -> new AssertionError("process " + pid + " has ended"));
+    }
+
+    /** What a full collection leaves of a node's heap, in bytes. */
+    public static long liveHeapBytes(Path jcmd, long pid) {
+        SystemCommands.run(jcmd.toString(), Long.toString(pid), "GC.run");
+        String heap = SystemCommands.run(jcmd.toString(), Long.toString(pid), "GC.heap_info");
+        List<Long> used =
+                GENERATION_USED
+                        .matcher(heap)
+                        .results()
+                        .map(match -> Long.parseLong(match.group(1)))
+                        .toList();
+        if (used.size() != 2) throw new AssertionError("not the heap that was expected: " + heap);
+        return (used.getFirst() + used.getLast()) << 10;
+    }
+
+    /** Its resident memory, in bytes. */
+    public static long residentBytes(long pid) {
+        var status = Path.of("/proc", Long.toString(pid), "status");
+        try {
+            for (String line : Files.readAllLines(status)) {
+                if (line.startsWith("VmRSS:"))
+                    return Long.parseLong(line.replaceAll("\\D", "")) << 10;
+            }
+        } catch (IOException gone) {
+            throw new UncheckedIOException(gone);
+        }
+        throw new AssertionError("no VmRSS in " + status);
+    }
+}
