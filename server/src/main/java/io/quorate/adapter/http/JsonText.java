@@ -1,115 +1,123 @@
 package io.quorate.adapter.http;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonpCharacterEscapes;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.util.Arrays;
 import java.util.Locale;
 
-/** Writes one JSON value, field by field. It spares the server a JSON library. */
+/**
+ * Writes one JSON value, field by field. A call that does not fit what is open throws {@link
+ * IllegalStateException}.
+ */
 public final class JsonText {
 
-    private final StringBuilder text = new StringBuilder();
-    private boolean first = true;
+    private static final JsonFactory FACTORY =
+            new JsonFactoryBuilder()
+                    .characterEscapes(new Escapes())
+                    .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
+                    .build();
+
+    private final StringWriter text = new StringWriter();
+    private final JsonGenerator generator;
+
+    public JsonText() {
+        try {
+            generator = FACTORY.createGenerator(text);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+    }
 
     /** Begins an object that is an element of a list, or the whole value. */
     public JsonText object() {
-        separate();
-        return begin('{');
+        return write(generator::writeStartObject);
     }
 
     /** Begins an object under a name. */
     public JsonText object(String name) {
-        name(name);
-        return begin('{');
+        return write(() -> generator.writeObjectFieldStart(name));
     }
 
     /** Begins a list under a name. */
     public JsonText list(String name) {
-        name(name);
-        return begin('[');
+        return write(() -> generator.writeArrayFieldStart(name));
     }
 
-    private JsonText begin(char bracket) {
-        text.append(bracket);
-        first = true;
-        return this;
-    }
-
-    /** Ends the innermost object. */
+    /** Ends the innermost object. The end of the whole frees the buffer for the next one. */
     public JsonText end() {
-        return end('}');
+        write(generator::writeEndObject);
+        return generator.getOutputContext().inRoot() ? write(generator::close) : this;
     }
 
     /** Ends the innermost list. */
     public JsonText endList() {
-        return end(']');
-    }
-
-    private JsonText end(char bracket) {
-        text.append(bracket);
-        first = false;
-        return this;
-    }
-
-    /** A text. */
-    public JsonText field(String name, String value) {
-        name(name);
-        quote(value);
-        return this;
+        return write(generator::writeEndArray);
     }
 
     /** A text that is an element of a list. */
     public JsonText element(String value) {
-        separate();
-        quote(value);
-        return this;
+        return write(() -> generator.writeString(value));
     }
 
-    /** A whole number. */
+    public JsonText field(String name, String value) {
+        return write(() -> generator.writeStringField(name, value));
+    }
+
     public JsonText field(String name, long value) {
-        name(name);
-        text.append(value);
-        return this;
+        return write(() -> generator.writeNumberField(name, value));
     }
 
-    /** A yes or no. */
     public JsonText field(String name, boolean value) {
-        name(name);
-        text.append(value);
-        return this;
+        return write(() -> generator.writeBooleanField(name, value));
     }
 
-    /** A number with decimals; null if it is not finite. */
+    /** A number with six decimals; null if it is not finite. */
     public JsonText field(String name, double value) {
-        name(name);
-        text.append(Double.isFinite(value) ? String.format(Locale.ROOT, "%.6f", value) : "null");
-        return this;
-    }
-
-    private void separate() {
-        if (!first) text.append(',');
-        first = false;
-    }
-
-    private void name(String name) {
-        separate();
-        quote(name);
-        text.append(':');
-    }
-
-    private void quote(String value) {
-        text.append('"');
-        for (int i = 0; i < value.length(); i++) {
-            char c = value.charAt(i);
-            if (c == '"' || c == '\\') text.append('\\').append(c);
-            else if (c < 0x20 || c == 0x2028 || c == 0x2029 || c == '<' || c == 0x7f) {
-                text.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
-            } else {
-                text.append(c);
-            }
-        }
-        text.append('"');
+        if (!Double.isFinite(value)) return write(() -> generator.writeNullField(name));
+        write(() -> generator.writeFieldName(name));
+        return write(() -> generator.writeNumber(String.format(Locale.ROOT, "%.6f", value)));
     }
 
     @Override
     public String toString() {
+        write(generator::flush);
         return text.toString();
+    }
+
+    private interface Step {
+        void run() throws IOException;
+    }
+
+    private JsonText write(Step step) {
+        try {
+            step.run();
+            return this;
+        } catch (IOException misplaced) {
+            throw new IllegalStateException(misplaced);
+        }
+    }
+
+    /** Numeric escapes for every control character, and for what a browser could take for HTML. */
+    private static final class Escapes extends JsonpCharacterEscapes {
+
+        private final int[] ascii = standardAsciiEscapesForJSON();
+
+        Escapes() {
+            Arrays.fill(ascii, 0, ' ', ESCAPE_STANDARD);
+            ascii['<'] = ESCAPE_STANDARD;
+            ascii[0x7f] = ESCAPE_STANDARD;
+        }
+
+        @Override
+        public int[] getEscapeCodesForAscii() {
+            return ascii;
+        }
     }
 }
