@@ -204,11 +204,14 @@ public final class FakeMember {
         return lastContext;
     }
 
-    /** Past the pipeline, whose own way to close waits for the streams to end. */
+    /**
+     * Past the pipeline, whose own way to close waits for the streams to end. A connection that was
+     * just accepted has no event loop yet. The one loop registers it before it runs the next task.
+     */
     private void cut() {
         for (Channel connection; (connection = connections.poll()) != null; ) {
             Channel reset = connection;
-            reset.eventLoop().execute(() -> reset.unsafe().close(reset.voidPromise()));
+            loop.execute(() -> reset.unsafe().close(reset.voidPromise()));
         }
     }
 
