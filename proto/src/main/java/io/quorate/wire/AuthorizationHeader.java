@@ -1,0 +1,28 @@
+package io.quorate.wire;
+
+import io.grpc.Metadata;
+
+import java.util.Optional;
+
+/** The header that carries a token or an API key, as RFC 6750 writes it. */
+public final class AuthorizationHeader {
+
+    public static final Metadata.Key<String> KEY =
+            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+
+    private static final String SCHEME = "Bearer ";
+
+    private AuthorizationHeader() {}
+
+    /** The header's value for a secret. */
+    public static String text(String secret) {
+        return SCHEME + secret;
+    }
+
+    /** The secret in the header's value; empty if it has another scheme. */
+    public static Optional<String> secret(String text) {
+        return text.regionMatches(true, 0, SCHEME, 0, SCHEME.length())
+                ? Optional.of(text.substring(SCHEME.length()).strip())
+                : Optional.empty();
+    }
+}
