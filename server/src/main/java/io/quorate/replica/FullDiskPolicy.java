@@ -29,7 +29,7 @@ final class FullDiskPolicy {
     private enum Need {
         /** It frees space at no cost. */
         NOTHING,
-        /** A row, to keep a client or a lease. */
+        /** A row, to keep a client or a lease, or to change rights. */
         ROW,
         /** Space for the history of what it deletes. */
         HISTORY,
@@ -83,6 +83,9 @@ final class FullDiskPolicy {
                     Command.KeepAliveLease _,
                     Command.LeaseTimeToLive _ ->
                     Need.ROW;
+            // A right can be taken, and the deletes that follow need the group's copy.
+            case Command.ChangeAccounts _, Command.SetRights _ -> Need.ROW;
+            case Command.By by -> need(by.command());
             case Command.RevokeLease _ -> Need.HISTORY;
             case Command.Once once -> need(CommandCodec.decodeWrite(once.change()));
             case Command.Fenced fenced -> need(fenced.change());

@@ -46,6 +46,7 @@ final class JournalTrimmer {
     private long appliedBytesSinceFlush;
     private boolean isFlushing;
     private long overdueIndex;
+    private long urgentIndex;
     private long lastOfBacklog;
     private long durableApplied;
     private long releasedByEngine;
@@ -83,6 +84,12 @@ final class JournalTrimmer {
         release();
     }
 
+    /** Flushes an entry that is applied, now or after the flush that is under way. */
+    void flushSoon(long index) {
+        urgentIndex = isFlushing ? index : 0;
+        flushUpTo(index);
+    }
+
     private void flushUpTo(long index) {
         if (isFlushing) return;
         isFlushing = true;
@@ -93,6 +100,7 @@ final class JournalTrimmer {
     void flushed(LogId durable) {
         isFlushing = false;
         durableApplied = Math.max(durableApplied, durable.index());
+        if (urgentIndex != 0) flushSoon(urgentIndex);
         release();
     }
 

@@ -50,9 +50,12 @@ final class LogTimeProposer {
      * time of the log, the client has to try again later, or at another leader.
      */
     Optional<Failure> whyNotTimed(long nowNanos) {
-        return at(nowNanos).isPresent()
-                ? Optional.empty()
-                : Optional.of(new Failure.NotLeader(otherLeader()));
+        return at(nowNanos).isPresent() ? Optional.empty() : Optional.of(notReady());
+    }
+
+    /** The failure that makes a client try again later, or at another leader. */
+    Failure notReady() {
+        return new Failure.NotLeader(otherLeader());
     }
 
     /**

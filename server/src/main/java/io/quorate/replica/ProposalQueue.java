@@ -6,6 +6,7 @@ import io.quorate.core.Alarm;
 import io.quorate.core.BudgetShare;
 import io.quorate.core.Bytes;
 import io.quorate.core.Timed;
+import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Outcome;
@@ -71,6 +72,11 @@ final class ProposalQueue implements Timed {
 
     void enqueue(ReplicaInput.Write write) {
         queued.add(write);
+    }
+
+    /** Adds a write that all others of this turn have to follow. */
+    void enqueueFirst(ReplicaInput.Write write) {
+        queued.addFirst(write);
     }
 
     /**
@@ -166,6 +172,7 @@ final class ProposalQueue implements Timed {
             boolean isTimed = CommandCodec.dependsOnTime(write.command());
             Optional<Failure> error = isTimed ? logTime.whyNotTimed(nowNanos) : Optional.empty();
             if (isTimed && error.isEmpty()) error = whyNoLease(write.command());
+            if (error.isEmpty()) error = whyNoUsers(write.command());
             if (reserve.isPresent() && error.isEmpty())
                 error = reserve.get().whyNot(write.command(), size() + admitted.size() - renewals);
             if (!write.callback().mayPropose()) error = Optional.of(new Failure.OutOfOrder());
@@ -210,11 +217,19 @@ final class ProposalQueue implements Timed {
                 });
     }
 
+    /** A new group gets the cluster's version a moment after its first leader. */
+    private Optional<Failure> whyNoUsers(Bytes command) {
+        return state.clusterVersion() < ClusterVersion.WITH_USERS
+                        && CommandCodec.needsUsers(command)
+                ? Optional.of(logTime.notReady())
+                : Optional.empty();
+    }
+
     /** Each group has its own limit on leases and clients, and all share the heap. */
     private Optional<Failure> whyNoLease(Bytes command) {
         if (state.leasesAndClients() < leases.capacity()) return Optional.empty();
         boolean addsOne =
-                switch (CommandCodec.decode(command)) {
+                switch (CommandCodec.decode(command).withoutUser()) {
                     case Command.GrantLease _, Command.RegisterClient _ -> true;
                     case Command _ -> CommandCodec.ttlPuts(command) > 0;
                 };

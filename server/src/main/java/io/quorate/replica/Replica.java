@@ -4,6 +4,7 @@ import io.quorate.core.Alarm;
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.Timed;
+import io.quorate.core.access.Accounts;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Engine;
@@ -57,6 +58,7 @@ public final class Replica implements GroupReplica {
 
     private final VersionUpgrader versionUpgrader;
     private final LogTimeProposer logTime;
+    private final RightsProposer rights;
     private final ReadServer readServer;
     private final SingleMemberReads singleMemberReads;
     private final ProposalQueue writes;
@@ -80,6 +82,9 @@ public final class Replica implements GroupReplica {
     private boolean isInstalling;
     private long nowNanos;
 
+    /** The version of the accounts for which a flush was last requested. */
+    private long durableRights;
+
     public Replica(
             NodeId self,
             GroupId group,
@@ -96,6 +101,8 @@ public final class Replica implements GroupReplica {
         this.isNew = !group.isFirst() && engineView.round() == 0;
         this.versionUpgrader = new VersionUpgrader(engineView, state);
         this.logTime = new LogTimeProposer(engineView, state);
+        this.rights = new RightsProposer(engineView, state);
+        this.durableRights = state.accounts().version();
         this.readServer = new ReadServer(engineView, state);
         this.singleMemberReads = new SingleMemberReads(engineView);
         this.writes = new ProposalQueue(state, quotas.leases(), logTime, ports.observer());
@@ -226,6 +233,8 @@ public final class Replica implements GroupReplica {
         for (ReplicaInput next = inputs.poll(); next != null; next = inputs.poll()) {
             handle(next);
         }
+        if (admission.whyNotWrite().isEmpty())
+            rights.due(writes::internal).ifPresent(writes::enqueueFirst);
         writes.propose(nowNanos, admission.whyNotPropose()).ifPresent(this::step);
         reads.requestReadIndex(nowNanos).ifPresent(ticket -> step(new Input.Read(ticket)));
         step(new Input.TurnEnds());
@@ -332,6 +341,7 @@ public final class Replica implements GroupReplica {
                     corruptionChecker.awaitComparison(
                             status -> check.callback().compared(status, readServer.position()));
             case ReplicaInput.HistoryRead(PurgePageResult read) -> historyPurger.onPageRead(read);
+            case ReplicaInput.RightsUpdate(Accounts accounts) -> rights.update(accounts);
             case ReplicaInput.FromWatch of -> ports.watches().handle(of.signal());
         }
     }
@@ -447,11 +457,22 @@ public final class Replica implements GroupReplica {
             }
             leaderHealth.applied();
             ports.watches().applied();
+            flushRights();
             ports.observer().applied(count.get(), state.applied().index());
             step(new Input.Applied(state.applied().index()));
         }
         if (corruptionChecker.awaitsReplacement() && applier.abandon())
             step(new Input.StateDiscarded());
+    }
+
+    /**
+     * After a restart without a majority, a node has only its durable state, and its rings judge by
+     * that. It must not have forgotten that a right was taken.
+     */
+    private void flushRights() {
+        if (!group.isFirst() || state.accounts().version() == durableRights) return;
+        durableRights = state.accounts().version();
+        trimmer.flushSoon(state.applied().index());
     }
 
     private boolean isStateNeeded() {

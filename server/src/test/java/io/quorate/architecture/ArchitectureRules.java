@@ -53,12 +53,14 @@ final class ArchitectureRules {
         ".digest..",
         ".call..",
         ".memory..",
+        ".auth..",
         ".relay..",
         ".access..",
         ".kv..",
         ".lock..",
         ".watch..",
         ".dynamo..",
+        ".users..",
         ""
     };
 
@@ -124,10 +126,11 @@ final class ArchitectureRules {
                                         "io.quorate.core.command..", "io.quorate.core.store.."),
                         ReadsCommands.class),
                 ArchitectureRule.of(
-                        "store, commands, directory and state each know only those before",
+                        "store, access, commands, directory and state each know only those before",
                         inOrder(
                                 "io.quorate.core.",
                                 "store..",
+                                "access..",
                                 "command..",
                                 "directory..",
                                 "state.."),

@@ -29,8 +29,11 @@ public final class ClusterVersion {
     /** The version that brought what operators need to repair groups and rings. */
     public static final int WITH_REPAIRS = 4;
 
+    /** The version that brought users and roles. */
+    public static final int WITH_USERS = 5;
+
     /** The highest version that this software understands. */
-    public static final int NEWEST = WITH_REPAIRS;
+    public static final int NEWEST = WITH_USERS;
 
     private ClusterVersion() {}
 }

@@ -2,6 +2,9 @@ package io.quorate.core.command;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.access.AccountChange;
+import io.quorate.core.access.Accounts;
+import io.quorate.core.access.Caller;
 import io.quorate.core.causal.RingChange;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.placement.Zones;
@@ -10,6 +13,11 @@ import java.util.List;
 
 /** A command that a log entry carries for the state machine. */
 public sealed interface Command {
+
+    /** The command itself, or the one that a {@link By} contains. */
+    default Command withoutUser() {
+        return this instanceof By by ? by.command() : this;
+    }
 
     /** A command that changes keys, with or without a fence. */
     sealed interface Write extends Command {}
@@ -190,4 +198,24 @@ public sealed interface Command {
      * nothing if there is none. From {@link ClusterVersion#WITH_REPAIRS} on.
      */
     record KeepState(NodeId member) implements Command {}
+
+    /**
+     * A user's command, which is judged by the rights that its entry finds. Like all commands about
+     * users, it exists from {@link ClusterVersion#WITH_USERS} on.
+     */
+    record By(Caller caller, Purpose purpose, Command command) implements Command {}
+
+    /** What a user's command is for, which decides the rights that it demands. */
+    enum Purpose {
+        /** The user has asked for this command. */
+        DIRECT,
+        /** A member has made it to take, change or give up a place in the queue of a lock. */
+        LOCK
+    }
+
+    /** Changes users or roles, in group 1. */
+    record ChangeAccounts(AccountChange change) implements Command {}
+
+    /** Gives a group other than 1 its copy of the rights. An older copy changes nothing. */
+    record SetRights(Accounts copy) implements Command {}
 }

@@ -3,6 +3,10 @@ package io.quorate.core.command;
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
+import io.quorate.core.access.AccountChange;
+import io.quorate.core.access.AccountCodec;
+import io.quorate.core.access.Accounts;
+import io.quorate.core.access.Caller;
 import io.quorate.core.causal.RingChange;
 import io.quorate.core.causal.RingCodec;
 import io.quorate.core.engine.GroupId;
@@ -49,6 +53,9 @@ public final class CommandCodec {
     private static final int CHANGE_RING = 33;
     private static final int SET_ZONES = 34;
     private static final int KEEP_STATE = 40;
+    private static final int BY = 41;
+    private static final int CHANGE_ACCOUNTS = 42;
+    private static final int SET_RIGHTS = 43;
 
     private static final int NO_FLAGS = 0;
 
@@ -68,6 +75,12 @@ public final class CommandCodec {
 
     private static final int BYTES_MAX = 2;
     private static final int VALUE_BYTES_MAX = 4;
+
+    /** A flag of a user's command: what it contains depends on the time of the log. */
+    private static final int TIMED = 1;
+
+    /** A flag of a user's command: it is for a lock. */
+    private static final int FOR_LOCK = 2;
 
     private CommandCodec() {}
 
@@ -119,6 +132,11 @@ public final class CommandCodec {
             case Command.ExpireLeases due -> head(to, EXPIRE_LEASES, NO_FLAGS).varint(due.nanos());
             case Command.RaiseVersion raise ->
                     head(to, RAISE_VERSION, NO_FLAGS).varint(raise.version());
+            case Command.By by -> write(to, by);
+            case Command.ChangeAccounts(AccountChange change) ->
+                    AccountCodec.write(head(to, CHANGE_ACCOUNTS, NO_FLAGS), change);
+            case Command.SetRights(Accounts copy) ->
+                    head(to, SET_RIGHTS, NO_FLAGS).raw(AccountCodec.encode(copy));
             case Command.Once once ->
                     head(to, ONCE, NO_FLAGS)
                             .varint(once.client())
@@ -127,6 +145,19 @@ public final class CommandCodec {
                             .sized(once.change());
         }
         return to.done();
+    }
+
+    /** Every cluster with users knows the rules of version 2. */
+    private static void write(RowWriter to, Command.By by) {
+        Bytes command = encode(by.command());
+        int flags =
+                BY_RULES_OF_VERSION_2
+                        | (dependsOnTime(command) ? TIMED : NO_FLAGS)
+                        | (by.purpose() == Command.Purpose.LOCK ? FOR_LOCK : NO_FLAGS);
+        head(to, BY, flags)
+                .varint(by.caller().user())
+                .varint(by.caller().generation())
+                .raw(command);
     }
 
     private static void write(RowWriter to, Command.CreateKeyspace create) {
@@ -162,6 +193,7 @@ public final class CommandCodec {
             case Command.Fenced fenced ->
                     numbers + fenced.fence().key().size() + expectedBytes(fenced.change());
             case Command.Once once -> numbers + once.change().size();
+            case Command.By by -> numbers + expectedBytes(by.command());
             case Command.Delete _,
                     Command.Txn _,
                     Command.CompareDigests _,
@@ -169,7 +201,9 @@ public final class CommandCodec {
                     Command.CreateKeyspace _,
                     Command.CreateRoutedKeyspace _,
                     Command.ChangeRing _,
-                    Command.SetZones _ ->
+                    Command.SetZones _,
+                    Command.ChangeAccounts _,
+                    Command.SetRights _ ->
                     256;
             case Command.Clock _,
                     Command.RegisterClient _,
@@ -241,6 +275,13 @@ public final class CommandCodec {
                     new Command.AlterKeyspace(reader.intVarint(), alteration(reader, flags));
             case DELETE_KEYSPACE -> new Command.DeleteKeyspace(reader.intVarint());
             case EXPIRE_LEASES -> new Command.ExpireLeases(reader.varint());
+            case BY ->
+                    new Command.By(
+                            new Caller(reader.varint(), reader.varint()),
+                            (flags & FOR_LOCK) == 0 ? Command.Purpose.DIRECT : Command.Purpose.LOCK,
+                            decode(reader.rest()));
+            case CHANGE_ACCOUNTS -> new Command.ChangeAccounts(AccountCodec.change(reader));
+            case SET_RIGHTS -> new Command.SetRights(AccountCodec.decode(reader.rest()));
             case RAISE_VERSION -> new Command.RaiseVersion(reader.intVarint());
             default -> throw reader.malformed("has the unknown kind " + kind);
         };
@@ -250,6 +291,7 @@ public final class CommandCodec {
         return switch (kind) {
             case REGISTER_CLIENT -> UNORDERED;
             case COMPACT -> BY_AGE;
+            case BY -> TIMED | FOR_LOCK;
             case ALTER_KEYSPACE -> KEYS_MAX | BYTES_MAX | VALUE_BYTES_MAX;
             default -> NO_FLAGS;
         };
@@ -281,6 +323,7 @@ public final class CommandCodec {
 
     /** Whether there are newer rules for what an encoded command does than those of version 1. */
     public static boolean hasNewerRules(Bytes command) {
+        if (needsUsers(command)) return false;
         return dependsOnTime(command)
                 || (command.size() > FLAGS_AT && OperationCodec.hasRanges(command.at(1)));
     }
@@ -302,6 +345,7 @@ public final class CommandCodec {
         int kind = command.at(1);
         int flags = command.at(FLAGS_AT) & ~BY_RULES_OF_VERSION_2;
         if (kind < CLOCK) return OperationCodec.hasTtl(flags);
+        if (needsUsers(command)) return kind == BY && (flags & TIMED) != 0;
         boolean isToARevision = kind == COMPACT && flags == NO_FLAGS;
         boolean isInternal =
                 kind == COMPARE_DIGESTS
@@ -314,7 +358,7 @@ public final class CommandCodec {
     /** The most keys with a time to live that an encoded command may put. */
     public static int ttlPuts(Bytes command) {
         if (!dependsOnTime(command)) return 0;
-        return switch (decode(command)) {
+        return switch (decode(command).withoutUser()) {
             case Command.Once once -> ttlPuts(once.change());
             case Command.Fenced fenced -> OperationCodec.ttlPuts(fenced.change());
             case Command.Change change -> OperationCodec.ttlPuts(change);
@@ -328,5 +372,10 @@ public final class CommandCodec {
      */
     public static boolean comparesDigests(Bytes command) {
         return command.size() > 1 && command.at(1) == COMPARE_DIGESTS;
+    }
+
+    /** Whether an encoded command exists only from {@link ClusterVersion#WITH_USERS} on. */
+    public static boolean needsUsers(Bytes command) {
+        return command.size() > 1 && command.at(1) >= BY && command.at(1) <= SET_RIGHTS;
     }
 }

@@ -1,6 +1,7 @@
 package io.quorate.core.command;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.access.AccountChange;
 
 import java.util.Optional;
 
@@ -20,9 +21,10 @@ public final class Limits {
     static final int CHANGE_BYTES_MAX = VALUE_BYTES_MAX + KEY_BYTES_MAX + 64;
 
     /**
-     * The longest command in its encoded form, in bytes: a fenced change of a registered client.
+     * The longest command in its encoded form, in bytes: a fenced change of a user's registered
+     * client.
      */
-    public static final int COMMAND_BYTES_MAX = CHANGE_BYTES_MAX + KEY_BYTES_MAX + 64;
+    public static final int COMMAND_BYTES_MAX = CHANGE_BYTES_MAX + KEY_BYTES_MAX + 96;
 
     /**
      * The most bytes of entries to give to one {@code KeyValueMachine.apply}. A batch is in memory
@@ -151,6 +153,9 @@ public final class Limits {
                             : Optional.empty();
             case Command.Clock _, Command.ExpireLeases _ ->
                     Optional.of("clients cannot set the time");
+            case Command.By by -> whyInvalid(by.command());
+            case Command.ChangeAccounts(AccountChange change) -> AccountLimits.whyInvalid(change);
+            case Command.SetRights _ -> Optional.of("clients cannot copy rights");
             case Command.ChangeRing _ -> Optional.of("clients cannot change rings");
             case Command.SetZones _ -> Optional.of("clients cannot set zones");
             case Command.KeepState _ -> Optional.of("clients cannot choose a state");

@@ -97,7 +97,8 @@ public final class OutcomeCodec {
                     Rejection.SequenceReused _,
                     Rejection.AlreadyAcknowledged _,
                     Rejection.TooManyUnacknowledged _,
-                    Rejection.TooManyClients _ ->
+                    Rejection.TooManyClients _,
+                    Rejection.OfUsers _ ->
                     throw unexpected(rejection);
         }
     }

@@ -1,5 +1,8 @@
 package io.quorate.core.command;
 
+import io.quorate.core.access.Access;
+import io.quorate.core.access.AccountRefusal;
+
 /** Why the state machine refused a command. The reason is the same on every replica. */
 public sealed interface Rejection {
 
@@ -125,4 +128,16 @@ public sealed interface Rejection {
      * @param max how many it holds
      */
     record TooManyClients(int max) implements Rejection {}
+
+    /** A rejection that concerns users. No client's table records it. */
+    sealed interface OfUsers extends Rejection {}
+
+    /** The command's user may not do it. */
+    record Forbidden(Access why) implements OfUsers {}
+
+    /** The change already took effect, and its user may no longer have the response. */
+    record ResponseWithheld() implements OfUsers {}
+
+    /** A change of users or roles does not fit those that exist. */
+    record AccountsUnchanged(AccountRefusal why) implements OfUsers {}
 }

@@ -1,6 +1,7 @@
 package io.quorate.core.state;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.access.Owner;
 import io.quorate.core.command.ApplyRules;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Compare;
@@ -44,6 +45,7 @@ final class CommandExecutor {
     private final Map<Long, Long> ttlLeases = new LinkedHashMap<>();
     private long index;
     private ApplyRules rules = ApplyRules.OF_VERSION_1;
+    private Owner owner = Owner.ANYONE;
 
     /**
      * @param views shows the store as the earlier batches left it
@@ -67,12 +69,18 @@ final class CommandExecutor {
      * @param now the time of the log
      */
     Outcome execute(
-            Command.Write command, long entry, long now, ApplyRules entryRules, StoreBatch batch) {
+            Command.Write command,
+            long entry,
+            long now,
+            ApplyRules entryRules,
+            Owner entryOwner,
+            StoreBatch batch) {
         entryChanges.begin();
         budget.begin(entryRules);
         ttlLeases.clear();
         index = entry;
         rules = entryRules;
+        owner = entryOwner;
         Outcome outcome =
                 switch (command) {
                     case Command.Change change -> executeChange(change);
@@ -80,7 +88,7 @@ final class CommandExecutor {
                 };
         Optional<Rejection> rejection = budget.rejection();
         if (rejection.isPresent()) return new Outcome.Refused(rejection.get());
-        ttlLeases.forEach((lease, ttlNanos) -> leases.grantTtlLease(lease, ttlNanos, now));
+        ttlLeases.forEach((lease, ttlNanos) -> leases.grantTtlLease(lease, ttlNanos, now, owner));
         entryChanges.commit(batch);
         return outcome;
     }
@@ -270,7 +278,7 @@ final class CommandExecutor {
             budget.reject(rejection.get());
             return new Outcome.Nothing();
         }
-        if (put.lease() != 0 && !leases.isLive(put.lease())) {
+        if (put.lease() != 0 && !leases.isLive(put.lease(), owner)) {
             budget.reject(new Rejection.UnknownLease(put.lease()));
             return new Outcome.Nothing();
         }

@@ -3,6 +3,9 @@ package io.quorate.core.state;
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
+import io.quorate.core.access.AccountChange;
+import io.quorate.core.access.Accounts;
+import io.quorate.core.access.Owner;
 import io.quorate.core.command.ApplyRules;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
@@ -11,6 +14,7 @@ import io.quorate.core.command.DigestReports;
 import io.quorate.core.command.DigestVerdict;
 import io.quorate.core.command.Limits;
 import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Rejection;
 import io.quorate.core.command.Version;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.Entry;
@@ -27,6 +31,7 @@ import io.quorate.core.state.row.LatestCache;
 import io.quorate.core.state.row.RowLayout;
 import io.quorate.core.state.row.StateTable;
 import io.quorate.core.state.row.VersionRow;
+import io.quorate.core.state.table.AccountTable;
 import io.quorate.core.state.table.ClientTable;
 import io.quorate.core.state.table.ClusterVersionTable;
 import io.quorate.core.state.table.CompactionTable;
@@ -78,6 +83,8 @@ public final class KeyValueMachine {
     private LeaseTable leases;
     private KeyspaceTable keyspaces;
     private DirectoryTable directory;
+    private AccountTable accounts;
+    private Authorizer authorizer;
     private CommandExecutor executor;
     private LogTimeTable time;
     private MembersTable members;
@@ -132,6 +139,8 @@ public final class KeyValueMachine {
         this.leases = new LeaseTable(store, digest, pending.cost(), cache);
         this.keyspaces = new KeyspaceTable(store, digest);
         this.directory = new DirectoryTable(store, digest, keyspaces);
+        this.accounts = new AccountTable(store, digest, keyspaces, pending.cost());
+        this.authorizer = new Authorizer(accounts, clients, leases);
         this.tables =
                 List.of(
                         pending,
@@ -142,6 +151,7 @@ public final class KeyValueMachine {
                         history,
                         keyspaces,
                         directory,
+                        accounts,
                         comparison,
                         version,
                         digest);
@@ -236,7 +246,17 @@ public final class KeyValueMachine {
 
     /** The leases that have not ended, ascending. */
     public List<Long> leases() {
-        return leases.all();
+        return leases(Owner.ANYONE);
+    }
+
+    /** Those of them that exist for an owner. */
+    public List<Long> leases(Owner owner) {
+        return leases.all(owner);
+    }
+
+    /** The users and roles after the last applied entry; outside group 1, the group's copy. */
+    public Accounts accounts() {
+        return accounts.committed();
     }
 
     /** The number of leases and registered clients. */
@@ -337,24 +357,32 @@ public final class KeyValueMachine {
             case MEMBERSHIP -> members.change(entry.payload());
             case COMMAND -> {
                 ApplyRules rules = CommandCodec.rules(entry.payload());
-                yield outcome(entry.index(), CommandCodec.decode(entry.payload()), rules);
+                yield switch (authorizer.judge(CommandCodec.decode(entry.payload()))) {
+                    case Authorizer.Verdict.Execute(Command command, Owner owner) ->
+                            outcome(entry.index(), command, rules, owner);
+                    case Authorizer.Verdict.Refuse(Rejection why) -> new Outcome.Refused(why);
+                };
             }
         };
     }
 
-    private Outcome outcome(long index, Command command, ApplyRules rules) {
+    private Outcome outcome(long index, Command command, ApplyRules rules, Owner owner) {
         return switch (command) {
-            case Command.Write write -> executor.execute(write, index, time.now(), rules, batch);
-            case Command.Once applyOnce -> applyOnce(applyOnce, index, rules);
+            case Command.Write write ->
+                    executor.execute(write, index, time.now(), rules, owner, batch);
+            case Command.Once applyOnce -> applyOnce(applyOnce, index, rules, owner);
             case Command.RegisterClient register ->
-                    clients.register(register, idBase + index, time.now());
-            case Command.KeepAliveClient keep -> clients.keepAlive(keep.client(), time.now());
-            case Command.UnregisterClient purge -> clients.unregister(purge.client());
-            case Command.GrantLease grant -> leases.grant(grant, idBase + index, time.now(), rules);
-            case Command.KeepAliveLease keep -> leases.keepAlive(keep.lease(), time.now());
-            case Command.LeaseTimeToLive query -> leases.timeToLive(query.lease(), time.now());
+                    clients.register(register, idBase + index, time.now(), owner);
+            case Command.KeepAliveClient keep ->
+                    clients.keepAlive(keep.client(), time.now(), owner);
+            case Command.UnregisterClient purge -> clients.unregister(purge.client(), owner);
+            case Command.GrantLease grant ->
+                    leases.grant(grant, idBase + index, time.now(), rules, owner);
+            case Command.KeepAliveLease keep -> leases.keepAlive(keep.lease(), time.now(), owner);
+            case Command.LeaseTimeToLive query ->
+                    leases.timeToLive(query.lease(), time.now(), owner);
             case Command.RevokeLease revoke ->
-                    leases.isLive(revoke.lease())
+                    leases.isLive(revoke.lease(), owner)
                             ? executor.endLease(revoke.lease(), rules, batch)
                             : LeaseTable.unknown(revoke.lease());
             case Command.Compact compact -> history.compact(compact, pending.revision());
@@ -369,6 +397,10 @@ public final class KeyValueMachine {
             case Command.ChangeRing change -> directory.change(change, members.now());
             case Command.SetZones set -> directory.set(set);
             case Command.DeleteKeyspace delete -> directory.delete(delete, pending::advance);
+            case Command.ChangeAccounts(AccountChange change) ->
+                    accounts.change(change, pending::advance);
+            case Command.SetRights(Accounts copy) -> accounts.copy(copy);
+            case Command.By _ -> throw new InvariantViolation("a command names two users");
             case Command.Clock clock -> advanceTime(clock.nanos(), ApplyRules.OF_VERSION_1);
             case Command.ExpireLeases due -> advanceTime(due.nanos(), ApplyRules.OF_VERSION_2);
         };
@@ -383,12 +415,12 @@ public final class KeyValueMachine {
         return NOTHING;
     }
 
-    private Outcome applyOnce(Command.Once applyOnce, long index, ApplyRules rules) {
-        return switch (clients.deduplicate(applyOnce, time.now())) {
+    private Outcome applyOnce(Command.Once applyOnce, long index, ApplyRules rules, Owner owner) {
+        return switch (clients.deduplicate(applyOnce, time.now(), owner)) {
             case ClientTable.Verdict.Respond(Outcome outcome) -> outcome;
             case ClientTable.Verdict.Execute _ -> {
                 Command.Write write = CommandCodec.decodeWrite(applyOnce.change());
-                Outcome outcome = executor.execute(write, index, time.now(), rules, batch);
+                Outcome outcome = executor.execute(write, index, time.now(), rules, owner, batch);
                 clients.recordOutcome(applyOnce, outcome);
                 yield outcome;
             }

@@ -1,14 +1,17 @@
 package io.quorate.core.state;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.access.AccountCodec;
 import io.quorate.core.command.Keyspaces;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.state.digest.IncrementalDigest;
 import io.quorate.core.state.row.RowLayout;
+import io.quorate.core.state.table.AccountTable;
 import io.quorate.core.state.table.ClientRows;
 import io.quorate.core.state.table.CorruptionCheckTable;
 import io.quorate.core.state.table.DirectoryTable;
+import io.quorate.core.state.table.InitialState;
 import io.quorate.core.state.table.KeyspaceRows;
 import io.quorate.core.state.table.RevisionJumps;
 import io.quorate.core.store.ColumnFamily;
@@ -16,6 +19,8 @@ import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
 import io.quorate.core.store.StoreCursor;
 import io.quorate.core.store.StoreView;
+
+import java.util.Optional;
 
 /**
  * Begins a new epoch when a backup is restored, which turns the saved state into that of a new
@@ -105,6 +110,7 @@ public final class RestoreEpoch {
         store.get(ColumnFamily.META, DirectoryTable.KEY)
                 .map(row -> Directory.decode(row).restored().encode())
                 .ifPresent(row -> digest.put(batch, DirectoryTable.KEY, row));
+        restoreAccounts();
         int keyspaces =
                 store.get(ColumnFamily.META, KeyspaceRows.LAST_KEY)
                         .map(KeyspaceRows::last)
@@ -125,6 +131,17 @@ public final class RestoreEpoch {
                 ColumnFamily.META,
                 RevisionJumps.KEY,
                 RevisionJumps.of(store).encodeWith(saved.revision(), revision));
+    }
+
+    /** Another group's copy may be from a later time than group 1, so it gets a new one. */
+    private void restoreAccounts() {
+        Optional<Bytes> row = store.get(ColumnFamily.META, AccountTable.KEY);
+        if (row.isEmpty()) return;
+        digest.set(
+                batch,
+                AccountTable.KEY,
+                row.filter(_ -> InitialState.idBase(store) == 0)
+                        .map(its -> AccountCodec.encode(AccountCodec.decode(its).restored())));
     }
 
     /** Gives a busy store time to catch up. Nothing else waits here. */

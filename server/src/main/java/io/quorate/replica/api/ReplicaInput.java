@@ -2,6 +2,7 @@ package io.quorate.replica.api;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.access.Accounts;
 import io.quorate.core.dynamo.api.ClusterUpdate;
 import io.quorate.core.dynamo.api.RingRequest;
 import io.quorate.core.engine.Entry;
@@ -203,6 +204,9 @@ public sealed interface ReplicaInput {
 
     /** Something happened to a watch. */
     record FromWatch(WatchSignal signal) implements ForGroup {}
+
+    /** The users and roles that this node's group 1 has now, for the other groups. */
+    record RightsUpdate(Accounts accounts) implements ForGroup {}
 
     /** A request to a quorum keyspace. */
     record RingCall(RingRequest call, RingCallback callback) implements Request, ForRing {}

@@ -1,6 +1,7 @@
 package io.quorate.replica.node;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.access.Accounts;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
 import io.quorate.core.directory.Directory;
@@ -60,6 +61,10 @@ public final class GroupReconciler {
             new TreeMap<>(Comparator.reverseOrder());
 
     private Directory directory;
+
+    /** The version of the accounts that all groups were told. */
+    private long rightsVersion;
+
     private long nextReconcileNanos = Long.MIN_VALUE;
     private long isolationDeadlineNanos = Long.MAX_VALUE;
 
@@ -77,6 +82,7 @@ public final class GroupReconciler {
     /** Manages a consensus group from now on. Group 1 comes before the first reconciliation. */
     public void register(GroupId group, Engine engine, KeyValueMachine state) {
         groups.put(group, new ManagedGroup(group, engine, state, scheduler));
+        rightsVersion = 0;
     }
 
     /** The reconciler of the rings. */
@@ -115,6 +121,7 @@ public final class GroupReconciler {
             directory = newest;
             host.follow(newest, first().state.epoch());
         }
+        followRights();
         if (nowNanos < nextReconcileNanos) return;
         nextReconcileNanos = nowNanos + RECONCILE_NANOS;
         if (first().isIdleLeader()) recordZones();
@@ -133,6 +140,13 @@ public final class GroupReconciler {
         voters.removeIf(voter -> !first().mayLead(voter));
         balancer.rebalance(groups.values(), voters);
         groups.values().forEach(ManagedGroup::reconcileEnds);
+    }
+
+    private void followRights() {
+        Accounts accounts = first().state.accounts();
+        if (accounts.version() == rightsVersion) return;
+        rightsVersion = accounts.version();
+        groups.values().forEach(managed -> managed.followRights(accounts));
     }
 
     /** Group 1 does not wait for a node that it has removed, but this group may still have it. */

@@ -1,6 +1,7 @@
 package io.quorate.replica.node;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.access.Accounts;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.DigestVerdict;
@@ -35,6 +36,7 @@ final class ManagedGroup implements ChangeCallback, WriteCallback {
     private int openRequests;
     private int transferAttempts;
     private int refusedSteps;
+    private long rightsVersion;
     private long earlierCommit = Long.MAX_VALUE;
     private Members syncedClusterMembers = Members.NONE;
     private Members syncedGroupMembers = Members.NONE;
@@ -106,6 +108,13 @@ final class ManagedGroup implements ChangeCallback, WriteCallback {
         return candidates.isEmpty()
                 ? Optional.empty()
                 : Optional.of(candidates.get(Math.floorMod(transferAttempts++, candidates.size())));
+    }
+
+    /** Tells the replica the accounts of group 1, if it does not have them yet. */
+    void followRights(Accounts accounts) {
+        if (group.isFirst() || accounts.version() == rightsVersion) return;
+        rightsVersion = accounts.version();
+        scheduler.post(group, new ReplicaInput.RightsUpdate(accounts));
     }
 
     void reconcileEnds() {

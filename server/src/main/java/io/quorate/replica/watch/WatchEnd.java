@@ -1,5 +1,7 @@
 package io.quorate.replica.watch;
 
+import io.quorate.core.access.Access;
+
 /** Why this node ended a watch. */
 public sealed interface WatchEnd {
 
@@ -22,6 +24,9 @@ public sealed interface WatchEnd {
 
     /** This node's state is corrupt. Use another node. */
     record Corrupt() implements WatchEnd {}
+
+    /** The watch's user has lost its right or its credential. */
+    record Forbidden(Access why) implements WatchEnd {}
 
     /** This node is stopping. */
     record Stopping() implements WatchEnd {}

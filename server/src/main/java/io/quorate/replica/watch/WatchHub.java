@@ -3,6 +3,7 @@ package io.quorate.replica.watch;
 import io.quorate.core.Alarm;
 import io.quorate.core.BudgetShare;
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.access.Access;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.mvcc.FeedPage;
 import io.quorate.core.state.mvcc.KeyEvent;
@@ -43,6 +44,7 @@ public final class WatchHub {
     private long lastId;
     private int weight;
     private long revision;
+    private long rightsVersion;
     private int reading;
     private long nowNanos;
     private long term;
@@ -121,6 +123,7 @@ public final class WatchHub {
     /** Starts keeping events. Without watches they cost nothing. */
     private void begin() {
         state.events().enable();
+        rightsVersion = state.accounts().version();
         restart();
     }
 
@@ -139,6 +142,23 @@ public final class WatchHub {
         }
         state.events().clear();
         revision = state.revision();
+        judgeWatches();
+    }
+
+    /**
+     * A change of rights ends its batch. So a watch that is no longer allowed gets all events up to
+     * the hub's revision, and then ends.
+     */
+    private void judgeWatches() {
+        if (state.accounts().version() == rightsVersion) return;
+        rightsVersion = state.accounts().version();
+        for (Watcher watcher : watchers.values()) {
+            if (watcher.access != Access.ALLOWED) continue;
+            watcher.access = watcher.sink.judge(state);
+            if (watcher.access == Access.ALLOWED) continue;
+            watcher.lastRevision = revision;
+            wake(watcher, ChangeId.first(revision + 1));
+        }
     }
 
     private void wake(Watcher watcher, ChangeId change) {
@@ -182,6 +202,7 @@ public final class WatchHub {
     public void installed() {
         endDeleted();
         if (watchers.isEmpty()) return;
+        judgeWatches();
         ChangeId missed = ChangeId.first(revision + 1);
         restart();
         for (Watcher watcher : watchers.values()) wake(watcher, missed);
@@ -376,9 +397,23 @@ public final class WatchHub {
 
     /** Sends the collected events, and determines what the watch waits for next. */
     private void deliver(Watcher watcher, List<KeyEvent> events) {
+        if (watcher.next.revision() > watcher.lastRevision) {
+            endForbidden(watcher, events);
+            return;
+        }
         if (!events.isEmpty() || watcher.needsProgress) send(watcher, events);
         if (watcher.next.revision() > revision) await(watcher, WaitState.FOR_CHANGES);
         else queue(watcher);
+    }
+
+    private void endForbidden(Watcher watcher, List<KeyEvent> events) {
+        watcher.next = ChangeId.first(watcher.lastRevision + 1);
+        List<KeyEvent> allowed =
+                events.stream()
+                        .filter(event -> event.change().revision() <= watcher.lastRevision)
+                        .toList();
+        if (!allowed.isEmpty()) send(watcher, allowed);
+        end(watcher, new WatchEnd.Forbidden(watcher.access));
     }
 
     private void send(Watcher watcher, List<KeyEvent> events) {

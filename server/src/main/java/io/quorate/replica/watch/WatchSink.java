@@ -1,5 +1,8 @@
 package io.quorate.replica.watch;
 
+import io.quorate.core.access.Access;
+import io.quorate.core.state.KeyValueMachine;
+
 /** Receives the events of one watch. The hub calls it on the replica's loop. */
 public interface WatchSink {
 
@@ -8,6 +11,11 @@ public interface WatchSink {
      * WatchSignal.Ready}.
      */
     boolean isReady();
+
+    /** Whether the watch may go on. The hub asks whenever the group's rights have changed. */
+    default Access judge(KeyValueMachine state) {
+        return Access.ALLOWED;
+    }
 
     /** Takes the next events. */
     void send(WatchBatch batch);

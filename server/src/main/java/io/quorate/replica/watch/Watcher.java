@@ -1,5 +1,6 @@
 package io.quorate.replica.watch;
 
+import io.quorate.core.access.Access;
 import io.quorate.core.state.mvcc.WatchSelector;
 import io.quorate.core.state.row.ChangeId;
 
@@ -37,6 +38,12 @@ final class Watcher {
     ChangeId next;
 
     WaitState waits = WaitState.FOR_ITS_TURN;
+
+    /** Whether its user may still watch. */
+    Access access = Access.ALLOWED;
+
+    /** The last revision before its user lost the right. */
+    long lastRevision = Long.MAX_VALUE;
 
     /** Whether the watch should get a message in its turn, even if only to report its position. */
     boolean needsProgress = true;

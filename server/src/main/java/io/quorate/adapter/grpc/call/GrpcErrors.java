@@ -11,6 +11,7 @@ import io.grpc.protobuf.StatusProto;
 import io.quorate.adapter.grpc.peer.PeerDirectory;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
+import io.quorate.core.access.Access;
 import io.quorate.core.command.Limits;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
@@ -241,6 +242,7 @@ public final class GrpcErrors {
             case WatchEnd.Compacted(long from, long compacted) ->
                     compacted("revision " + from + " was compacted away", compacted);
             case WatchEnd.KeyspaceDeleted() -> KeyspaceErrors.deleted();
+            case WatchEnd.Forbidden(Access why) -> AccessErrors.of(why);
             case WatchEnd.NoLeader() -> of(new Failure.NotLeader(Optional.empty()));
             case WatchEnd.TooMany() -> of(new Failure.Overloaded("watches"));
             case WatchEnd.Corrupt() -> of(new Failure.StateCorrupt());

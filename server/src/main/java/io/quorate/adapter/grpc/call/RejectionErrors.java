@@ -34,6 +34,7 @@ public final class RejectionErrors {
             case Rejection.FutureRevision(long revision, long newest) ->
                     GrpcErrors.futureRevision(revision, newest);
             case Rejection.OfKeyspace ofKeyspace -> KeyspaceErrors.of(ofKeyspace);
+            case Rejection.OfUsers ofUsers -> AccessErrors.of(ofUsers);
             case Rejection.UnknownLease lease ->
                     GrpcErrors.status(
                             Code.NOT_FOUND,

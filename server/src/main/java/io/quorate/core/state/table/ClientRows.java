@@ -64,13 +64,14 @@ public final class ClientRows {
     }
 
     static Bytes encode(RegisteredClient client) {
-        return new RowWriter(5 * Varints.BYTES_MAX)
-                .unsignedByte(client.order() == Command.Order.ANY ? UNORDERED : 0)
-                .varint(client.ttlNanos())
-                .varint(client.deadline())
-                .varint(client.last())
-                .varint(client.lowest())
-                .done();
+        var to =
+                new RowWriter(6 * Varints.BYTES_MAX)
+                        .unsignedByte(client.order() == Command.Order.ANY ? UNORDERED : 0)
+                        .varint(client.ttlNanos())
+                        .varint(client.deadline())
+                        .varint(client.last())
+                        .varint(client.lowest());
+        return (client.user() == 0 ? to : to.varint(client.user())).done();
     }
 
     static RegisteredClient decode(Bytes row) {
@@ -83,7 +84,8 @@ public final class ClientRows {
                         reader.varint(),
                         reader.varint(),
                         reader.varint(),
-                        reader.varint());
+                        reader.varint(),
+                        reader.isAtEnd() ? 0 : reader.varint());
         reader.end();
         return client;
     }

@@ -1,6 +1,7 @@
 package io.quorate.core.state.table;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.access.Owner;
 import io.quorate.core.command.ApplyRules;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Limits;
@@ -117,24 +118,24 @@ public final class ClientTable implements StateTable {
         return due.next();
     }
 
-    public Outcome register(Command.RegisterClient command, long id, long now) {
+    public Outcome register(Command.RegisterClient command, long id, long now, Owner owner) {
         if (count >= Limits.CLIENTS_MAX) {
             return new Outcome.Refused(new Rejection.TooManyClients(Limits.CLIENTS_MAX));
         }
         count++;
-        change(id, Optional.of(RegisteredClient.registered(command, now)));
+        change(id, Optional.of(RegisteredClient.registered(command, now, owner)));
         return new Outcome.Registered(id);
     }
 
-    public Outcome keepAlive(long id, long now) {
-        Optional<RegisteredClient> client = find(id);
+    public Outcome keepAlive(long id, long now, Owner owner) {
+        Optional<RegisteredClient> client = find(id, owner);
         if (client.isEmpty()) return new Outcome.Refused(new Rejection.UnknownClient(id));
         change(id, Optional.of(client.get().renewed(now)));
         return new Outcome.Nothing();
     }
 
-    public Outcome unregister(long id) {
-        Optional<RegisteredClient> client = find(id);
+    public Outcome unregister(long id, Owner owner) {
+        Optional<RegisteredClient> client = find(id, owner);
         if (client.isEmpty()) return new Outcome.Refused(new Rejection.UnknownClient(id));
         remove(id, client.get());
         return new Outcome.Nothing();
@@ -144,8 +145,8 @@ public final class ClientTable implements StateTable {
      * Decides whether a client's change is new, a duplicate or invalid. In any case this renews the
      * client's time to live.
      */
-    public Verdict deduplicate(Command.Once once, long now) {
-        Optional<RegisteredClient> found = find(once.client());
+    public Verdict deduplicate(Command.Once once, long now, Owner owner) {
+        Optional<RegisteredClient> found = find(once.client(), owner);
         if (found.isEmpty()) return refused(new Rejection.UnknownClient(once.client()));
         RegisteredClient client = found.get().renewed(now);
         change(once.client(), Optional.of(client));
@@ -162,6 +163,19 @@ public final class ClientTable implements StateTable {
         return sequence - lowest >= Limits.UNANSWERED_MAX
                 ? refused(new Rejection.TooManyUnacknowledged(Limits.UNANSWERED_MAX))
                 : new Verdict.Execute();
+    }
+
+    /** Whether this very change has taken effect before. The question changes nothing. */
+    public boolean wasDone(Command.Once once, Owner owner) {
+        return find(once.client(), owner)
+                .flatMap(_ -> cachedOutcome(once.client(), once.sequence()))
+                .filter(cached -> cached.fingerprint() == fingerprint(once.change()))
+                .map(cached -> OutcomeCodec.decode(cached.outcome()))
+                .filter(
+                        outcome ->
+                                !(outcome instanceof Outcome.Refused(Rejection why))
+                                        || why instanceof Rejection.ResponseNotCached)
+                .isPresent();
     }
 
     private static Verdict refused(Rejection objection) {
@@ -246,6 +260,10 @@ public final class ClientTable implements StateTable {
         change(id, Optional.empty());
         count--;
         return removedOutcomes;
+    }
+
+    private Optional<RegisteredClient> find(long id, Owner owner) {
+        return find(id).filter(client -> owner.sees(client.user()));
     }
 
     private Optional<RegisteredClient> find(long id) {

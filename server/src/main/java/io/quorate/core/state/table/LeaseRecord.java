@@ -1,6 +1,7 @@
 package io.quorate.core.state.table;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.access.Owner;
 import io.quorate.core.store.RowReader;
 import io.quorate.core.store.RowWriter;
 import io.quorate.core.store.Varints;
@@ -11,23 +12,24 @@ import io.quorate.core.store.Varints;
  * @param ttlNanos the full time to live
  * @param deadline the time of the log at which the lease ends; {@link #ENDED} if it has ended, but
  *     still has keys
+ * @param user the number of its owner; 0, which is not stored, if it is everybody's
  */
-record LeaseRecord(long ttlNanos, long deadline) {
+record LeaseRecord(long ttlNanos, long deadline, long user) {
 
     /** The deadline of a lease that has ended, which is due at once and cannot be renewed. */
     static final long ENDED = 0;
 
-    static LeaseRecord granted(long ttlNanos, long now) {
-        return new LeaseRecord(ttlNanos, now + ttlNanos);
+    static LeaseRecord granted(long ttlNanos, long now, Owner owner) {
+        return new LeaseRecord(ttlNanos, now + ttlNanos, owner.user());
     }
 
     /** The renewed lease. A deadline never moves nearer. */
     LeaseRecord renewed(long now) {
-        return new LeaseRecord(ttlNanos, Math.max(deadline, now + ttlNanos));
+        return new LeaseRecord(ttlNanos, Math.max(deadline, now + ttlNanos), user);
     }
 
     LeaseRecord ended() {
-        return new LeaseRecord(ttlNanos, ENDED);
+        return new LeaseRecord(ttlNanos, ENDED, user);
     }
 
     boolean isLive() {
@@ -35,12 +37,15 @@ record LeaseRecord(long ttlNanos, long deadline) {
     }
 
     Bytes encode() {
-        return new RowWriter(2 * Varints.BYTES_MAX).varint(ttlNanos).varint(deadline).done();
+        var to = new RowWriter(3 * Varints.BYTES_MAX).varint(ttlNanos).varint(deadline);
+        return (user == 0 ? to : to.varint(user)).done();
     }
 
     static LeaseRecord decode(Bytes row) {
         RowReader reader = new RowReader(row, "a lease");
-        LeaseRecord lease = new LeaseRecord(reader.varint(), reader.varint());
+        LeaseRecord lease =
+                new LeaseRecord(
+                        reader.varint(), reader.varint(), reader.isAtEnd() ? 0 : reader.varint());
         reader.end();
         return lease;
     }

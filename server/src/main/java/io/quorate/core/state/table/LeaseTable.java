@@ -1,6 +1,7 @@
 package io.quorate.core.state.table;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.access.Owner;
 import io.quorate.core.command.ApplyRules;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Limits;
@@ -118,22 +119,27 @@ public final class LeaseTable implements StateTable {
     }
 
     /** The leases that have not ended, ascending. Not to be called during a batch. */
-    public List<Long> all() {
+    public List<Long> all(Owner owner) {
         List<Long> all = new ArrayList<>();
         leases.forEach(
                 (id, lease) -> {
-                    if (lease.isLive()) all.add(id);
+                    if (lease.isLive() && owner.sees(lease.user())) all.add(id);
                 });
         Collections.sort(all);
         return all;
     }
 
-    public boolean isLive(long id) {
-        return live(id).isPresent();
+    public boolean isLive(long id, Owner owner) {
+        return live(id, owner).isPresent();
     }
 
-    private Optional<LeaseRecord> live(long id) {
-        return find(id).filter(LeaseRecord::isLive);
+    /** Whether the lease exists, and is another user's. */
+    public boolean isForeign(long id, Owner owner) {
+        return find(id).filter(lease -> !owner.sees(lease.user())).isPresent();
+    }
+
+    private Optional<LeaseRecord> live(long id, Owner owner) {
+        return find(id).filter(lease -> lease.isLive() && owner.sees(lease.user()));
     }
 
     private Optional<LeaseRecord> find(long id) {
@@ -141,14 +147,15 @@ public final class LeaseTable implements StateTable {
         return inBatch == null ? Optional.ofNullable(leases.get(id)) : inBatch;
     }
 
-    public Outcome grant(Command.GrantLease command, long index, long now, ApplyRules rules) {
+    public Outcome grant(
+            Command.GrantLease command, long index, long now, ApplyRules rules, Owner owner) {
         long id = command.lease() == 0 ? chooseId(index, rules) : command.lease();
         if (find(id).isPresent()) return new Outcome.Refused(new Rejection.LeaseExists(id));
         if (count >= Limits.LEASES_MAX) {
             return new Outcome.Refused(new Rejection.TooManyLeases(Limits.LEASES_MAX));
         }
         count++;
-        LeaseRecord lease = LeaseRecord.granted(command.ttlNanos(), now);
+        LeaseRecord lease = LeaseRecord.granted(command.ttlNanos(), now, owner);
         change(id, Optional.of(lease));
         return leased(id, lease, now);
     }
@@ -191,20 +198,20 @@ public final class LeaseTable implements StateTable {
     }
 
     /** Creates the lease of a single key. */
-    public void grantTtlLease(long id, long ttlNanos, long now) {
+    public void grantTtlLease(long id, long ttlNanos, long now, Owner owner) {
         count++;
-        change(id, Optional.of(LeaseRecord.granted(ttlNanos, now)));
+        change(id, Optional.of(LeaseRecord.granted(ttlNanos, now, owner)));
     }
 
-    public Outcome keepAlive(long id, long now) {
-        Optional<LeaseRecord> lease = live(id).map(found -> found.renewed(now));
+    public Outcome keepAlive(long id, long now, Owner owner) {
+        Optional<LeaseRecord> lease = live(id, owner).map(found -> found.renewed(now));
         if (lease.isEmpty()) return unknown(id);
         change(id, lease);
         return leased(id, lease.get(), now);
     }
 
-    public Outcome timeToLive(long id, long now) {
-        return live(id).map(lease -> leased(id, lease, now)).orElseGet(() -> unknown(id));
+    public Outcome timeToLive(long id, long now, Owner owner) {
+        return live(id, owner).map(lease -> leased(id, lease, now)).orElseGet(() -> unknown(id));
     }
 
     private static Outcome leased(long id, LeaseRecord lease, long now) {

@@ -1,5 +1,6 @@
 package io.quorate.core.state.table;
 
+import io.quorate.core.access.Owner;
 import io.quorate.core.command.Command;
 
 /**
@@ -9,18 +10,20 @@ import io.quorate.core.command.Command;
  * @param deadline the time of the log at which the client expires
  * @param last the client's highest sequence number that was applied or refused
  * @param lowest the lowest sequence number whose outcome is cached
+ * @param user the number of its owner; 0 if it is everybody's
  */
-record RegisteredClient(Command.Order order, long ttlNanos, long deadline, long last, long lowest) {
+record RegisteredClient(
+        Command.Order order, long ttlNanos, long deadline, long last, long lowest, long user) {
 
-    static RegisteredClient registered(Command.RegisterClient command, long now) {
+    static RegisteredClient registered(Command.RegisterClient command, long now, Owner owner) {
         long ttl = command.ttlNanos();
-        return new RegisteredClient(command.order(), ttl, now + ttl, 0, 1);
+        return new RegisteredClient(command.order(), ttl, now + ttl, 0, 1, owner.user());
     }
 
     /** The client with its time to live renewed at this time. */
     RegisteredClient renewed(long now) {
         return new RegisteredClient(
-                order, ttlNanos, Math.max(deadline, now + ttlNanos), last, lowest);
+                order, ttlNanos, Math.max(deadline, now + ttlNanos), last, lowest, user);
     }
 
     /** The client after one more change. */
@@ -30,6 +33,7 @@ record RegisteredClient(Command.Order order, long ttlNanos, long deadline, long 
                 ttlNanos,
                 deadline,
                 Math.max(last, sequence),
-                Math.max(lowest, lowestUnanswered));
+                Math.max(lowest, lowestUnanswered),
+                user);
     }
 }

@@ -1,0 +1,87 @@
+package io.quorate.adapter.grpc.call;
+
+import io.grpc.Status.Code;
+import io.grpc.StatusRuntimeException;
+import io.quorate.core.access.Access;
+import io.quorate.core.access.AccountRefusal;
+import io.quorate.core.command.Rejection;
+import io.quorate.v1.ErrorDetail;
+import io.quorate.v1.ErrorReason;
+import io.quorate.v1.OperationOutcome;
+
+/** Translates refusals that concern users to gRPC statuses. None says whether a keyspace exists. */
+public final class AccessErrors {
+
+    private AccessErrors() {}
+
+    /** The status for any decision but {@link Access#ALLOWED}. */
+    public static StatusRuntimeException of(Access refused) {
+        return refused == Access.DENIED
+                ? GrpcErrors.status(
+                        Code.PERMISSION_DENIED,
+                        "permission denied; not done",
+                        GrpcErrors.notDone(ErrorReason.PERMISSION_DENIED))
+                : unauthenticated("this needs a valid token, API key or user's certificate");
+    }
+
+    public static StatusRuntimeException wrongPassword() {
+        return unauthenticated("wrong user name or password");
+    }
+
+    private static StatusRuntimeException unauthenticated(String why) {
+        return GrpcErrors.status(
+                Code.UNAUTHENTICATED,
+                why + "; not done",
+                GrpcErrors.notDone(ErrorReason.UNAUTHENTICATED));
+    }
+
+    /** This member may lack a change of the rights, and cannot find out. */
+    public static StatusRuntimeException notConfirmed() {
+        return GrpcErrors.status(
+                Code.UNAVAILABLE,
+                "no majority of group 1 has confirmed the users and rights that this member knows; not done",
+                GrpcErrors.notDone(ErrorReason.NOT_CONFIRMED));
+    }
+
+    /** A limit on the checks of credentials is reached. */
+    public static StatusRuntimeException tooMany(String what, long retryAfterMs) {
+        return GrpcErrors.status(
+                Code.RESOURCE_EXHAUSTED,
+                "too many " + what + "; not done",
+                GrpcErrors.notDone(ErrorReason.OVERLOADED).setRetryAfterMs(retryAfterMs));
+    }
+
+    static StatusRuntimeException of(Rejection.OfUsers rejection) {
+        return switch (rejection) {
+            case Rejection.Forbidden(Access why) -> of(why);
+            case Rejection.AccountsUnchanged(AccountRefusal why) -> of(why);
+            case Rejection.ResponseWithheld() ->
+                    GrpcErrors.status(
+                            Code.OUT_OF_RANGE,
+                            "the write was done before, and the user has since lost a right that it needs",
+                            ErrorDetail.newBuilder()
+                                    .setReason(ErrorReason.ANSWER_NOT_KEPT)
+                                    .setOutcome(OperationOutcome.DONE));
+        };
+    }
+
+    public static StatusRuntimeException of(AccountRefusal refusal) {
+        String why = refusal.why() + "; not done";
+        return switch (refusal.kind()) {
+            case USERS_OFF ->
+                    GrpcErrors.status(
+                            Code.FAILED_PRECONDITION,
+                            why,
+                            GrpcErrors.notDone(ErrorReason.USERS_OFF));
+            case NOT_FOUND ->
+                    GrpcErrors.status(
+                            Code.NOT_FOUND, why, GrpcErrors.notDone(ErrorReason.ACCOUNT_NOT_FOUND));
+            case EXISTS ->
+                    GrpcErrors.status(
+                            Code.ALREADY_EXISTS,
+                            why,
+                            GrpcErrors.notDone(ErrorReason.ACCOUNT_EXISTS));
+            case INVALID -> GrpcErrors.invalid(why);
+        };
+    }
+}

@@ -1,0 +1,179 @@
+package io.quorate.core.access;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.store.RowReader;
+import io.quorate.core.store.RowWriter;
+
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+
+/** Encodes the accounts and their changes, for rows and commands. Equal ones have equal bytes. */
+public final class AccountCodec {
+
+    private static final int ENABLE = 1;
+    private static final int DISABLE = 2;
+    private static final int ADD_USER = 3;
+    private static final int DELETE_USER = 4;
+    private static final int SET_PASSWORD = 5;
+    private static final int SIGN_OUT = 6;
+    private static final int GRANT_ROLE = 7;
+    private static final int REVOKE_ROLE = 8;
+    private static final int ADD_KEY = 9;
+    private static final int DELETE_KEY = 10;
+    private static final int REVOKE_CERTIFICATE = 11;
+    private static final int ADD_ROLE = 12;
+    private static final int DELETE_ROLE = 13;
+    private static final int ADD_GRANTS = 14;
+    private static final int REMOVE_GRANTS = 15;
+    private static final int ADD_SIGNING_KEY = 16;
+
+    /** Only members write these lists, after they have checked their limits. */
+    private static final int ANY_SIZE = Integer.MAX_VALUE;
+
+    private AccountCodec() {}
+
+    public static Bytes encode(Accounts accounts) {
+        var to = new RowWriter(1024);
+        to.varint(accounts.version())
+                .unsignedByte(accounts.isEnabled() ? 1 : 0)
+                .varint(accounts.lastUser());
+        to.list(accounts.users().values(), user -> write(to, user));
+        to.list(
+                accounts.roles().entrySet(),
+                role -> write(to.text(role.getKey()), role.getValue()));
+        to.list(accounts.revokedCertificates(), to::text);
+        return to.list(accounts.signingKeys(), to::sized).done();
+    }
+
+    public static Accounts decode(Bytes row) {
+        var from = new RowReader(row, "the accounts");
+        var accounts =
+                new Accounts(
+                        from.varint(),
+                        from.unsignedByte() == 1,
+                        from.varint(),
+                        map(
+                                from,
+                                () -> {
+                                    User user = user(from);
+                                    return Map.entry(user.number(), user);
+                                }),
+                        map(from, () -> Map.entry(from.text(), grants(from))),
+                        new TreeSet<>(from.list(ANY_SIZE, from::text)),
+                        from.list(ANY_SIZE, () -> copy(from)));
+        from.end();
+        return accounts;
+    }
+
+    private static void write(RowWriter to, User user) {
+        to.varint(user.number())
+                .text(user.name())
+                .varint(user.generation())
+                .text(user.passwordHash());
+        to.list(user.apiKeys().entrySet(), key -> to.text(key.getKey()).sized(key.getValue()));
+        to.list(user.roles(), to::text);
+    }
+
+    private static User user(RowReader from) {
+        return new User(
+                from.varint(),
+                from.text(),
+                from.varint(),
+                from.text(),
+                map(from, () -> Map.entry(from.text(), copy(from))),
+                new TreeSet<>(from.list(ANY_SIZE, from::text)));
+    }
+
+    private static void write(RowWriter to, List<Grant> grants) {
+        to.list(
+                grants,
+                grant ->
+                        to.choice(grant.right())
+                                .varint(grant.keyspace())
+                                .sized(grant.start())
+                                .sized(grant.endOrEmpty()));
+    }
+
+    private static List<Grant> grants(RowReader from) {
+        return from.list(
+                ANY_SIZE,
+                () ->
+                        new Grant(
+                                from.choice(Right.values()),
+                                from.intVarint(),
+                                copy(from),
+                                copy(from)));
+    }
+
+    private static <K extends Comparable<K>, V> SortedMap<K, V> map(
+            RowReader from, Supplier<Map.Entry<K, V>> entry) {
+        var map = new TreeMap<K, V>();
+        from.list(ANY_SIZE, entry).forEach(each -> map.put(each.getKey(), each.getValue()));
+        return map;
+    }
+
+    /** The accounts stay in memory, and must not keep the batch of their entry there. */
+    private static Bytes copy(RowReader from) {
+        return Bytes.wrap(from.sized().toArray());
+    }
+
+    public static void write(RowWriter to, AccountChange change) {
+        switch (change) {
+            case AccountChange.Enable(String hash) -> to.unsignedByte(ENABLE).text(hash);
+            case AccountChange.Disable() -> to.unsignedByte(DISABLE);
+            case AccountChange.AddUser(String user, String hash, List<String> roles) ->
+                    to.unsignedByte(ADD_USER).text(user).text(hash).list(roles, to::text);
+            case AccountChange.DeleteUser(String user) -> to.unsignedByte(DELETE_USER).text(user);
+            case AccountChange.SetPassword(String user, String hash) ->
+                    to.unsignedByte(SET_PASSWORD).text(user).text(hash);
+            case AccountChange.SignOut(String user) -> to.unsignedByte(SIGN_OUT).text(user);
+            case AccountChange.GrantRole(String user, String role) ->
+                    to.unsignedByte(GRANT_ROLE).text(user).text(role);
+            case AccountChange.RevokeRole(String user, String role) ->
+                    to.unsignedByte(REVOKE_ROLE).text(user).text(role);
+            case AccountChange.AddKey(String user, String key, Bytes sha256) ->
+                    to.unsignedByte(ADD_KEY).text(user).text(key).sized(sha256);
+            case AccountChange.DeleteKey(String user, String key) ->
+                    to.unsignedByte(DELETE_KEY).text(user).text(key);
+            case AccountChange.RevokeCertificate(String fingerprint) ->
+                    to.unsignedByte(REVOKE_CERTIFICATE).text(fingerprint);
+            case AccountChange.AddRole(String role) -> to.unsignedByte(ADD_ROLE).text(role);
+            case AccountChange.DeleteRole(String role) -> to.unsignedByte(DELETE_ROLE).text(role);
+            case AccountChange.AddGrants(String role, List<Grant> grants) ->
+                    write(to.unsignedByte(ADD_GRANTS).text(role), grants);
+            case AccountChange.RemoveGrants(String role, List<Grant> grants) ->
+                    write(to.unsignedByte(REMOVE_GRANTS).text(role), grants);
+            case AccountChange.AddSigningKey(Bytes key) ->
+                    to.unsignedByte(ADD_SIGNING_KEY).sized(key);
+        }
+    }
+
+    public static AccountChange change(RowReader from) {
+        int kind = from.unsignedByte();
+        return switch (kind) {
+            case ENABLE -> new AccountChange.Enable(from.text());
+            case DISABLE -> new AccountChange.Disable();
+            case ADD_USER ->
+                    new AccountChange.AddUser(
+                            from.text(), from.text(), from.list(ANY_SIZE, from::text));
+            case DELETE_USER -> new AccountChange.DeleteUser(from.text());
+            case SET_PASSWORD -> new AccountChange.SetPassword(from.text(), from.text());
+            case SIGN_OUT -> new AccountChange.SignOut(from.text());
+            case GRANT_ROLE -> new AccountChange.GrantRole(from.text(), from.text());
+            case REVOKE_ROLE -> new AccountChange.RevokeRole(from.text(), from.text());
+            case ADD_KEY -> new AccountChange.AddKey(from.text(), from.text(), copy(from));
+            case DELETE_KEY -> new AccountChange.DeleteKey(from.text(), from.text());
+            case REVOKE_CERTIFICATE -> new AccountChange.RevokeCertificate(from.text());
+            case ADD_ROLE -> new AccountChange.AddRole(from.text());
+            case DELETE_ROLE -> new AccountChange.DeleteRole(from.text());
+            case ADD_GRANTS -> new AccountChange.AddGrants(from.text(), grants(from));
+            case REMOVE_GRANTS -> new AccountChange.RemoveGrants(from.text(), grants(from));
+            case ADD_SIGNING_KEY -> new AccountChange.AddSigningKey(copy(from));
+            default -> throw from.malformed("has the unknown change " + kind);
+        };
+    }
+}

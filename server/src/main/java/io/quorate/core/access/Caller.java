@@ -1,0 +1,17 @@
+package io.quorate.core.access;
+
+/**
+ * The user for whom a request is made.
+ *
+ * @param user its number, which no later user gets
+ * @param generation the user's generation when its credential was checked
+ */
+public record Caller(long user, long generation) {
+
+    /** The caller without a credential. */
+    public static final Caller ANONYMOUS = new Caller(0, 0);
+
+    public boolean isAnonymous() {
+        return user == ANONYMOUS.user;
+    }
+}

@@ -1,0 +1,66 @@
+package io.quorate.core.access;
+
+import io.quorate.core.Bytes;
+
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * A user.
+ *
+ * @param generation grows when a credential is taken away, which ends tokens and open streams
+ * @param passwordHash names its own method; empty if there is no password
+ * @param apiKeys the SHA-256 of each key's secret, by the key's name
+ */
+public record User(
+        long number,
+        String name,
+        long generation,
+        String passwordHash,
+        SortedMap<String, Bytes> apiKeys,
+        SortedSet<String> roles) {
+
+    public static final String ROOT = "root";
+    public static final String ANONYMOUS = "anonymous";
+
+    static User named(long number, String name) {
+        return new User(number, name, 0, "", new TreeMap<>(), new TreeSet<>());
+    }
+
+    /** The caller whose credential is checked now. */
+    public Caller caller() {
+        return new Caller(number, generation);
+    }
+
+    User signedOut() {
+        return new User(number, name, generation + 1, passwordHash, apiKeys, roles);
+    }
+
+    User withPassword(String hash) {
+        return new User(number, name, generation, hash, apiKeys, roles);
+    }
+
+    User withKeys(Consumer<SortedMap<String, Bytes>> change) {
+        var changed = new TreeMap<>(apiKeys);
+        change.accept(changed);
+        return new User(number, name, generation, passwordHash, changed, roles);
+    }
+
+    User withRoles(Consumer<SortedSet<String>> change) {
+        var changed = new TreeSet<>(roles);
+        change.accept(changed);
+        return new User(number, name, generation, passwordHash, apiKeys, changed);
+    }
+
+    User withoutSecrets() {
+        return withPassword("").withKeys(SortedMap::clear);
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+}

@@ -1,0 +1,93 @@
+package io.quorate.core.command;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.access.AccountChange;
+import io.quorate.core.access.AccountEditor;
+import io.quorate.core.access.Grant;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Limits on changes of users and roles, which are checked before the proposal. */
+final class AccountLimits {
+
+    /** No such name needs quoting in a log, a header or markup, and no two look the same. */
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@-]{0,63}");
+
+    private static final Pattern FINGERPRINT = Pattern.compile("[0-9a-f]{64}");
+
+    /** An Ed25519 key has 44. */
+    private static final int SIGNING_KEY_BYTES_MAX = 64;
+
+    private AccountLimits() {}
+
+    static Optional<String> whyInvalid(AccountChange change) {
+        return switch (change) {
+            case AccountChange.Enable _, AccountChange.Disable _ -> Optional.empty();
+            case AccountChange.AddUser(String user, _, List<String> roles) ->
+                    roles.size() > AccountEditor.ROLES_PER_USER_MAX
+                            ? Optional.of(
+                                    "a user has at most "
+                                            + AccountEditor.ROLES_PER_USER_MAX
+                                            + " roles")
+                            : names(user).or(() -> names(roles.toArray(String[]::new)));
+            case AccountChange.DeleteUser(String user) -> names(user);
+            case AccountChange.SetPassword(String user, _) -> names(user);
+            case AccountChange.SignOut(String user) -> names(user);
+            case AccountChange.GrantRole(String user, String role) -> names(user, role);
+            case AccountChange.RevokeRole(String user, String role) -> names(user, role);
+            case AccountChange.AddKey(String user, String key, _) -> names(user, key);
+            case AccountChange.DeleteKey(String user, String key) -> names(user, key);
+            case AccountChange.RevokeCertificate(String fingerprint) ->
+                    FINGERPRINT.matcher(fingerprint).matches()
+                            ? Optional.empty()
+                            : Optional.of("a fingerprint has 64 lower-case hexadecimal digits");
+            case AccountChange.AddRole(String role) -> names(role);
+            case AccountChange.DeleteRole(String role) -> names(role);
+            case AccountChange.AddGrants(String role, List<Grant> grants) ->
+                    names(role).or(() -> grants(grants));
+            case AccountChange.RemoveGrants(String role, List<Grant> grants) ->
+                    names(role).or(() -> grants(grants));
+            case AccountChange.AddSigningKey(Bytes key) ->
+                    key.size() > SIGNING_KEY_BYTES_MAX
+                            ? Optional.of("the public key is too long")
+                            : Optional.empty();
+        };
+    }
+
+    private static Optional<String> names(String... names) {
+        return Stream.of(names).allMatch(NAME.asMatchPredicate())
+                ? Optional.empty()
+                : Optional.of(
+                        "the name of a user, role or API key has 1 to 64 of A-Z, a-z, 0-9, '.', '_', '@' and '-', and begins with a letter or a digit");
+    }
+
+    private static Optional<String> grants(List<Grant> grants) {
+        if (grants.isEmpty() || grants.size() > AccountEditor.GRANTS_PER_ROLE_MAX) {
+            return Optional.of(
+                    "a request names 1 to " + AccountEditor.GRANTS_PER_ROLE_MAX + " grants");
+        }
+        long bytes =
+                grants.stream()
+                        .mapToLong(its -> (long) its.start().size() + its.endOrEmpty().size())
+                        .sum();
+        if (bytes > AccountEditor.BYTES_MAX)
+            return Optional.of("the keys of the grants are too long");
+        return grants.stream().flatMap(grant -> grant(grant).stream()).findFirst();
+    }
+
+    private static Optional<String> grant(Grant grant) {
+        if (!grant.right().isOfKeys() && !grant.equals(Grant.of(grant.right()))) {
+            return Optional.of("only the rights read, write and lock name keys or a keyspace");
+        }
+        if (!grant.endOrEmpty().isEmpty() && grant.start().compareTo(grant.endOrEmpty()) >= 0) {
+            return Optional.of("the range is empty, because its end is not after its start");
+        }
+        // The range of the longest key ends one byte after it.
+        return grant.endOrEmpty().size() > Limits.KEY_BYTES_MAX + 1
+                ? Limits.whyInvalidBound(grant.endOrEmpty())
+                : Limits.whyInvalidBound(grant.start());
+    }
+}

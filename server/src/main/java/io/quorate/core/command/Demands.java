@@ -1,0 +1,178 @@
+package io.quorate.core.command;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.access.AccountChange;
+import io.quorate.core.access.Privileges;
+import io.quorate.core.access.Right;
+
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/** The rights that each command demands. A transaction demands those of all its branches. */
+public final class Demands {
+
+    private Demands() {}
+
+    public static boolean areMet(Command.By request, Privileges of) {
+        return switch (request.purpose()) {
+            case DIRECT -> areMet(request.command(), of);
+            case LOCK -> request.command() instanceof Command.Write write && isOfLocks(write, of);
+        };
+    }
+
+    private static boolean areMet(Command command, Privileges of) {
+        return switch (command) {
+            case Command.Change change -> isMet(change, of);
+            case Command.Fenced(Fence fence, Command.Change change) ->
+                    of.coversLockOf(fence.keyspace(), fence.key()) && isMet(change, of);
+            case Command.Once once -> areMet(CommandCodec.decodeWrite(once.change()), of);
+            case Command.RegisterClient _, Command.KeepAliveClient _, Command.UnregisterClient _ ->
+                    isSignedIn(of);
+            case Command.GrantLease _,
+                    Command.KeepAliveLease _,
+                    Command.LeaseTimeToLive _,
+                    Command.RevokeLease _ ->
+                    of.has(Right.LEASE);
+            case Command.Compact _,
+                    Command.CreateKeyspace _,
+                    Command.CreateRoutedKeyspace _,
+                    Command.AlterKeyspace _,
+                    Command.DeleteKeyspace _ ->
+                    of.has(Right.OPERATE);
+            case Command.ChangeAccounts(AccountChange.SetPassword(String user, _)) ->
+                    of.isRootOr(user);
+            case Command.ChangeAccounts(AccountChange.SignOut(String user)) -> of.isRootOr(user);
+            case Command.ChangeAccounts _ -> of.has(Right.ROOT);
+            case Command.By _,
+                    Command.SetRights _,
+                    Command.Clock _,
+                    Command.ExpireLeases _,
+                    Command.CompactOlder _,
+                    Command.ChangeRing _,
+                    Command.SetZones _,
+                    Command.RaiseVersion _,
+                    Command.CompareDigests _,
+                    Command.KeepState _ ->
+                    false;
+        };
+    }
+
+    /** Anonymous counts as a user while it has a right. */
+    public static boolean isSignedIn(Privileges of) {
+        return !of.user().caller().isAnonymous() || of.hasAnyRight();
+    }
+
+    /**
+     * Whether members propose such a command of their own accord. Any other command that names no
+     * user is one of anonymous: a member has taken it before it knew that users are on.
+     */
+    public static boolean isOfMembers(Command command) {
+        return switch (command) {
+            case Command.Write _,
+                    Command.Once _,
+                    Command.RegisterClient _,
+                    Command.KeepAliveClient _,
+                    Command.UnregisterClient _,
+                    Command.GrantLease _,
+                    Command.KeepAliveLease _,
+                    Command.LeaseTimeToLive _,
+                    Command.RevokeLease _,
+                    Command.CreateKeyspace _,
+                    Command.CreateRoutedKeyspace _,
+                    Command.AlterKeyspace _,
+                    Command.By _ ->
+                    false;
+            case Command.Compact _,
+                    Command.DeleteKeyspace _,
+                    Command.ChangeAccounts _,
+                    Command.SetRights _,
+                    Command.Clock _,
+                    Command.ExpireLeases _,
+                    Command.CompactOlder _,
+                    Command.ChangeRing _,
+                    Command.SetZones _,
+                    Command.RaiseVersion _,
+                    Command.CompareDigests _,
+                    Command.KeepState _ ->
+                    true;
+        };
+    }
+
+    private static boolean isMet(Operation operation, Privileges of) {
+        return switch (operation) {
+            case Command.Put put ->
+                    mayChange(new Keys.One(put.keyspace(), put.key()), put.previous(), of)
+                            && (put.lease() == 0 || of.has(Right.LEASE));
+            case Command.Delete delete -> mayChange(delete.keys(), delete.previous(), of);
+            case Query query -> covers(Right.READ, query.keys(), of);
+            case Command.Txn txn ->
+                    txn.compares().stream().allMatch(its -> covers(Right.READ, its.keys(), of))
+                            && branches(txn).allMatch(its -> isMet(its, of));
+        };
+    }
+
+    private static boolean mayChange(Keys keys, Previous previous, Privileges of) {
+        return covers(Right.WRITE, keys, of)
+                && (previous == Previous.LEFT_OUT || covers(Right.READ, keys, of));
+    }
+
+    public static boolean covers(Right right, Keys keys, Privileges of) {
+        return switch (keys) {
+            case Keys.One(int keyspace, Bytes key) -> of.covers(right, keyspace, key);
+            case Keys.Range(int keyspace, Bytes start, Bytes end) ->
+                    of.covers(right, keyspace, start, end);
+        };
+    }
+
+    private static boolean isOfLocks(Command.Write write, Privileges of) {
+        return of.has(Right.LEASE)
+                && switch (write) {
+                    case Command.Fenced(Fence fence, Command.Change change) ->
+                            of.coversLockOf(fence.keyspace(), fence.key()) && isOfLocks(change, of);
+                    case Command.Change change ->
+                            keys(change)
+                                    .allMatch(
+                                            its ->
+                                                    its instanceof Keys.One(int keyspace, Bytes key)
+                                                            && of.coversLockOf(keyspace, key));
+                };
+    }
+
+    private static Stream<Keys> keys(Operation operation) {
+        return switch (operation) {
+            case Command.Put put -> Stream.of(new Keys.One(put.keyspace(), put.key()));
+            case Command.Delete delete -> Stream.of(delete.keys());
+            case Query query -> Stream.of(query.keys());
+            case Command.Txn txn ->
+                    Stream.concat(
+                            txn.compares().stream().map(Compare::keys),
+                            branches(txn).flatMap(Demands::keys));
+        };
+    }
+
+    /**
+     * The leases whose places in a queue a lock's command finds or gives up. They have to be the
+     * caller's own, like the lease of a put.
+     */
+    public static LongStream leasesOfLock(Operation operation) {
+        return switch (operation) {
+            case Command.Put put -> LongStream.of(put.lease());
+            case Command.Delete _, Query _ -> LongStream.empty();
+            case Command.Txn txn ->
+                    LongStream.concat(
+                            txn.compares().stream().flatMapToLong(Demands::lease),
+                            branches(txn).flatMapToLong(Demands::leasesOfLock));
+        };
+    }
+
+    private static LongStream lease(Compare compare) {
+        return compare.test() instanceof Compare.Test.Number number
+                        && number.field() == Compare.Field.LEASE
+                ? LongStream.of(number.operand())
+                : LongStream.empty();
+    }
+
+    private static Stream<Operation> branches(Command.Txn txn) {
+        return Stream.concat(txn.success().stream(), txn.failure().stream());
+    }
+}

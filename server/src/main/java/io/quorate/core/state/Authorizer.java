@@ -1,0 +1,77 @@
+package io.quorate.core.state;
+
+import io.quorate.core.access.Access;
+import io.quorate.core.access.Accounts;
+import io.quorate.core.access.Caller;
+import io.quorate.core.access.Owner;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Demands;
+import io.quorate.core.command.Rejection;
+import io.quorate.core.state.table.AccountTable;
+import io.quorate.core.state.table.ClientTable;
+import io.quorate.core.state.table.LeaseTable;
+
+import java.util.OptionalLong;
+
+/**
+ * Judges each command where it is applied, by the rights that its entry finds. The member that took
+ * the command has judged it before, but rights may change while it is in the log. A refused command
+ * changes no row.
+ */
+final class Authorizer {
+
+    /** What to do with a command. */
+    sealed interface Verdict {
+
+        record Execute(Command command, Owner owner) implements Verdict {}
+
+        record Refuse(Rejection why) implements Verdict {}
+    }
+
+    private final AccountTable accounts;
+    private final ClientTable clients;
+    private final LeaseTable leases;
+
+    Authorizer(AccountTable accounts, ClientTable clients, LeaseTable leases) {
+        this.accounts = accounts;
+        this.clients = clients;
+        this.leases = leases;
+    }
+
+    Verdict judge(Command command) {
+        Accounts now = accounts.now();
+        if (!now.isEnabled() || Demands.isOfMembers(command)) {
+            return new Verdict.Execute(command.withoutUser(), Owner.ANYONE);
+        }
+        Command.By request =
+                command instanceof Command.By by
+                        ? by
+                        : new Command.By(Caller.ANONYMOUS, Command.Purpose.DIRECT, command);
+        Owner owner = now.owner(request.caller());
+        Access access = now.judge(request.caller(), its -> Demands.areMet(request, its));
+        if (access != Access.ALLOWED) {
+            boolean wasDone =
+                    request.command() instanceof Command.Once once && clients.wasDone(once, owner);
+            boolean mayComeAgain =
+                    access == Access.UNAUTHENTICATED && !request.caller().isAnonymous();
+            return new Verdict.Refuse(
+                    wasDone && !mayComeAgain
+                            ? new Rejection.ResponseWithheld()
+                            : new Rejection.Forbidden(access));
+        }
+        OptionalLong foreign = foreignLease(request, owner);
+        return foreign.isPresent()
+                ? new Verdict.Refuse(new Rejection.UnknownLease(foreign.getAsLong()))
+                : new Verdict.Execute(request.command(), owner);
+    }
+
+    /** The lease of another user, whose place in a queue the command would use. */
+    private OptionalLong foreignLease(Command.By request, Owner owner) {
+        return request.purpose() == Command.Purpose.LOCK
+                        && request.command() instanceof Command.Change change
+                ? Demands.leasesOfLock(change)
+                        .filter(lease -> leases.isForeign(lease, owner))
+                        .findFirst()
+                : OptionalLong.empty();
+    }
+}
