@@ -85,6 +85,13 @@
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Makes the certificates of tests. -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+      <version>1.84</version>
+      <scope>test</scope>
+    </dependency>
     <!-- Planted bugs are looked for in processes of their own. -->
     <dependency>
       <groupId>org.junit.platform</groupId>

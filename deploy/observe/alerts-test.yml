@@ -664,6 +664,48 @@ tests:
     alert_rule_test:
       - alertname: QuorateSessionsRefused
         eval_time: 20m
+  - name: QuorateCertificateExpires is raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_tls_certificate_expiry_timestamp_seconds{job="quorate", instance="n1", file="certificate"}'
+        values: "1200000+0x10"
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="QuorateCertificateExpires", alertstate="firing"}'
+        eval_time: 10m
+        exp_samples:
+          - labels: 'ALERTS{alertname="QuorateCertificateExpires", alertstate="firing", file="certificate", instance="n1", job="quorate", severity="warning"}'
+            value: 1
+  - name: QuorateCertificateExpires is not raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_tls_certificate_expiry_timestamp_seconds{job="quorate", instance="n1", file="certificate"}'
+        values: "1300000+0x10"
+      - series: 'quorate_tls_certificate_expiry_timestamp_seconds{job="quorate", instance="n1", file="client_ca"}'
+        values: "NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN"
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="QuorateCertificateExpires", alertstate="firing"}'
+        eval_time: 10m
+        exp_samples: []
+  - name: QuorateCertificateRefused is raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_tls_reload_failing{job="quorate", instance="n1"}'
+        values: "0 1+0x10"
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="QuorateCertificateRefused", alertstate="firing"}'
+        eval_time: 10m
+        exp_samples:
+          - labels: 'ALERTS{alertname="QuorateCertificateRefused", alertstate="firing", instance="n1", job="quorate", severity="warning"}'
+            value: 1
+  - name: QuorateCertificateRefused is not raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_tls_reload_failing{job="quorate", instance="n1"}'
+        values: "0+0x7 1+0x2"
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="QuorateCertificateRefused", alertstate="firing"}'
+        eval_time: 10m
+        exp_samples: []
   - name: QuorateVersionsDiffer is raised
     interval: 1m
     input_series:

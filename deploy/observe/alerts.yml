@@ -275,6 +275,21 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} is behind what its clients have seen"
+      - alert: QuorateCertificateExpires
+        expr: >-
+          quorate_tls_certificate_expiry_timestamp_seconds - time() < 14 * 24 * 3600
+        labels:
+          severity: warning
+        annotations:
+          summary: "The {{ $labels.file }} of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
+      - alert: QuorateCertificateRefused
+        expr: >-
+          quorate_tls_reload_failing == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} refuses its new certificate files, and could not start again"
       - alert: QuorateVersionsDiffer
         expr: >-
           count by (job, namespace) (count by (job, namespace, version) (quorate_server_info)) > 1

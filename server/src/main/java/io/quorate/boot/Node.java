@@ -4,9 +4,13 @@ import io.quorate.adapter.http.HttpLimits;
 import io.quorate.adapter.http.HttpServer;
 import io.quorate.adapter.metrics.NodeMetrics;
 import io.quorate.adapter.metrics.NodeSample;
+import io.quorate.adapter.tls.CertificateFileException;
+import io.quorate.adapter.tls.NodeTls;
+import io.quorate.adapter.tls.Port;
 import io.quorate.boot.config.AdvertisedAddresses;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.config.KvdVersion;
+import io.quorate.boot.config.PlainTextPorts;
 import io.quorate.boot.console.RecentEvents;
 import io.quorate.boot.exit.StartupException;
 import io.quorate.boot.log.Logging;
@@ -62,16 +66,25 @@ public final class Node implements AutoCloseable {
      *
      * @param config with the cluster that {@code ClusterIdResolver} has found
      * @param fatal learns of failures that no node survives; it must end the process
-     * @throws StartupException if the data directory or an address is not available; the process
-     *     should end
+     * @throws StartupException if a certificate, the data directory or an address is not available;
+     *     the process should end
      */
     public static Node start(KvdConfig config, Consumer<Throwable> fatal) throws StartupException {
         var metrics = new NodeMetrics(config.id(), KvdVersion.current());
         metrics.watchLog(Logging::linesDropped, Logging::linesSuppressed);
-        NodeStorage storage = NodeStorage.open(config, MetricsWiring.store(metrics));
+        NodeTls tls = openTls(config);
+        metrics.watchTls(tls, PlainTextPorts.exposed(config));
+        NodeStorage storage;
+        try {
+            storage = NodeStorage.open(config, MetricsWiring.store(metrics));
+        } catch (StartupException refused) {
+            tls.close();
+            throw refused;
+        }
         storage.directory().warnings().forEach(LOG::warn);
         AdvertisedAddresses.warnings(config).forEach(LOG::warn);
-        var node = new Node(config, storage, metrics, fatal);
+        PlainTextPorts.warning(config).ifPresent(LOG::warn);
+        var node = new Node(config, tls, storage, metrics, fatal);
         Members members = node.status().engine().members();
         AdvertisedAddresses.unknownMovedMembers(config, members).forEach(LOG::warn);
         try {
@@ -84,15 +97,27 @@ public final class Node implements AutoCloseable {
         return node;
     }
 
+    private static NodeTls openTls(KvdConfig config) throws StartupException {
+        try {
+            return NodeTls.open(config.tls(), config.certificateOwner());
+        } catch (CertificateFileException refused) {
+            throw new StartupException(refused.getMessage(), refused);
+        }
+    }
+
     private Node(
-            KvdConfig config, NodeStorage storage, NodeMetrics metrics, Consumer<Throwable> fatal) {
+            KvdConfig config,
+            NodeTls tls,
+            NodeStorage storage,
+            NodeMetrics metrics,
+            Consumer<Throwable> fatal) {
         this.storage = storage;
         this.metrics = metrics;
         this.transferTimeout =
                 config.consensus().electionTimeout().multipliedBy(TRANSFER_ELECTION_TIMEOUTS);
         var events = new RecentEvents();
         this.threads = NodeThreads.create(storage, metrics, fatal);
-        this.network = NodeNetwork.create(config, storage, threads, metrics, events);
+        this.network = NodeNetwork.create(config, tls, storage, threads, metrics, events);
         var context =
                 new NodeContext(
                         config, storage.budgets(), threads, network, metrics, events, fatal);
@@ -124,6 +149,7 @@ public final class Node implements AutoCloseable {
                     Optional.of(
                             HttpServer.open(
                                     config.addresses().httpListen().toSocketAddress(),
+                                    network.tls().port(Port.HTTP),
                                     pages(config),
                                     HttpLimits.of(
                                             storage.budgets().descriptors().httpConnections())));
@@ -171,6 +197,11 @@ public final class Node implements AutoCloseable {
                         config.addresses().httpListen().host(),
                         config.addresses().advertiseClient().host(),
                         config.advertisePeer().host()));
+    }
+
+    /** Reads the certificates now, and not at the next turn of their timer. */
+    void reloadCertificates() {
+        network.tls().reload();
     }
 
     /** Whether a store takes no writes until this node is started again. */
@@ -221,6 +252,7 @@ public final class Node implements AutoCloseable {
         // Probes are served as long as clients are. Metrics need the journal and the stores.
         http.ifPresent(HttpServer::close);
         console.client().close();
+        network.tls().close();
         var _ = console.loops().shutdownGracefully(0, STOP_SECONDS_MAX, TimeUnit.SECONDS);
         groups.host().stopWork();
         try {

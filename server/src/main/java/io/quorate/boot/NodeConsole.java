@@ -24,6 +24,7 @@ record NodeConsole(
         var client =
                 new InternalClient(
                         loops,
+                        node.network().tls().toClientPorts(),
                         node.config().cluster().id(),
                         () -> ownAddress(node),
                         keyspace -> replicas.roster().directory().named(keyspace));

@@ -8,6 +8,7 @@ import io.quorate.adapter.grpc.peer.GrpcPeers;
 import io.quorate.adapter.grpc.peer.LocalNodeInfo;
 import io.quorate.adapter.loop.NodeLoop;
 import io.quorate.adapter.metrics.NodeMetrics;
+import io.quorate.adapter.tls.NodeTls;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.config.KvdVersion;
 import io.quorate.boot.console.RecentEvents;
@@ -29,6 +30,7 @@ import java.util.TreeMap;
  * about its groups. Nothing listens or dials yet.
  */
 record NodeNetwork(
+        NodeTls tls,
         ServingGate gate,
         GrpcPeers peers,
         GroupReconciler reconciler,
@@ -37,6 +39,7 @@ record NodeNetwork(
 
     static NodeNetwork create(
             KvdConfig config,
+            NodeTls tls,
             NodeStorage storage,
             NodeThreads threads,
             NodeMetrics metrics,
@@ -48,6 +51,7 @@ record NodeNetwork(
         var peers =
                 new GrpcPeers(
                         threads.eventLoop(),
+                        tls.toPeers(),
                         identity(config, storage),
                         new GroupMailbox(loop, GroupId.FIRST, () -> replicas.first().status()),
                         storage.first().state()::clusterVersion,
@@ -79,9 +83,10 @@ record NodeNetwork(
                         services,
                         config.addresses().clientListen().toSocketAddress(),
                         config.addresses().peerListen().toSocketAddress(),
+                        tls,
                         reconciler.rings().intercept(loop, peers),
                         storage.budgets().descriptors().clientConnections(1));
-        return new NodeNetwork(gate, peers, reconciler, health, servers);
+        return new NodeNetwork(tls, gate, peers, reconciler, health, servers);
     }
 
     private record ReconcilerHost(ReplicaRegistry replicas, GrpcPeers peers)

@@ -1,17 +1,18 @@
 package io.quorate.boot;
 
 import io.quorate.adapter.grpc.peer.ProbeLinks;
+import io.quorate.adapter.udp.DatagramCipher;
 import io.quorate.adapter.udp.FailureDetector;
 import io.quorate.adapter.udp.SwimCodec;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.console.RecentEvents;
+import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.swim.MemberLiveness;
 import io.quorate.core.swim.Swim;
 import io.quorate.core.swim.SwimEffect;
 import io.quorate.core.swim.SwimInput;
 import io.quorate.core.swim.SwimStatus;
-import io.quorate.core.swim.SwimTransport;
 import io.quorate.replica.api.ReplicaInput;
 
 import org.slf4j.Logger;
@@ -41,6 +42,7 @@ final class SwimWiring implements FailureDetector.Host, ProbeLinks.Prober {
     private final ProbeLinks links;
     private final long periodNanos;
     private final Swim swim;
+    private final DatagramCipher cipher = new DatagramCipher();
     private final FailureDetector detector;
 
     SwimWiring(NodeContext node) {
@@ -53,7 +55,13 @@ final class SwimWiring implements FailureDetector.Host, ProbeLinks.Prober {
         this.swim = new Swim(config.id(), periodNanos, new SplittableRandom());
         this.detector =
                 new FailureDetector(
-                        node.threads().eventLoop(), node.loop()::guard, swim, codec, this);
+                        node.threads().eventLoop(),
+                        node.loop()::guard,
+                        swim,
+                        codec,
+                        config.tls().peer(),
+                        cipher,
+                        this);
         links.attach(this);
     }
 
@@ -77,8 +85,23 @@ final class SwimWiring implements FailureDetector.Host, ProbeLinks.Prober {
     }
 
     @Override
-    public void received(ByteBuffer message) {
-        detector.received(message, SwimTransport.LINK);
+    public void received(NodeId from, ByteBuffer message) {
+        detector.receivedOnLink(from, message);
+    }
+
+    @Override
+    public Bytes issueKey(NodeId sender) {
+        return cipher.issueKey(sender);
+    }
+
+    @Override
+    public void revokeKey(NodeId sender) {
+        cipher.revokeKey(sender);
+    }
+
+    @Override
+    public void useKey(NodeId receiver, Bytes key) {
+        cipher.useKey(receiver, key);
     }
 
     @Override

@@ -4,6 +4,8 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.CompositeArchRule;
 
@@ -102,10 +104,14 @@ final class ArchitectureRules {
                                 .resideInAPackage(BOOT),
                         SeesBoot.class),
                 ArchitectureRule.of(
-                        "adapters do not know one another",
+                        "adapters do not know one another, but all may use TLS",
                         slices().matching("io.quorate.adapter.(*)..")
                                 .should()
-                                .notDependOnEachOther(),
+                                .notDependOnEachOther()
+                                .ignoreDependency(
+                                        DescribedPredicate.alwaysTrue(),
+                                        JavaClass.Predicates.resideInAPackage(
+                                                "io.quorate.adapter.tls")),
                         SeesAnotherAdapter.class),
                 ArchitectureRule.of(
                         "protocols do not know one another",

@@ -21,12 +21,14 @@ import io.quorate.adapter.grpc.memory.MemoryLimiter;
 import io.quorate.adapter.grpc.memory.RequestStreams;
 import io.quorate.adapter.grpc.memory.SlowClientEvictor;
 import io.quorate.adapter.grpc.peer.GrpcPeers;
+import io.quorate.adapter.grpc.peer.NodeCertificateCheck;
 import io.quorate.adapter.grpc.peer.PeerService;
 import io.quorate.adapter.grpc.relay.ExpiredWriteFilter;
 import io.quorate.adapter.grpc.relay.ForwardingChannels;
 import io.quorate.adapter.grpc.relay.MemberForwarder;
 import io.quorate.adapter.grpc.transport.ConnectionTracker;
 import io.quorate.adapter.grpc.transport.FairReadScheduler;
+import io.quorate.adapter.grpc.transport.GreetingGate;
 import io.quorate.adapter.grpc.transport.IdleClientCloser;
 import io.quorate.adapter.grpc.transport.KeepAlive;
 import io.quorate.adapter.grpc.transport.PeerReadAhead;
@@ -34,6 +36,10 @@ import io.quorate.adapter.grpc.transport.RefusedUploadCanceller;
 import io.quorate.adapter.grpc.transport.Sockets;
 import io.quorate.adapter.grpc.transport.WriteCoalescer;
 import io.quorate.adapter.grpc.watch.WireEventCache;
+import io.quorate.adapter.tls.NodeTls;
+import io.quorate.adapter.tls.Port;
+import io.quorate.adapter.tls.TlsMode;
+import io.quorate.adapter.tls.TlsPort;
 import io.quorate.core.command.Limits;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
@@ -96,8 +102,7 @@ public final class GrpcServers {
     private final WireEventCache events = new WireEventCache(WIRE_EVENT_BYTES_MAX);
 
     private final PeerService peerService;
-    private final ConnectionTracker peerConnections =
-            new ConnectionTracker(PEER_CONNECTIONS_MAX, this::addHandlers);
+    private final ConnectionTracker peerConnections;
     private final InboundBufferLimiter readAheadLimiter;
 
     /**
@@ -110,6 +115,7 @@ public final class GrpcServers {
             ServiceContext context,
             InetSocketAddress clientListen,
             InetSocketAddress peerListen,
+            NodeTls tls,
             Mailboxes mailboxes,
             int connectionsMax) {
         this.context = context;
@@ -118,16 +124,24 @@ public final class GrpcServers {
         this.groups = new GroupRouter(context);
         GrpcPeers links = context.links();
         var readScheduler = new FairReadScheduler(loop, System::nanoTime);
+        TlsPort clientTls = tls.port(Port.CLIENT);
+        TlsPort peerTls = tls.port(Port.PEER);
+        peerConnections =
+                new ConnectionTracker(
+                        PEER_CONNECTIONS_MAX,
+                        pipeline -> addHandlers(pipeline, peerTls),
+                        peerTls::evictOldest);
         clientConnections =
                 new ConnectionTracker(
                         connectionsMax,
                         pipeline ->
-                                addHandlers(pipeline)
+                                addHandlers(pipeline, clientTls)
                                         .addFirst(
                                                 readScheduler.newHandler(),
-                                                new IdleClientCloser(KeepAlive.DEFAULT)));
+                                                new IdleClientCloser(KeepAlive.DEFAULT)),
+                        clientTls::evictOldest);
         var tracing = new CallTracerFactory(context.calls());
-        channels = new ForwardingChannels(loop, memory.buffers());
+        channels = new ForwardingChannels(loop, memory.buffers(), tls.toPeers());
         peerService = new PeerService(links, mailboxes);
         var memoryLimiter = new MemoryLimiter(memory, new GrpcErrors(links.directory()));
         List<ConnectionTracker> ports = List.of(clientConnections, peerConnections);
@@ -177,6 +191,7 @@ public final class GrpcServers {
                         .maxConnectionIdle(KeepAlive.PEER_IDLE_SECONDS_MAX, TimeUnit.SECONDS)
                         .maxInboundMessageSize(PEER_MESSAGE_BYTES_MAX)
                         .addStreamTracerFactory(CallMeter.ofForwarded(memory, loop))
+                        .intercept(new NodeCertificateCheck())
                         .addService(
                                 ServerInterceptors.intercept(
                                         peerService, new PeerReadAhead(peerConnections)));
@@ -190,9 +205,10 @@ public final class GrpcServers {
     }
 
     /** Adds what the connections of both ports need. */
-    private ChannelPipeline addHandlers(ChannelPipeline connection) {
-        return connection.addFirst(
-                new WriteCoalescer(), readAheadLimiter, new RefusedUploadCanceller());
+    private ChannelPipeline addHandlers(ChannelPipeline connection, TlsPort tls) {
+        connection.addLast(tls.newHandlers());
+        connection.addLast(new WriteCoalescer(), readAheadLimiter, new RefusedUploadCanceller());
+        return tls.mode() == TlsMode.OFF ? connection : connection.addLast(new GreetingGate());
     }
 
     private void scheduleEvery(long millis, Runnable task) {

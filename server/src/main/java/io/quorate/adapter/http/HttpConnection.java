@@ -8,6 +8,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.quorate.adapter.http.HttpRouter.Request;
+import io.quorate.adapter.tls.Negotiated;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,6 +18,8 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+
+import javax.net.ssl.SSLException;
 
 /**
  * One connection: a request, its response, the next request. It reads nothing while it waits for a
@@ -38,6 +41,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     private ScheduledFuture<?> timer;
     private boolean busy;
+    private boolean isEncrypted;
 
     /**
      * The number of the current exchange. A late response uses it to detect that its own exchange
@@ -64,8 +68,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
 
     @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event instanceof Negotiated connection) isEncrypted = connection.isEncrypted();
+        else context.fireUserEventTriggered(event);
+    }
+
+    @Override
     protected void channelRead0(ChannelHandlerContext context, FullHttpRequest message) {
-        Request request = Request.of(message);
+        Request request = Request.of(message, isEncrypted);
         if (!busy) {
             begin(context, request);
         } else if (waiting.size() < HttpLimits.PIPELINED_MAX) {
@@ -146,7 +156,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         stopTimer();
         exchange++;
-        if (cause instanceof IOException) {
+        if (cause instanceof IOException || cause.getCause() instanceof SSLException) {
             context.close();
             return;
         }

@@ -10,8 +10,10 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.quorate.adapter.http.HealthProbe.Result;
+import io.quorate.adapter.tls.TlsMode;
 
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -29,10 +31,15 @@ final class HttpRouter {
             /console     for people\
             """;
 
+    private static final Set<String> PROBES = Set.of("/livez", "/readyz", "/readyz/any");
+
     private final HttpServer.Pages pages;
     private final ConsoleRoutes console;
 
-    HttpRouter(HttpServer.Pages pages) {
+    private final TlsMode tls;
+
+    HttpRouter(HttpServer.Pages pages, TlsMode tls) {
+        this.tls = tls;
         this.pages = pages;
         this.console = new ConsoleRoutes(pages.console(), new OriginPolicy(pages.names()));
     }
@@ -44,6 +51,7 @@ final class HttpRouter {
      * @param contentType the type of its body; empty if the request names none
      * @param body empty if there is none
      * @param keepAlive whether the client may send another request on this connection
+     * @param isEncrypted whether it has come by TLS
      */
     record Request(
             DecoderResult decoded,
@@ -52,9 +60,10 @@ final class HttpRouter {
             OriginPolicy.Caller caller,
             String contentType,
             byte[] body,
-            boolean keepAlive) {
+            boolean keepAlive,
+            boolean isEncrypted) {
 
-        static Request of(FullHttpRequest request) {
+        static Request of(FullHttpRequest request, boolean isEncrypted) {
             DecoderResult decoded = request.decoderResult();
             boolean keepAlive = decoded.isSuccess() && HttpUtil.isKeepAlive(request);
             return new Request(
@@ -62,18 +71,42 @@ final class HttpRouter {
                     request.method(),
                     request.uri(),
                     new OriginPolicy.Caller(
+                            isEncrypted ? "https" : "http",
                             request.headers().get(HttpHeaderNames.HOST, ""),
                             request.headers().get(HttpHeaderNames.ORIGIN, ""),
                             request.headers().get("sec-fetch-site", "")),
                     request.headers().get(HttpHeaderNames.CONTENT_TYPE, ""),
                     ByteBufUtil.getBytes(request.content()),
-                    keepAlive);
+                    keepAlive,
+                    isEncrypted);
         }
     }
 
     CompletionStage<HttpReply> route(Request request) {
         if (request.decoded().isFailure()) return completed(malformed(request.decoded()));
         String path = path(request.uri());
+        return lacksTls(request) ? withoutTls(request, path) : page(request, path);
+    }
+
+    private boolean lacksTls(Request request) {
+        return tls == TlsMode.ONLY && !request.isEncrypted();
+    }
+
+    /** Probes often know no TLS. They learn the verdict, but not the reason, which has names. */
+    private CompletionStage<HttpReply> withoutTls(Request request, String path) {
+        if (!PROBES.contains(path)) {
+            String why = "this port takes only https, except for /livez and /readyz";
+            return completed(HttpReply.plain(HttpResponseStatus.BAD_REQUEST, why));
+        }
+        return page(request, path)
+                .thenApply(
+                        reply ->
+                                reply.status().equals(HttpResponseStatus.SERVICE_UNAVAILABLE)
+                                        ? unavailable("no; ask with https for the reason")
+                                        : reply);
+    }
+
+    private CompletionStage<HttpReply> page(Request request, String path) {
         if (ConsoleRoutes.isConsolePath(path)) return console.route(request, path);
         if (!isRead(request)) return completed(onlyReads());
         return switch (path) {
@@ -104,6 +137,7 @@ final class HttpRouter {
     /** Whether a request asks for the event stream, and may have it. */
     boolean isStream(Request request) {
         return request.decoded().isSuccess()
+                && !lacksTls(request)
                 && request.method().equals(HttpMethod.GET)
                 && console.isStream(request, path(request.uri()));
     }
@@ -133,8 +167,8 @@ final class HttpRouter {
     /** The path without the query, and without the address that a proxy may add before it. */
     private static String path(String uri) {
         String target = uri;
-        if (target.startsWith("http://")) {
-            int slash = target.indexOf('/', "http://".length());
+        if (target.startsWith("http://") || target.startsWith("https://")) {
+            int slash = target.indexOf('/', target.indexOf("//") + 2);
             target = slash < 0 ? "/" : target.substring(slash);
         }
         int query = target.indexOf('?');

@@ -14,6 +14,7 @@ import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.quorate.adapter.tls.TlsPort;
 
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -61,13 +62,14 @@ public final class HttpServer implements AutoCloseable {
      *
      * @throws HttpBindException if the address is not available; nothing is then open
      */
-    public static HttpServer open(InetSocketAddress address, Pages pages, HttpLimits limits)
+    public static HttpServer open(
+            InetSocketAddress address, TlsPort tls, Pages pages, HttpLimits limits)
             throws HttpBindException {
         var threads = new DefaultThreadFactory("http", true);
         var loop = new MultiThreadIoEventLoopGroup(1, threads, NioIoHandler.newFactory());
-        var router = new HttpRouter(pages);
+        var router = new HttpRouter(pages, tls.mode());
         var streams = new EventStreams(pages.console());
-        var connections = new ConnectionLimit(limits.connectionsMax());
+        var connections = new ConnectionLimit(limits.connectionsMax(), tls::evictOldest);
         ChannelFuture bound =
                 new ServerBootstrap()
                         .group(loop)
@@ -79,7 +81,10 @@ public final class HttpServer implements AutoCloseable {
                                 new ChannelInitializer<SocketChannel>() {
                                     @Override
                                     protected void initChannel(SocketChannel channel) {
-                                        initPipeline(channel, connections, router, streams, limits);
+                                        channel.pipeline()
+                                                .addLast(connections)
+                                                .addLast(tls.newHandlers());
+                                        addHttp(channel, router, streams, limits);
                                     }
                                 })
                         .bind(address)
@@ -89,18 +94,13 @@ public final class HttpServer implements AutoCloseable {
         throw new HttpBindException(address, bound.cause());
     }
 
-    private static void initPipeline(
-            SocketChannel channel,
-            ConnectionLimit connections,
-            HttpRouter router,
-            EventStreams streams,
-            HttpLimits limits) {
+    private static void addHttp(
+            SocketChannel channel, HttpRouter router, EventStreams streams, HttpLimits limits) {
         var decoding =
                 new HttpDecoderConfig()
                         .setMaxInitialLineLength(HttpLimits.REQUEST_LINE_BYTES_MAX)
                         .setMaxHeaderSize(HttpLimits.HEADER_BYTES_MAX);
         channel.pipeline()
-                .addLast(connections)
                 .addLast(new HttpServerCodec(decoding))
                 .addLast(new HttpObjectAggregator(HttpLimits.BODY_BYTES_MAX, true))
                 .addLast(new HttpConnection(router, streams, limits));

@@ -35,11 +35,12 @@ final class OriginPolicy {
     /**
      * The origin of a request by its headers; a missing header is empty.
      *
+     * @param scheme by which the request has come: http or https
      * @param host the name by which the client knows this server
      * @param origin the site of the page that sends the request
      * @param site how the browser relates that site to this server (Sec-Fetch-Site)
      */
-    record Caller(String host, String origin, String site) {}
+    record Caller(String scheme, String host, String origin, String site) {}
 
     /** Whether the page itself may be shown. Other sites may link to it. */
     boolean mayOpen(Caller caller) {
@@ -68,6 +69,6 @@ final class OriginPolicy {
     }
 
     private static boolean isOwnOrigin(Caller caller) {
-        return caller.origin().equalsIgnoreCase("http://" + caller.host());
+        return caller.origin().equalsIgnoreCase(caller.scheme() + "://" + caller.host());
     }
 }

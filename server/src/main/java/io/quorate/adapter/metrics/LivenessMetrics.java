@@ -21,7 +21,8 @@ public final class LivenessMetrics {
         deaths = meters.counter("quorate.liveness.deaths", "How often a peer was found dead");
         dropped =
                 meters.counter(
-                        "quorate.liveness.dropped", "Datagrams that were not of this cluster");
+                        "quorate.liveness.dropped",
+                        "Datagrams that were foreign, unsealed, altered or repeated");
         meters.counter(
                 "quorate.liveness.refutations",
                 "Accusations that this node has refuted",

@@ -9,6 +9,8 @@ import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.quorate.adapter.tls.NodeTls;
+import io.quorate.adapter.tls.Port;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.GroupId;
 import io.quorate.replica.api.ReplicaStatus;
@@ -111,6 +113,15 @@ public final class NodeMetrics implements AutoCloseable {
                 "quorate.server.is.refused",
                 "1 if this node has lost its data directory, and takes no part in the cluster",
                 () -> isRefused.getAsBoolean() ? 1 : 0);
+    }
+
+    /**
+     * Connects certificates and handshakes.
+     *
+     * @param exposed the ports that take plain text beyond loopback
+     */
+    public void watchTls(NodeTls tls, Collection<Port> exposed) {
+        TlsMetrics.bindTo(meters, tls, exposed);
     }
 
     /** Connects the warning that history fills the disk. */

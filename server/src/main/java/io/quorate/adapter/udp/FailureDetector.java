@@ -1,6 +1,7 @@
 package io.quorate.adapter.udp;
 
 import io.netty.channel.EventLoop;
+import io.quorate.adapter.tls.TlsMode;
 import io.quorate.core.NodeId;
 import io.quorate.core.swim.Swim;
 import io.quorate.core.swim.SwimEffect;
@@ -34,7 +35,7 @@ public final class FailureDetector {
         /** A member's liveness has changed. */
         void livenessChanged(SwimEffect.LivenessChanged change);
 
-        /** Bytes have arrived that are no message of this cluster. */
+        /** Bytes have arrived that are no message of this cluster, or not of their sender. */
         void dropped();
     }
 
@@ -43,14 +44,26 @@ public final class FailureDetector {
     private final Swim swim;
     private final SwimCodec codec;
     private final Host host;
-    private final UdpPort port = new UdpPort(bytes -> received(bytes, SwimTransport.DATAGRAM));
+    private final TlsMode tls;
+    private final DatagramCipher cipher;
+    private final UdpPort port = new UdpPort(this::receivedDatagram);
     private Optional<Future<?>> alarm = Optional.empty();
     private long alarmNanos;
 
     /**
      * @param guard runs a step at once, and ends the process if it throws
+     * @param tls that of the peer port; under {@code ONLY}, every datagram is sealed
      */
-    public FailureDetector(EventLoop loop, Executor guard, Swim swim, SwimCodec codec, Host host) {
+    public FailureDetector(
+            EventLoop loop,
+            Executor guard,
+            Swim swim,
+            SwimCodec codec,
+            TlsMode tls,
+            DatagramCipher cipher,
+            Host host) {
+        this.tls = tls;
+        this.cipher = cipher;
         this.loop = loop;
         this.guard = guard;
         this.swim = swim;
@@ -63,11 +76,30 @@ public final class FailureDetector {
         port.bind(loop, address);
     }
 
-    /** Handles received bytes, which may be anything. */
-    public void received(ByteBuffer bytes, SwimTransport transport) {
-        codec.decode(bytes)
-                .ifPresentOrElse(
-                        message -> step(new SwimInput.Received(message, transport)), host::dropped);
+    /** Handles bytes from the link of a node, which may be anything. */
+    public void receivedOnLink(NodeId sender, ByteBuffer bytes) {
+        received(decode(sender, bytes), SwimTransport.LINK);
+    }
+
+    private void receivedDatagram(ByteBuffer bytes) {
+        Optional<SwimMessage> message;
+        if (DatagramCipher.isSealed(bytes)) {
+            message =
+                    cipher.open(bytes).flatMap(opened -> decode(opened.sender(), opened.message()));
+        } else {
+            message = tls == TlsMode.ONLY ? Optional.empty() : codec.decode(bytes);
+        }
+        received(message, SwimTransport.DATAGRAM);
+    }
+
+    /** A node speaks only for itself. */
+    private Optional<SwimMessage> decode(NodeId sender, ByteBuffer bytes) {
+        return codec.decode(bytes).filter(message -> message.from().equals(sender));
+    }
+
+    private void received(Optional<SwimMessage> message, SwimTransport transport) {
+        message.ifPresentOrElse(
+                valid -> step(new SwimInput.Received(valid, transport)), host::dropped);
     }
 
     /** Makes a step, and carries its effects out. */
@@ -89,9 +121,15 @@ public final class FailureDetector {
 
     private void send(NodeId to, ByteBuffer bytes, SwimTransport transport) {
         switch (transport) {
-            case DATAGRAM -> host.addressOf(to).ifPresent(address -> port.send(address, bytes));
+            case DATAGRAM -> sendDatagram(to, bytes);
             case LINK -> host.sendOnLink(to, bytes);
         }
+    }
+
+    private void sendDatagram(NodeId to, ByteBuffer bytes) {
+        Optional<ByteBuffer> sealed = cipher.seal(to, bytes);
+        if (sealed.isEmpty() && tls == TlsMode.ONLY) host.sendOnLink(to, bytes);
+        else host.addressOf(to).ifPresent(address -> port.send(address, sealed.orElse(bytes)));
     }
 
     private void wakeAt(long nanos) {

@@ -55,6 +55,9 @@ final class EffectiveConfig {
             case RESTORE_FROM -> config.cluster().restoreFrom().isEmpty();
             case INITIAL_CLUSTER -> !config.cluster().join().isEmpty();
             case MOVED_TO -> config.addresses().movedTo().isEmpty();
+            case TLS_DIR -> config.tls().directory().isEmpty();
+            case HTTP_TLS_DIR -> config.tls().httpDirectory().isEmpty();
+            case CLIENT_CA -> config.tls().clientCa().isEmpty();
             default -> false;
         };
     }
@@ -90,6 +93,14 @@ final class EffectiveConfig {
             case HTTP_LISTEN -> config.addresses().httpListen().toString();
             case ADVERTISE_CLIENT -> config.addresses().advertiseClient().toString();
             case ADVERTISE_PEER -> config.advertisePeer().toString();
+            case TLS_DIR -> config.tls().directory().map(Path::toString).orElse("");
+            case CLIENT_TLS -> SettingParsers.lowerCaseName(config.tls().client());
+            case PEER_TLS -> SettingParsers.lowerCaseName(config.tls().peer());
+            case HTTP_TLS -> SettingParsers.lowerCaseName(config.tls().http());
+            case HTTP_TLS_DIR -> config.tls().httpDirectory().map(Path::toString).orElse("");
+            case CLIENT_CA -> config.tls().clientCa().map(Path::toString).orElse("");
+            case CLIENT_CERTS -> SettingParsers.lowerCaseName(config.tls().clientCerts());
+            case CERT_NAMES -> SettingParsers.lowerCaseName(config.tls().certNames());
             case ENGINE -> SettingParsers.lowerCaseName(config.consensus().engine());
             case ELECTION_TIMEOUT -> Quantities.format(config.consensus().electionTimeout());
             case LEADER_LEASE -> SettingParsers.lowerCaseName(config.consensus().leaderLease());

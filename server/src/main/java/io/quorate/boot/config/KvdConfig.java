@@ -1,5 +1,7 @@
 package io.quorate.boot.config;
 
+import io.quorate.adapter.tls.NodeTls;
+import io.quorate.adapter.tls.TlsSettings;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.GroupId;
@@ -27,6 +29,7 @@ public record KvdConfig(
         Node node,
         Cluster cluster,
         Addresses addresses,
+        TlsSettings tls,
         Consensus consensus,
         Storage storage,
         Operation operation) {
@@ -179,6 +182,11 @@ public record KvdConfig(
         return addresses.movedTo().getOrDefault(id(), cluster.initialMembers().get(id()));
     }
 
+    /** Whom this node's certificate must name. */
+    public NodeTls.Owner certificateOwner() {
+        return new NodeTls.Owner(cluster.name(), id(), addresses.advertiseClient().host());
+    }
+
     /** Whether this node joins an existing cluster. */
     public boolean isJoining() {
         return !cluster.join().isEmpty();
@@ -186,7 +194,8 @@ public record KvdConfig(
 
     /** The same configuration in this cluster, whose id does not follow from the settings alone. */
     public KvdConfig withClusterId(long id) {
-        return new KvdConfig(node, cluster.withId(id), addresses, consensus, storage, operation);
+        return new KvdConfig(
+                node, cluster.withId(id), addresses, tls, consensus, storage, operation);
     }
 
     /**

@@ -95,6 +95,54 @@ enum Setting {
             "The new peer addresses of members that have moved, this node or others. Leave"
                     + " --initial-cluster as it was: it names the cluster. The members find each"
                     + " other and record the addresses."),
+    TLS_DIR(
+            Group.TLS,
+            "DIR",
+            derived(),
+            "The directory with this node's certificate tls.crt, its key tls.key, and the CAs in"
+                    + " ca.crt. The node reads them again every 10 seconds. Default: none, and no"
+                    + " TLS."),
+    CLIENT_TLS(
+            Group.TLS,
+            "off|both|only",
+            derived(),
+            "Whether clients speak plain text, either, or TLS. Default: only with --tls-dir, else"
+                    + " off."),
+    PEER_TLS(
+            Group.TLS,
+            "off|both|only",
+            derived(),
+            "The same for the other members. To turn TLS on in a running cluster, restart each"
+                    + " member with both, and then each with only. Default: only with --tls-dir,"
+                    + " else off."),
+    HTTP_TLS(
+            Group.TLS,
+            "off|both|only",
+            derived(),
+            "The same for --http-listen. /livez and /readyz always answer plain text too. Default:"
+                    + " only with --tls-dir or --http-tls-dir, else off."),
+    HTTP_TLS_DIR(
+            Group.TLS,
+            "DIR",
+            derived(),
+            "A directory with another tls.crt and tls.key for --http-listen, such as a certificate"
+                    + " that browsers trust. Default: --tls-dir."),
+    CLIENT_CA(
+            Group.TLS,
+            "FILE",
+            derived(),
+            "The CAs that sign the certificates of users. Default: ca.crt in --tls-dir."),
+    CLIENT_CERTS(
+            Group.TLS,
+            "ask|demand",
+            fixed("ask"),
+            "Whether a client that speaks TLS may come without a certificate, or must show one."),
+    CERT_NAMES(
+            Group.TLS,
+            "uri|cn",
+            fixed("uri"),
+            "Where a certificate names its user: in the URI quorate://CLUSTER-NAME/user/NAME, or in"
+                    + " its common name."),
     ENGINE(
             Group.CONSENSUS,
             "ENGINE",
@@ -181,6 +229,7 @@ enum Setting {
         NODE("This node"),
         CLUSTER("Its cluster"),
         ADDRESSES("Addresses"),
+        TLS("TLS"),
         CONSENSUS("Consensus"),
         STORAGE("Storage"),
         OPERATION("Operation");

@@ -264,6 +264,22 @@ final class SettingParsers {
                                 .collect(Collectors.joining(", ")));
     }
 
+    /** Parses the name of one of an enum's constants. */
+    static <E extends Enum<E>> Parser<E> oneOf(Class<E> choices) {
+        return text -> {
+            List<E> all = List.of(choices.getEnumConstants());
+            for (E choice : all) {
+                if (choice.name().equalsIgnoreCase(text)) return choice;
+            }
+            throw new InvalidSettingException(
+                    InvalidSettingException.quoted(text)
+                            + " is none of "
+                            + all.stream()
+                                    .map(SettingParsers::lowerCaseName)
+                                    .collect(Collectors.joining(", ")));
+        };
+    }
+
     /** The name of an enum's constant in settings. */
     static String lowerCaseName(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT);

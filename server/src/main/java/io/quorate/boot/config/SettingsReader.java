@@ -1,5 +1,9 @@
 package io.quorate.boot.config;
 
+import io.quorate.adapter.tls.TlsMode;
+import io.quorate.adapter.tls.TlsSettings;
+import io.quorate.adapter.tls.TlsSettings.CertNames;
+import io.quorate.adapter.tls.TlsSettings.ClientCerts;
 import io.quorate.core.NodeId;
 import io.quorate.wire.Address;
 
@@ -11,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Validates the texts of the settings and builds a {@link KvdConfig}, or reports all their problems
@@ -82,6 +87,7 @@ final class SettingsReader {
         var moved = read(Setting.MOVED_TO, SettingParsers::movedMembers).orElse(new TreeMap<>());
         moved.values().forEach(address -> checkDialAddress(Setting.MOVED_TO, address));
         var network = readNetwork(id, members, moved);
+        var tls = readTls();
         if (network.isEmpty() || !problems.isEmpty()) return Optional.empty();
         NodeId self = id.orElseThrow();
         var first = network.get().members();
@@ -100,6 +106,7 @@ final class SettingsReader {
                                 restoreFrom,
                                 wait.orElseThrow()),
                         network.get().addresses(),
+                        tls,
                         new KvdConfig.Consensus(
                                 engine.orElseThrow(),
                                 election.orElseThrow(),
@@ -141,6 +148,40 @@ final class SettingsReader {
     private void addProblem(Setting setting, String what) {
         RawSetting text = given.get(setting);
         problems.add((text == null ? setting.flag() : text.origin()) + ": " + what);
+    }
+
+    /** The result means nothing if there are problems. */
+    private TlsSettings readTls() {
+        var certs = read(Setting.CLIENT_CERTS, SettingParsers.oneOf(ClientCerts.class));
+        var names = read(Setting.CERT_NAMES, SettingParsers.oneOf(CertNames.class));
+        var tls =
+                new TlsSettings(
+                        read(Setting.TLS_DIR, SettingParsers::directory),
+                        read(Setting.HTTP_TLS_DIR, SettingParsers::directory),
+                        read(Setting.CLIENT_CA, SettingParsers::file),
+                        readTlsMode(Setting.CLIENT_TLS, Setting.TLS_DIR),
+                        readTlsMode(Setting.PEER_TLS, Setting.TLS_DIR),
+                        readTlsMode(Setting.HTTP_TLS, Setting.TLS_DIR, Setting.HTTP_TLS_DIR),
+                        certs.orElse(ClientCerts.ASK),
+                        names.orElse(CertNames.URI));
+        if (tls.clientCa().isPresent() && !given.containsKey(Setting.TLS_DIR)) {
+            addProblem(Setting.CLIENT_CA, "needs --tls-dir");
+        }
+        if (tls.clientCerts() == ClientCerts.DEMAND && tls.client() == TlsMode.OFF) {
+            addProblem(Setting.CLIENT_CERTS, "demand needs --tls-dir, and TLS for clients");
+        }
+        return tls;
+    }
+
+    private TlsMode readTlsMode(Setting setting, Setting... directories) {
+        boolean hasDirectory = Stream.of(directories).anyMatch(given::containsKey);
+        TlsMode mode =
+                read(setting, SettingParsers.oneOf(TlsMode.class))
+                        .orElse(hasDirectory ? TlsMode.ONLY : TlsMode.OFF);
+        if (mode != TlsMode.OFF && !hasDirectory) {
+            addProblem(setting, SettingParsers.lowerCaseName(mode) + " needs --tls-dir");
+        }
+        return mode;
     }
 
     private void checkTimes(Duration election, Duration heartbeat) {

@@ -11,8 +11,10 @@ import io.quorate.adapter.metrics.LoadStats;
 import io.quorate.adapter.metrics.NodeMetrics;
 import io.quorate.adapter.metrics.NodeStats;
 import io.quorate.adapter.metrics.PeerMetrics;
+import io.quorate.adapter.tls.Port;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.config.KvdVersion;
+import io.quorate.boot.config.PlainTextPorts;
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.swim.MemberLiveness;
@@ -38,6 +40,7 @@ public final class ClusterConsole implements Console {
     private final KeyBrowser browser;
     private final InternalKeyWriter writes;
     private final boolean allowsWrites;
+    private final List<Port> plainTextPorts;
     private final NodeMetrics metrics;
     private final Supplier<NodeStats> nodeStats;
     private final RecentEvents events;
@@ -56,6 +59,7 @@ public final class ClusterConsole implements Console {
         this.writes = new InternalKeyWriter(client);
         this.allowsWrites = config.operation().consoleWrites() == KvdConfig.ConsoleWrites.ON;
         this.browser = new KeyBrowser(new InternalKeyReader(client));
+        this.plainTextPorts = PlainTextPorts.exposed(config);
         this.metrics = metrics;
         this.nodeStats = nodeStats;
         this.events = events;
@@ -117,6 +121,9 @@ public final class ClusterConsole implements Console {
                         .field("version", version)
                         .field("roundWord", roundWord)
                         .field("writes", allowsWrites);
+        json.list("plainText");
+        plainTextPorts.forEach(port -> json.element(port.word()));
+        json.endList();
         load(json.object("load"), metrics.load()).end();
         NodeStats now = nodeStats.get();
         new NodeStatsJson(self, json).write(now);

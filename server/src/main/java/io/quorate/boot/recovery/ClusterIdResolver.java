@@ -1,11 +1,13 @@
 package io.quorate.boot.recovery;
 
 import io.quorate.adapter.grpc.client.ClusterIdFetcher;
+import io.quorate.adapter.tls.NodeTls;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.exit.StartupException;
 import io.quorate.boot.storage.DataDirectory;
 import io.quorate.boot.storage.DataDirectoryException;
 import io.quorate.core.Bytes;
+import io.quorate.core.engine.EngineKind;
 import io.quorate.wire.Address;
 
 import java.io.IOException;
@@ -45,8 +47,11 @@ public final class ClusterIdResolver {
             OptionalLong known = DataDirectory.clusterId(config.node().dataDir());
             if (known.isPresent()) return config.withClusterId(known.getAsLong());
             List<String> members = config.cluster().join().stream().map(Address::toString).toList();
-            return config.withClusterId(
-                    ClusterIdFetcher.fetch(members, config.consensus().engine()));
+            try (var tls = NodeTls.open(config.tls(), config.certificateOwner())) {
+                EngineKind engine = config.consensus().engine();
+                return config.withClusterId(
+                        ClusterIdFetcher.fetch(tls.toClientPorts(), members, engine));
+            }
         } catch (IOException refused) {
             throw new StartupException("cannot join: " + refused.getMessage(), refused);
         }

@@ -28,6 +28,12 @@ function showEvents(events) {
   }));
 }
 
+function showPlainText({ node, plainText }) {
+  byId("plain-text").hidden = plainText.length === 0;
+  byId("plain-text").textContent = `${node} takes plain text from other machines (ports: ${plainText.join(", ")}).`
+    + " Others on the network can read and change it.";
+}
+
 function takeMoment(event) {
   const now = JSON.parse(event.data);
   moments.push(now);
@@ -36,6 +42,7 @@ function takeMoment(event) {
   showGroups(now, moments.at(-2));
   showRings(now, moments.at(-2));
   showEvents(now.events);
+  showPlainText(now);
   takeChanges(now.writes);
   draw(moments, MOMENTS_MAX);
   document.body.dataset.moments = String(moments.length);

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.adapter.http.Console.Outcome;
+import io.quorate.adapter.tls.Port;
+import io.quorate.adapter.tls.TlsPort;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -40,6 +42,7 @@ class ConsoleChangesTest {
         server =
                 HttpServer.open(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                        TlsPort.plain(Port.HTTP),
                         new HttpServer.Pages(
                                 NEVER, NEVER, NEVER, () -> "", new Changing(), List.of("h")),
                         new HttpLimits(8, LONG, LONG));
@@ -97,6 +100,7 @@ class ConsoleChangesTest {
         server =
                 HttpServer.open(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                        TlsPort.plain(Port.HTTP),
                         new HttpServer.Pages(
                                 NEVER, NEVER, NEVER, () -> "", new EchoingConsole(), List.of("h")),
                         new HttpLimits(8, LONG, LONG));

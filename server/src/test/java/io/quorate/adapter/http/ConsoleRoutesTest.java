@@ -3,6 +3,9 @@ package io.quorate.adapter.http;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.adapter.tls.Port;
+import io.quorate.adapter.tls.TlsPort;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -65,6 +68,7 @@ class ConsoleRoutesTest {
     private static HttpServer serve(Console console) throws HttpBindException {
         return HttpServer.open(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                TlsPort.plain(Port.HTTP),
                 new HttpServer.Pages(NEVER, NEVER, NEVER, () -> "", console, List.of("h")),
                 new HttpLimits(64, LONG, LONG));
     }

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.adapter.http.HealthProbe.Result;
+import io.quorate.adapter.tls.Port;
+import io.quorate.adapter.tls.TlsPort;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -257,7 +259,12 @@ class HttpServerTest {
         var refused =
                 assertThrows(
                         HttpBindException.class,
-                        () -> HttpServer.open(taken, pages(), HttpLimits.of(4)));
+                        () ->
+                                HttpServer.open(
+                                        taken,
+                                        TlsPort.plain(Port.HTTP),
+                                        pages(),
+                                        HttpLimits.of(4)));
         String why = refused.getMessage();
         assertTrue(why.contains("127.0.0.1:" + taken.getPort()), why);
         assertTrue(why.contains("in use"), why);
@@ -267,7 +274,7 @@ class HttpServerTest {
     void aClosedServerFreesItsPort() throws IOException {
         HttpServer server = open();
         server.close();
-        HttpServer.open(server.address(), pages(), limits).close();
+        HttpServer.open(server.address(), TlsPort.plain(Port.HTTP), pages(), limits).close();
     }
 
     private HttpServer.Pages pages() {
@@ -279,6 +286,7 @@ class HttpServerTest {
         var server =
                 HttpServer.open(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                        TlsPort.plain(Port.HTTP),
                         pages(),
                         limits);
         servers.add(server);

@@ -1,6 +1,7 @@
 package io.quorate.adapter.grpc.client;
 
 import io.grpc.Status;
+import io.quorate.adapter.tls.TlsFailures;
 
 import java.io.IOException;
 
@@ -15,7 +16,9 @@ public final class CallFailedException extends RuntimeException {
 
     private static String describe(Status status) {
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) return "no answer in time";
-        if (status.getCause() != null) return root(status.getCause());
+        if (status.getCause() != null) {
+            return TlsFailures.explain(status.getCause()).orElseGet(() -> root(status.getCause()));
+        }
         String why = status.getDescription();
         return why == null ? status.getCode().name() : why.lines().findFirst().orElse("");
     }

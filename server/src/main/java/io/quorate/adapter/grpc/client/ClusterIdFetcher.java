@@ -1,9 +1,11 @@
 package io.quorate.adapter.grpc.client;
 
 import io.grpc.ManagedChannel;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.EventLoopGroup;
+import io.quorate.adapter.grpc.transport.Sockets;
+import io.quorate.adapter.tls.TlsDialler;
+import io.quorate.adapter.tls.TlsMode;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.v1.ClusterGrpc;
 import io.quorate.v1.StatusRequest;
@@ -11,7 +13,9 @@ import io.quorate.v1.StatusResponse;
 import io.quorate.wire.Address;
 
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -33,29 +37,36 @@ public final class ClusterIdFetcher {
      * @throws IOException if none answers, with the reason for each, or the cluster has another
      *     engine
      */
-    public static long fetch(List<String> addresses, EngineKind engine) throws IOException {
-        var errors = new StringBuilder();
+    public static long fetch(TlsDialler tls, List<String> addresses, EngineKind engine)
+            throws IOException {
+        var errors = new LinkedHashMap<String, String>();
+        // A port without TLS is dialled in plain text only after it has shown that.
+        int attempts = tls.mode() == TlsMode.BOTH ? 2 : 1;
         for (String address : addresses) {
-            ManagedChannel channel =
-                    NettyChannelBuilder.forTarget(Address.parse(address).target())
-                            .usePlaintext()
-                            .build();
-            try {
-                StatusResponse member =
-                        ClusterGrpc.newBlockingStub(channel)
-                                .withDeadlineAfter(RESPONSE_SECONDS_MAX, TimeUnit.SECONDS)
-                                .status(StatusRequest.getDefaultInstance());
-                requireEngine(member.getEngine(), engine);
-                return member.getHeader().getClusterId();
-            } catch (StatusRuntimeException refused) {
-                Status status = refused.getStatus();
-                errors.append(errors.isEmpty() ? "" : "; ").append(address).append(": ");
-                errors.append(status.getCode()).append(' ').append(status.getDescription());
-            } finally {
-                channel.shutdownNow();
+            for (int attempt = 0; attempt < attempts; attempt++) {
+                try {
+                    StatusResponse member = status(tls, Address.parse(address));
+                    requireEngine(member.getEngine(), engine);
+                    return member.getHeader().getClusterId();
+                } catch (StatusRuntimeException refused) {
+                    errors.put(address, address + ": " + Sockets.describe(refused.getStatus()));
+                }
             }
         }
-        throw new IOException("no member answers (" + errors + ")");
+        throw new IOException("no member answers (" + String.join("; ", errors.values()) + ")");
+    }
+
+    private static StatusResponse status(TlsDialler tls, Address address) {
+        EventLoopGroup loop = Sockets.newLoop("join");
+        ManagedChannel channel = Sockets.channelTo(loop, address, tls, Optional.empty()).build();
+        try {
+            return ClusterGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(RESPONSE_SECONDS_MAX, TimeUnit.SECONDS)
+                    .status(StatusRequest.getDefaultInstance());
+        } finally {
+            channel.shutdownNow();
+            var _ = loop.shutdownGracefully();
+        }
     }
 
     /** The members would refuse the node, and its new directory would keep the wrong engine. */

@@ -5,10 +5,10 @@ import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.netty.channel.EventLoopGroup;
 import io.quorate.adapter.grpc.transport.Sockets;
+import io.quorate.adapter.tls.TlsDialler;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.v1.ClusterGrpc;
 import io.quorate.v1.StatusRequest;
@@ -45,6 +45,7 @@ public final class InternalClient implements AutoCloseable {
     private static final int MESSAGE_BYTES_MAX = 8 << 20;
 
     private final EventLoopGroup loop;
+    private final TlsDialler tls;
     private final Supplier<String> self;
     private final Function<String, Optional<KeyspaceLocation>> locationOf;
     private final ClientInterceptor clusterIdHeader;
@@ -59,10 +60,12 @@ public final class InternalClient implements AutoCloseable {
      */
     public InternalClient(
             EventLoopGroup loop,
+            TlsDialler tls,
             long clusterId,
             Supplier<String> self,
             Function<String, Optional<KeyspaceLocation>> locationOf) {
         this.loop = loop;
+        this.tls = tls;
         this.self = self;
         this.locationOf = locationOf;
         var headers = new Metadata();
@@ -178,14 +181,9 @@ public final class InternalClient implements AutoCloseable {
     }
 
     private ManagedChannel open(String address) {
-        return NettyChannelBuilder.forTarget(Address.parse(address).target())
+        return Sockets.channelTo(loop, Address.parse(address), tls, Optional.empty())
                 .intercept(clusterIdHeader)
-                .eventLoopGroup(loop)
-                .channelType(Sockets.client())
-                .directExecutor()
-                .disableRetry()
                 .maxInboundMessageSize(MESSAGE_BYTES_MAX)
-                .usePlaintext()
                 .build();
     }
 

@@ -1,9 +1,9 @@
 package io.quorate.adapter.grpc.peer;
 
-import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.EventLoop;
 import io.quorate.adapter.grpc.transport.Sockets;
+import io.quorate.adapter.tls.TlsDialler;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.engine.EngineStatus;
@@ -57,6 +57,7 @@ public final class GrpcPeers implements Outbox {
     private static final int LINKS_MAX = 2 * Members.MEMBERS_MAX;
 
     private final EventLoop loop;
+    private final TlsDialler tls;
     private final LocalNodeInfo self;
     private final PeerCodec codec;
     private final PeerDirectory directory;
@@ -87,6 +88,7 @@ public final class GrpcPeers implements Outbox {
      */
     public GrpcPeers(
             EventLoop loop,
+            TlsDialler tls,
             LocalNodeInfo self,
             ReplicaMailbox mailbox,
             IntSupplier clusterVersion,
@@ -96,6 +98,7 @@ public final class GrpcPeers implements Outbox {
             PeerListener listener,
             SortedMap<NodeId, String> movedTo) {
         this.loop = loop;
+        this.tls = tls;
         this.self = self;
         this.codec = codec;
         this.lostDiskGuard = lostDiskGuard;
@@ -114,20 +117,10 @@ public final class GrpcPeers implements Outbox {
         return mailbox.status().engine();
     }
 
-    /** A channel to a peer. It resolves the name again for each connection. */
-    static ManagedChannel channel(EventLoop loop, Address address) {
-        return channelTo(loop, address).build();
-    }
-
-    /** A channel to a peer that is not built yet. */
-    public static NettyChannelBuilder channelTo(EventLoop loop, Address address) {
-        var builder =
-                NettyChannelBuilder.forTarget(address.target())
-                        .eventLoopGroup(loop)
-                        .channelType(Sockets.client())
-                        .directExecutor()
-                        .disableRetry()
-                        .usePlaintext();
+    /** A channel to a peer that is not built yet. It resolves the name for each connection. */
+    public static NettyChannelBuilder channelTo(
+            EventLoop loop, TlsDialler tls, NodeId peer, Address address) {
+        var builder = Sockets.channelTo(loop, address, tls, Optional.of(peer));
         Sockets.setTcpUserTimeout(builder);
         return builder;
     }
@@ -266,7 +259,7 @@ public final class GrpcPeers implements Outbox {
                 new PeerLink(
                         peer,
                         addresses,
-                        to -> channel(loop, to),
+                        to -> channelTo(loop, tls, peer, to).build(),
                         incarnation -> matchesIncarnation(peer, incarnation),
                         loop,
                         () -> helloTo(peer),

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
+import io.grpc.ConnectivityState;
 import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
@@ -11,6 +12,8 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
 import io.netty.channel.EventLoop;
+import io.quorate.adapter.grpc.transport.RemoteEnd;
+import io.quorate.adapter.grpc.transport.Sockets;
 import io.quorate.core.Alarm;
 import io.quorate.core.NodeId;
 import io.quorate.peer.v1.Hello;
@@ -75,6 +78,10 @@ final class PeerLink {
     private long nextBytes;
     private Optional<Connection> connection = Optional.empty();
     private Optional<Stream> stream = Optional.empty();
+
+    /** The stream that will replace the current one, once the peer has welcomed it. */
+    private Optional<Stream> successor = Optional.empty();
+
     private final Map<Address, String> lastErrors = new HashMap<>();
     private boolean isClosed;
 
@@ -119,12 +126,31 @@ final class PeerLink {
         var opening = new Stream(next);
         stream = Optional.of(opening);
         ClientCalls.asyncBidiStreamingCall(opening.exchange, opening);
+        limitWait(opening);
+    }
+
+    private void limitWait(Stream opening) {
         addresses
                 .connectTimeoutMillis()
                 .ifPresent(
                         timeout ->
                                 loop.schedule(
                                         opening::endUnlessWelcome, timeout, TimeUnit.MILLISECONDS));
+    }
+
+    /**
+     * The connection takes no new calls, and will soon be cut if its certificate is no longer
+     * trusted. The link moves to a new one first: a peer takes a broken link for a dead leader.
+     */
+    private void renew(Stream old) {
+        if (isClosed || !isCurrent(old)) return;
+        var next = new Stream(connection.orElseThrow());
+        successor = Optional.of(next);
+        ClientCalls.asyncBidiStreamingCall(next.exchange, next);
+    }
+
+    private boolean isSuccessor(Stream which) {
+        return successor.isPresent() && successor.get() == which;
     }
 
     private Connection dial(Address to) {
@@ -234,17 +260,22 @@ final class PeerLink {
     }
 
     private void broken(Stream which, String why) {
+        if (isSuccessor(which)) successor = Optional.empty();
         if (!isCurrent(which)) return;
         boolean isNewError = !why.equals(lastErrors.put(which.to, why));
         if (!isClosed && isNewError) LOG.info("link to {} at {} is down: {}", peer, which.to, why);
         if (!which.isWelcome && which.to.equals(addresses.next())) addresses.onFailed();
-        stream = Optional.empty();
+        stream = successor;
+        successor = Optional.empty();
         waiting.clear();
         waitingBytes = 0;
         next = PeerFrame.newBuilder();
         nextBytes = 0;
         directory.connected(peer, false);
-        if (!isClosed) loop.schedule(this::open, RECONNECT_MILLIS, TimeUnit.MILLISECONDS);
+        if (isClosed) return;
+        stream.ifPresentOrElse(
+                this::limitWait,
+                () -> loop.schedule(this::open, RECONNECT_MILLIS, TimeUnit.MILLISECONDS));
     }
 
     /**
@@ -311,6 +342,10 @@ final class PeerLink {
         }
 
         private void welcomed(PeerWelcome welcome) {
+            if (isSuccessor(this)) {
+                stream = successor; // The peer has ended the old one.
+                successor = Optional.empty();
+            }
             if (!isCurrent(this)) return;
             if (!matchesIncarnation.test(welcome.getIncarnation())) {
                 end("the node there has another data directory than " + peer);
@@ -322,9 +357,21 @@ final class PeerLink {
             directory.announced(peer, welcome.getClientAddress(), welcome.getIncarnation());
             directory.connected(peer, true);
             lostDiskGuard.accepted(System.nanoTime(), peer);
-            directory.probes().opened(peer, PeerLink.this);
-            LOG.info("link to {} at {} is up: version={}", peer, to, welcome.getVersion());
+            directory.probes().opened(peer, PeerLink.this, welcome.getDatagramKey());
+            boolean isEncrypted = RemoteEnd.isEncrypted(exchange);
+            LOG.info(
+                    "link to {} at {} is up: version={}{}",
+                    peer,
+                    to,
+                    welcome.getVersion(),
+                    isEncrypted ? " tls=on" : "");
             ping();
+            if (!isEncrypted) return;
+            connection
+                    .orElseThrow()
+                    .channel()
+                    .notifyWhenStateChanged(
+                            ConnectivityState.READY, () -> onLoop(() -> renew(this)));
         }
 
         /**
@@ -358,7 +405,7 @@ final class PeerLink {
                             lostDiskGuard.removed(peer);
                             onRemoved.accept(Map.of());
                         }
-                        broken(this, status.getCode() + " " + why);
+                        broken(this, Sockets.describe(status));
                     });
         }
 

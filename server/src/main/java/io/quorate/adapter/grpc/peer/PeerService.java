@@ -27,8 +27,8 @@ import java.util.TreeSet;
 
 /**
  * Receives what peers send to this node. A stream begins with a hello. The node refuses one from
- * another cluster, or from a member that was removed or lost its disk. A malformed message ends its
- * stream.
+ * another cluster, from another node than its certificate names, or from a member that was removed
+ * or lost its disk. A malformed message ends its stream.
  */
 public final class PeerService extends PeerGrpc.PeerImplBase {
 
@@ -78,6 +78,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
     private final class Inbound implements StreamObserver<PeerFrame> {
 
         private final ServerCallStreamObserver<PeerWelcome> responses;
+        private final Optional<String> certified = NodeCertificateCheck.certifiedNode();
         private Optional<NodeId> from = Optional.empty();
         private boolean isClosed;
 
@@ -127,6 +128,13 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
                 return;
             }
             Hello hello = frame.getHello();
+            if (certified.isPresent() && !certified.get().equals(hello.getFrom())) {
+                String why =
+                        "the certificate names " + certified.get() + ", and the hello does not";
+                logRefusal(hello.getFrom(), why);
+                refuse(Status.PERMISSION_DENIED.withDescription(why));
+                return;
+            }
             Optional<String> reason = handshake.whyNotWelcome(hello);
             if (reason.isPresent()) {
                 logRefusal(hello.getFrom(), reason.get());
@@ -149,7 +157,10 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
                     new ReplicaInput.PeerConnected(peer, hello.getIncarnation(), clusterVersion));
             Inbound before = open.put(peer, this);
             if (before != null) before.replace();
-            responses.onNext(handshake.welcome());
+            directory.probes().revokeKey(peer);
+            PeerWelcome.Builder welcome = handshake.welcome().toBuilder();
+            if (certified.isPresent()) welcome.setDatagramKey(directory.probes().issueKey(peer));
+            responses.onNext(welcome.build());
         }
 
         /** Ends the stream because the same peer has opened a newer one. The peer is not gone. */
@@ -168,6 +179,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
             if (isClosed) return;
             isClosed = true;
             if (from.isPresent() && open.remove(from.get(), this)) {
+                directory.probes().revokeKey(from.get());
                 mailboxes.postAll(new ReplicaInput.PeerClosed(from.get()));
             }
         }

@@ -2,6 +2,8 @@ package io.quorate.adapter.grpc.peer;
 
 import com.google.protobuf.ByteString;
 
+import io.quorate.adapter.grpc.transport.Payloads;
+import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.swim.MemberLiveness;
 import io.quorate.peer.v1.PeerFrame;
@@ -29,8 +31,17 @@ public final class ProbeLinks {
         /** The link to a node is open. */
         void linked(NodeId peer);
 
-        /** A message has come on a link. */
-        void received(ByteBuffer message);
+        /** A message has come on the link of a node. */
+        void received(NodeId from, ByteBuffer message);
+
+        /** Draws the key for the datagrams of a node whose link has come by TLS. */
+        Bytes issueKey(NodeId sender);
+
+        /** The link of a node has ended, and its key with it. */
+        void revokeKey(NodeId sender);
+
+        /** The key for datagrams to a node from now on; empty if there is none. */
+        void useKey(NodeId receiver, Bytes key);
 
         /** Its verdict on a node. */
         MemberLiveness on(NodeId peer);
@@ -54,20 +65,31 @@ public final class ProbeLinks {
         peers.stream().filter(open::containsKey).forEach(prober.get()::linked);
     }
 
-    void opened(NodeId peer, PeerLink link) {
+    void opened(NodeId peer, PeerLink link, ByteString key) {
         open.put(peer, link);
+        prober.ifPresent(detector -> detector.useKey(peer, Payloads.fromWire(key)));
         prober.ifPresent(detector -> detector.linked(peer));
     }
 
     void closed(NodeId peer) {
         open.remove(peer);
         lastReceivedNanos.remove(peer);
+        prober.ifPresent(detector -> detector.useKey(peer, Bytes.EMPTY));
+    }
+
+    ByteString issueKey(NodeId sender) {
+        return Payloads.toWire(
+                prober.map(detector -> detector.issueKey(sender)).orElse(Bytes.EMPTY));
+    }
+
+    void revokeKey(NodeId sender) {
+        prober.ifPresent(detector -> detector.revokeKey(sender));
     }
 
     void received(NodeId from, PeerFrame frame) {
         ByteString probe = frame.getProbe();
         if (!probe.isEmpty()) {
-            prober.ifPresent(detector -> detector.received(probe.asReadOnlyByteBuffer()));
+            prober.ifPresent(detector -> detector.received(from, probe.asReadOnlyByteBuffer()));
         } else if (open.containsKey(from)) {
             lastReceivedNanos.put(from, System.nanoTime());
         }

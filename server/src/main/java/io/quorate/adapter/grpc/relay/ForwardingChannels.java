@@ -7,6 +7,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.quorate.adapter.grpc.peer.GrpcPeers;
 import io.quorate.adapter.grpc.transport.KeepAlive;
+import io.quorate.adapter.tls.TlsDialler;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Member;
 import io.quorate.wire.Address;
@@ -49,12 +50,14 @@ public final class ForwardingChannels {
     private final EventLoop loop;
 
     private final ByteBufAllocator buffers;
+    private final TlsDialler tls;
     private final Map<NodeId, CachedChannel> open = new TreeMap<>();
 
     /**
      * @param buffers for responses on their way to clients
      */
-    public ForwardingChannels(EventLoop loop, ByteBufAllocator buffers) {
+    public ForwardingChannels(EventLoop loop, ByteBufAllocator buffers, TlsDialler tls) {
+        this.tls = tls;
         this.loop = loop;
 
         this.buffers = buffers;
@@ -76,7 +79,7 @@ public final class ForwardingChannels {
 
     private CachedChannel open(Member to) {
         ManagedChannel channel =
-                GrpcPeers.channelTo(loop, Address.parse(to.address()))
+                GrpcPeers.channelTo(loop, tls, to.id(), Address.parse(to.address()))
                         .withOption(ChannelOption.ALLOCATOR, buffers)
                         .idleTimeout(IDLE_SECONDS_MAX, TimeUnit.SECONDS)
                         .keepAliveTime(SILENCE_SECONDS_MAX, TimeUnit.SECONDS)

@@ -13,25 +13,36 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
  * Tracks and limits the connections of one listener. Each costs a file descriptor, and the store
- * must always find a free one. A connection beyond the limit is closed at once. Owned by the loop,
- * but any thread may read the counts.
+ * must always find a free one. A connection beyond the limit takes the place of one that has not
+ * finished its handshake, or is closed at once. Owned by the loop, but any thread may read the
+ * counts.
  */
 public final class ConnectionTracker extends ChannelInboundHandlerAdapter {
 
     private volatile int connectionsMax;
     private final Consumer<ChannelPipeline> prepare;
+    private final BooleanSupplier evict;
     private final Set<Channel> open = new LinkedHashSet<>();
     private volatile int count;
     private volatile long refused;
 
+    /** For a port without handshakes. */
+    public ConnectionTracker(int connectionsMax, Consumer<ChannelPipeline> prepare) {
+        this(connectionsMax, prepare, () -> false);
+    }
+
     /**
      * @param prepare adds this node's own handlers to a new connection
+     * @param evict closes a connection for a newer one, and returns whether it has found one
      */
-    public ConnectionTracker(int connectionsMax, Consumer<ChannelPipeline> prepare) {
+    public ConnectionTracker(
+            int connectionsMax, Consumer<ChannelPipeline> prepare, BooleanSupplier evict) {
+        this.evict = evict;
         this.connectionsMax = connectionsMax;
         this.prepare = prepare;
     }
@@ -70,7 +81,7 @@ public final class ConnectionTracker extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext context, Object accepted) {
         if (!(accepted instanceof Channel connection)) {
             context.fireChannelRead(accepted);
-        } else if (open.size() >= connectionsMax) {
+        } else if (open.size() >= connectionsMax && !evict.getAsBoolean()) {
             refused = refused + 1;
             connection.unsafe().closeForcibly();
         } else {

@@ -1,14 +1,27 @@
 package io.quorate.adapter.grpc.transport;
 
+import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.Channel;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
+import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.quorate.adapter.tls.TlsDialler;
+import io.quorate.adapter.tls.TlsFailures;
+import io.quorate.adapter.tls.TlsMode;
+import io.quorate.core.NodeId;
+import io.quorate.wire.Address;
+
+import java.util.Optional;
 
 /**
  * Uses epoll's sockets where they are available, and NIO's otherwise. They must be of the same kind
@@ -21,6 +34,14 @@ public final class Sockets {
 
     private Sockets() {}
 
+    /** An event loop for such sockets, whose thread does not keep the process alive. */
+    public static EventLoopGroup newLoop(String threadName) {
+        return new MultiThreadIoEventLoopGroup(
+                1,
+                new DefaultThreadFactory(threadName, true),
+                Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+    }
+
     /** A listening socket. */
     public static ServerChannel server(ConnectionTracker connections) {
         ServerChannel listening =
@@ -31,6 +52,39 @@ public final class Sockets {
 
     public static Class<? extends Channel> client() {
         return Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class;
+    }
+
+    /**
+     * A channel to a node that is not built yet. Each of its connections takes the certificates of
+     * its time.
+     *
+     * @param node whom a certificate there must name; if empty, any node of this cluster
+     */
+    public static NettyChannelBuilder channelTo(
+            EventLoopGroup loop, Address address, TlsDialler tls, Optional<NodeId> node) {
+        var builder =
+                NettyChannelBuilder.forTarget(address.target())
+                        .eventLoopGroup(loop)
+                        .directExecutor()
+                        .disableRetry()
+                        .usePlaintext();
+        if (tls.mode() == TlsMode.OFF) return builder.channelType(client());
+        return builder.channelFactory(
+                () -> {
+                    Channel socket =
+                            Epoll.isAvailable() ? new EpollSocketChannel() : new NioSocketChannel();
+                    socket.pipeline().addLast(tls.newHandler(node), new GreetingGate());
+                    return socket;
+                });
+    }
+
+    /** The status of a failed call, with what TLS has to say about it. */
+    public static String describe(Status status) {
+        return status.getCode()
+                + " "
+                + TlsFailures.explain(status.getCause())
+                        .map(why -> "TLS: " + why)
+                        .orElse(status.getDescription());
     }
 
     /** Makes a connection notice that its other end has vanished. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.netty.channel.EventLoop;
 import io.quorate.adapter.grpc.PeerCodecs;
 import io.quorate.adapter.grpc.transport.TestEventLoop;
+import io.quorate.adapter.tls.TlsDialler;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Members;
 import io.quorate.replica.api.ReplicaInput;
@@ -50,6 +51,7 @@ class GrpcPeersTest {
         var peers =
                 new GrpcPeers(
                         loop,
+                        TlsDialler.PLAIN,
                         self,
                         new Deaf(),
                         () -> 2,

@@ -7,6 +7,7 @@ import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.quorate.adapter.grpc.transport.TestEventLoop;
+import io.quorate.adapter.tls.TlsDialler;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Members;
 import io.quorate.peer.v1.Hello;
@@ -78,7 +79,10 @@ final class LivePeerLinkTest {
                 new PeerLink(
                         new NodeId("n2"),
                         places,
-                        to -> GrpcPeers.channel(loop.loop, to),
+                        to ->
+                                GrpcPeers.channelTo(
+                                                loop.loop, TlsDialler.PLAIN, new NodeId("n2"), to)
+                                        .build(),
                         _ -> true,
                         loop.loop,
                         Hello::getDefaultInstance,

@@ -7,6 +7,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.util.MutableHandlerRegistry;
 import io.quorate.adapter.grpc.PeerCodecs;
 import io.quorate.adapter.grpc.transport.TestEventLoop;
+import io.quorate.adapter.tls.TlsDialler;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.engine.EngineStatus;
@@ -76,6 +77,7 @@ final class PeerDiscoveryTest {
             peers =
                     new GrpcPeers(
                             loop.loop,
+                            TlsDialler.PLAIN,
                             new LocalNodeInfo(7, id, 11, "", address, "", "raft", ""),
                             this,
                             () -> ClusterVersion.NEWEST,

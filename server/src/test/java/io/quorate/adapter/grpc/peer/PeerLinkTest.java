@@ -12,6 +12,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.nio.NioIoHandler;
+import io.quorate.adapter.tls.TlsDialler;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Members;
 import io.quorate.peer.v1.Hello;
@@ -71,7 +72,10 @@ class PeerLinkTest {
                     new PeerLink(
                             new NodeId("n2"),
                             places,
-                            to -> GrpcPeers.channel(loop, to),
+                            to ->
+                                    GrpcPeers.channelTo(
+                                                    loop, TlsDialler.PLAIN, new NodeId("n2"), to)
+                                            .build(),
                             _ -> true,
                             loop,
                             Hello::getDefaultInstance,

@@ -10,6 +10,7 @@ import io.grpc.stub.StreamObserver;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.quorate.adapter.grpc.PeerCodecs;
 import io.quorate.adapter.grpc.transport.FakeCall;
+import io.quorate.adapter.tls.TlsDialler;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.engine.EngineStatus;
@@ -79,6 +80,7 @@ final class PeerServiceTest {
                         Members.NONE);
         return new GrpcPeers(
                 new EmbeddedChannel().eventLoop(),
+                TlsDialler.PLAIN,
                 new LocalNodeInfo(7, self, incarnation, "h:1", "", "", "raft", ""),
                 new Known(new ReplicaStatus(status, 0, 0, 0, HistoryStatus.WHOLE, NONE)),
                 () -> ClusterVersion.NEWEST,

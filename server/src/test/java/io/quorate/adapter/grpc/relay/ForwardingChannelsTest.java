@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.quorate.adapter.grpc.transport.TestEventLoop;
+import io.quorate.adapter.tls.TlsDialler;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Member;
 
@@ -21,7 +22,7 @@ final class ForwardingChannelsTest {
     private final TestEventLoop loop = new TestEventLoop();
 
     private final ForwardingChannels line =
-            new ForwardingChannels(loop.loop, UnpooledByteBufAllocator.DEFAULT);
+            new ForwardingChannels(loop.loop, UnpooledByteBufAllocator.DEFAULT, TlsDialler.PLAIN);
 
     @AfterEach
     void stop() {

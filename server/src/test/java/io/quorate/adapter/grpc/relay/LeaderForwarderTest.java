@@ -19,6 +19,7 @@ import io.quorate.adapter.grpc.peer.PeerDirectory;
 import io.quorate.adapter.grpc.transport.ConnectionTracker;
 import io.quorate.adapter.grpc.transport.Sockets;
 import io.quorate.adapter.grpc.transport.TestEventLoop;
+import io.quorate.adapter.tls.TlsDialler;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Member;
 import io.quorate.v1.ErrorReason;
@@ -68,7 +69,7 @@ final class LeaderForwarderTest {
                         OptionalLong.empty(),
                         Member.Suffrage.VOTER,
                         Member.Suffrage.VOTER);
-        line = new ForwardingChannels(loop.loop, memory.buffers());
+        line = new ForwardingChannels(loop.loop, memory.buffers(), TlsDialler.PLAIN);
         var failures = new GrpcErrors(new PeerDirectory());
         forwarding = new LeaderForwarder(loop.loop, line, () -> Optional.of(member), failures, 1);
         follower =

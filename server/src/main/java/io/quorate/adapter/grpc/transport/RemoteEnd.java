@@ -1,0 +1,61 @@
+package io.quorate.adapter.grpc.transport;
+
+import io.grpc.Attributes;
+import io.grpc.ClientCall;
+import io.grpc.Grpc;
+import io.grpc.ServerCall;
+import io.quorate.adapter.tls.Identity;
+import io.quorate.adapter.tls.Negotiated;
+
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.Optional;
+
+/**
+ * What is known of the other end of a call's connection.
+ *
+ * @param address the wildcard address if the call has come by no socket
+ * @param node from a verified certificate: {@code quorate://CLUSTER-NAME/node/ID}. The node need
+ *     not be a member
+ * @param user from a verified certificate: {@code quorate://CLUSTER-NAME/user/NAME}, or its common
+ *     name with {@code --cert-names cn}; never present for a node's certificate
+ * @param fingerprint the SHA-256 of the certificate, in lower-case hex
+ */
+public record RemoteEnd(
+        InetSocketAddress address,
+        boolean isEncrypted,
+        Optional<String> node,
+        Optional<String> user,
+        Optional<String> fingerprint) {
+
+    static final Attributes.Key<RemoteEnd> KEY = Attributes.Key.create("quorate-remote-end");
+
+    /** Cheap enough for each call. */
+    public static RemoteEnd of(ServerCall<?, ?> call) {
+        RemoteEnd known = call.getAttributes().get(KEY);
+        if (known != null) return known;
+        SocketAddress address = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+        return plain(address instanceof InetSocketAddress ip ? ip : new InetSocketAddress(0));
+    }
+
+    /** Whether a call that this node has made goes over TLS. */
+    public static boolean isEncrypted(ClientCall<?, ?> call) {
+        RemoteEnd known = call.getAttributes().get(KEY);
+        return known != null && known.isEncrypted();
+    }
+
+    /** The other end of a connection without TLS. */
+    public static RemoteEnd plain(InetSocketAddress address) {
+        return new RemoteEnd(address, false, Optional.empty(), Optional.empty(), Optional.empty());
+    }
+
+    static RemoteEnd of(InetSocketAddress address, Negotiated connection) {
+        Optional<Identity> identity = connection.identity();
+        return new RemoteEnd(
+                address,
+                connection.isEncrypted(),
+                identity.flatMap(Identity::node),
+                identity.flatMap(Identity::user),
+                identity.map(Identity::fingerprint));
+    }
+}

@@ -1,0 +1,89 @@
+package io.quorate.adapter.tls;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * The files of a directory of certificates, as they were at one moment.
+ *
+ * @param ca empty for a port that verifies nobody
+ * @param clientCa empty if {@code ca} signs the users too
+ */
+record CertificateFiles(
+        PemFile certificate, PemFile key, Optional<PemFile> ca, Optional<PemFile> clientCa) {
+
+    /** How often to begin again if the directory is replaced while it is read. */
+    private static final int ATTEMPTS_MAX = 10;
+
+    /** Reads files. */
+    interface Source {
+        CertificateFiles read() throws CertificateFileException;
+    }
+
+    private interface Reader {
+        CertificateFiles read(Path resolved) throws CertificateFileException;
+    }
+
+    /** A node's certificate, its key, and the CAs. */
+    static Source ofNode(Path directory, Optional<Path> clientCa) {
+        return resolving(
+                directory,
+                resolved ->
+                        new CertificateFiles(
+                                file(directory, resolved, "tls.crt"),
+                                file(directory, resolved, "tls.key"),
+                                Optional.of(file(directory, resolved, "ca.crt")),
+                                clientCa.isEmpty()
+                                        ? Optional.empty()
+                                        : Optional.of(
+                                                PemFile.read(clientCa.get(), clientCa.get()))));
+    }
+
+    /** A certificate and its key. */
+    static Source ofServer(Path directory) {
+        return resolving(
+                directory,
+                resolved ->
+                        new CertificateFiles(
+                                file(directory, resolved, "tls.crt"),
+                                file(directory, resolved, "tls.key"),
+                                Optional.empty(),
+                                Optional.empty()));
+    }
+
+    private static Source resolving(Path directory, Reader reader) {
+        return () -> {
+            for (int attempt = 1; ; attempt++) {
+                Path resolved = resolve(directory);
+                try {
+                    return reader.read(resolved);
+                } catch (CertificateFileException failed) {
+                    if (attempt == ATTEMPTS_MAX || resolved.equals(resolve(directory)))
+                        throw failed;
+                }
+            }
+        };
+    }
+
+    /**
+     * Kubernetes writes new files to a new directory, points the link {@code ..data} to it, and
+     * deletes the old one. Others do the same with a link to the whole directory.
+     */
+    private static Path resolve(Path directory) {
+        Path data = directory.resolve("..data");
+        try {
+            return Files.isSymbolicLink(data)
+                    ? directory.resolve(Files.readSymbolicLink(data))
+                    : directory.toRealPath();
+        } catch (IOException _) {
+            return directory; // Reading its first file tells the cause.
+        }
+    }
+
+    private static PemFile file(Path directory, Path resolved, String name)
+            throws CertificateFileException {
+        return PemFile.read(directory.resolve(name), resolved.resolve(name));
+    }
+}

@@ -1,0 +1,75 @@
+package io.quorate.adapter.tls;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.Optional;
+
+/**
+ * The current content of one directory of certificates. Files that cannot be used leave the old
+ * ones in use. Safe to share between threads.
+ */
+final class CertificateStore {
+
+    private static final Logger LOG = LoggerFactory.getLogger(CertificateStore.class);
+
+    /** What the owner demands of a certificate, beyond that it is valid. */
+    interface Check {
+        void require(TlsContext next, Optional<TlsContext> before) throws CertificateFileException;
+    }
+
+    private record Failure(Optional<CertificateFiles> files, String message) {}
+
+    private final CertificateFiles.Source source;
+    private final Check check;
+    private volatile TlsContext current;
+    private volatile Optional<Failure> failure = Optional.empty();
+    private volatile long failures;
+
+    CertificateStore(CertificateFiles.Source source, Check check) throws CertificateFileException {
+        this.source = source;
+        this.check = check;
+        this.current = TlsContext.load(source.read());
+        check.require(current, Optional.empty());
+    }
+
+    TlsContext current() {
+        return current;
+    }
+
+    /** How many different sets of files were refused. */
+    long failures() {
+        return failures;
+    }
+
+    /** Whether the files on the disk are refused. */
+    boolean isFailing() {
+        return failure.isPresent();
+    }
+
+    /** Takes the files if they have changed. Refused ones are tried again: time may cure them. */
+    synchronized void reload() {
+        Optional<CertificateFiles> read = Optional.empty();
+        try {
+            read = Optional.of(source.read());
+            if (!read.get().equals(current.files())) take(TlsContext.load(read.get()));
+            failure = Optional.empty();
+        } catch (CertificateFileException refused) {
+            var now = Optional.of(new Failure(read, refused.getMessage()));
+            if (now.equals(failure)) return;
+            failure = now;
+            failures = failures + 1;
+            LOG.warn("the old certificates stay in use: {}", refused.getMessage());
+        }
+    }
+
+    private void take(TlsContext next) throws CertificateFileException {
+        check.require(next, Optional.of(current));
+        current = next;
+        LOG.info(
+                "certificates reloaded: file={} expires={} sha256={}",
+                next.files().certificate().path(),
+                next.certificate().getNotAfter().toInstant(),
+                CertificateNames.fingerprint(next.certificate()));
+    }
+}

@@ -1,0 +1,36 @@
+package io.quorate.adapter.tls;
+
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+
+import javax.net.ssl.X509TrustManager;
+
+/** Verifies the other end of a connection. The CAs of users cannot make a node, nor the reverse. */
+record ChainVerifier(TrustedCas nodes, TrustedCas users) implements X509TrustManager {
+
+    void verify(List<X509Certificate> chain, TrustedCas.Usage usage) throws CertificateException {
+        (CertificateNames.isOfNode(chain.getFirst()) ? nodes : users).verify(chain, usage);
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String keyExchange)
+            throws CertificateException {
+        verify(List.of(chain), TrustedCas.Usage.CLIENT);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String keyExchange)
+            throws CertificateException {
+        verify(List.of(chain), TrustedCas.Usage.SERVER);
+    }
+
+    /**
+     * A client that is told the CAs withholds a certificate of another one, and would pass for a
+     * client without any. This way it learns that its certificate is refused.
+     */
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+        return new X509Certificate[0];
+    }
+}

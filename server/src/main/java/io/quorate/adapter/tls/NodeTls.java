@@ -1,0 +1,162 @@
+package io.quorate.adapter.tls;
+
+import io.netty.util.concurrent.DefaultEventExecutor;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.EventExecutor;
+import io.quorate.core.NodeId;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * The TLS of one node: its certificates, its three ports, and its ways to dial. Without a directory
+ * it starts no thread. Safe to share between threads.
+ */
+public final class NodeTls implements AutoCloseable {
+
+    private static final long RELOAD_SECONDS = 10;
+
+    /**
+     * Whom the certificate must name.
+     *
+     * @param cluster the cluster's name
+     * @param clientHost the host that clients are told to dial
+     */
+    public record Owner(String cluster, NodeId node, String clientHost) {}
+
+    /** The files that hold certificates. */
+    public enum FileKind {
+        CERTIFICATE,
+        CA,
+        CLIENT_CA,
+        HTTP_CERTIFICATE
+    }
+
+    private final Optional<CertificateStore> own;
+    private final Optional<CertificateStore> ofHttp;
+    private final List<CertificateStore> stores = new ArrayList<>();
+    private final VerifiedConnections verified;
+    private final List<Handshaker> handshakers = new ArrayList<>();
+    private final Map<Port, TlsPort> ports = new EnumMap<>(Port.class);
+    private final TlsDialler toPeers;
+    private final TlsDialler toClientPorts;
+    private final EventExecutor reloader =
+            new DefaultEventExecutor(new DefaultThreadFactory("tls-reload", true));
+
+    /** Reads the certificates, and from then on looks for new ones every 10 seconds. */
+    public static NodeTls open(TlsSettings settings, Owner owner) throws CertificateFileException {
+        var tls = new NodeTls(settings, owner, PendingHandshakes.TIMEOUT);
+        if (tls.stores.isEmpty()) return tls;
+        tls.handshakers.stream().findFirst().ifPresent(Handshaker::warmUp);
+        // A periodic task that throws never runs again. One that is executed is logged.
+        Runnable reload = () -> tls.reloader.execute(tls::reload);
+        var _ =
+                tls.reloader.scheduleWithFixedDelay(
+                        reload, RELOAD_SECONDS, RELOAD_SECONDS, TimeUnit.SECONDS);
+        return tls;
+    }
+
+    NodeTls(TlsSettings settings, Owner owner, Duration handshakeTimeout)
+            throws CertificateFileException {
+        var names = new CertificateNames(owner.cluster(), settings.certNames());
+        Optional<String> host =
+                Optional.of(owner.clientHost()).filter(_ -> settings.client() != TlsMode.OFF);
+        verified = new VerifiedConnections(names);
+        own =
+                store(
+                        settings.directory()
+                                .map(dir -> CertificateFiles.ofNode(dir, settings.clientCa())),
+                        new OwnCertificateCheck(names, owner.node(), host));
+        ofHttp = store(settings.httpDirectory().map(CertificateFiles::ofServer), (_, _) -> {});
+        Optional<CertificateStore> forHttp = ofHttp.or(() -> own);
+        for (Port port : Port.values()) {
+            TlsMode mode = settings.mode(port);
+            var handshaker = handshaker(port.word(), mode, port == Port.HTTP ? forHttp : own);
+            ports.put(
+                    port,
+                    new TlsPort(port, mode, settings.clientCerts(), handshaker, handshakeTimeout));
+        }
+        toPeers = new TlsDialler(settings.peer(), handshaker("link", settings.peer(), own));
+        toClientPorts =
+                new TlsDialler(settings.client(), handshaker("dial", settings.client(), own));
+    }
+
+    private Optional<CertificateStore> store(
+            Optional<CertificateFiles.Source> source, CertificateStore.Check check)
+            throws CertificateFileException {
+        if (source.isEmpty()) return Optional.empty();
+        stores.add(new CertificateStore(source.get(), check));
+        return Optional.of(stores.getLast());
+    }
+
+    private Optional<Handshaker> handshaker(
+            String name, TlsMode mode, Optional<CertificateStore> store) {
+        if (mode == TlsMode.OFF) return Optional.empty();
+        handshakers.add(new Handshaker("tls-" + name, store.orElseThrow(), verified));
+        return Optional.of(handshakers.getLast());
+    }
+
+    public TlsPort port(Port port) {
+        return ports.get(port);
+    }
+
+    /** Dials the peer ports of other members. */
+    public TlsDialler toPeers() {
+        return toPeers;
+    }
+
+    /** Dials the client ports of members, this node's too. */
+    public TlsDialler toClientPorts() {
+        return toClientPorts;
+    }
+
+    /** Takes new files, and closes the connections that are no longer trusted. Blocks. */
+    public synchronized void reload() {
+        stores.forEach(CertificateStore::reload);
+        own.map(CertificateStore::current).ifPresent(verified::verifyAll);
+    }
+
+    /** When the first certificate in a file expires; empty if this node has no such file. */
+    public Optional<Instant> expiry(FileKind kind) {
+        return switch (kind) {
+            case CERTIFICATE -> expiry(own, files -> Optional.of(files.certificate()));
+            case CA -> expiry(own, CertificateFiles::ca);
+            case CLIENT_CA -> expiry(own, CertificateFiles::clientCa);
+            case HTTP_CERTIFICATE -> expiry(ofHttp, files -> Optional.of(files.certificate()));
+        };
+    }
+
+    private static Optional<Instant> expiry(
+            Optional<CertificateStore> store, Function<CertificateFiles, Optional<PemFile>> which) {
+        return store.map(CertificateStore::current)
+                .flatMap(
+                        now ->
+                                which.apply(now.files())
+                                        .map(file -> now.expiries().get(file.path())));
+    }
+
+    /** How often new files were refused. */
+    public long reloadFailures() {
+        return stores.stream().mapToLong(CertificateStore::failures).sum();
+    }
+
+    /** Whether the files on the disk are refused, so that this node could not start again. */
+    public boolean isReloadFailing() {
+        return stores.stream().anyMatch(CertificateStore::isFailing);
+    }
+
+    @Override
+    public void close() {
+        if (!stores.isEmpty()) {
+            var _ = reloader.shutdownGracefully(0, RELOAD_SECONDS, TimeUnit.SECONDS);
+        }
+        handshakers.forEach(Handshaker::close);
+    }
+}

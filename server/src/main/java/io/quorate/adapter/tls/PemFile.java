@@ -1,0 +1,109 @@
+package io.quorate.adapter.tls;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * The content of a PEM file (RFC 7468). Text between its blocks is ignored.
+ *
+ * @param path the name by which the operator knows the file
+ */
+record PemFile(Path path, String text) {
+
+    /** Several times a bundle of all public CAs. */
+    private static final int BYTES_MAX = 1 << 20;
+
+    private static final String BEGIN = "-----BEGIN ";
+    private static final Pattern BLOCK =
+            Pattern.compile(BEGIN + "([A-Z0-9 ]+)-----(.*?)-----END \\1-----", Pattern.DOTALL);
+
+    /** What stands between a BEGIN line and its END line. */
+    record Block(String label, String body) {
+
+        /** Throws {@link IllegalArgumentException} unless the body is base64. */
+        byte[] bytes() {
+            return Base64.getDecoder().decode(body.replaceAll("\\s", ""));
+        }
+
+        @Override
+        public String toString() {
+            return label;
+        }
+    }
+
+    /** Reads the file that the operator knows as {@code path} from {@code source}. */
+    static PemFile read(Path path, Path source) throws CertificateFileException {
+        String problem;
+        try {
+            var file = Files.readAttributes(source, BasicFileAttributes.class);
+            if (file.isRegularFile() && file.size() <= BYTES_MAX) {
+                return new PemFile(path, Files.readString(source, ISO_8859_1));
+            }
+            problem = file.isRegularFile() ? "is larger than 1 MiB" : "is not a regular file";
+        } catch (NoSuchFileException _) {
+            problem = "does not exist";
+        } catch (AccessDeniedException _) {
+            problem = "cannot be read: permission denied";
+        } catch (IOException failed) {
+            problem = "cannot be read: " + failed.getMessage();
+        }
+        throw new CertificateFileException(path, problem);
+    }
+
+    /** A file that is still being written must not pass for one with fewer blocks. */
+    List<Block> blocks() throws CertificateFileException {
+        List<Block> blocks =
+                BLOCK.matcher(text)
+                        .results()
+                        .map(at -> new Block(at.group(1), at.group(2)))
+                        .toList();
+        if (text.split(BEGIN, -1).length - 1 > blocks.size()) {
+            throw problem("is cut off: a BEGIN line has no END line");
+        }
+        return blocks;
+    }
+
+    /** Its certificates in their order; at least one. */
+    List<X509Certificate> certificates() throws CertificateFileException {
+        List<X509Certificate> all = new ArrayList<>();
+        for (Block block : blocks()) {
+            if (!block.label().equals("CERTIFICATE")) continue;
+            try {
+                var der = new ByteArrayInputStream(block.bytes());
+                all.add(
+                        (X509Certificate)
+                                CertificateFactory.getInstance("X.509").generateCertificate(der));
+            } catch (CertificateException | IllegalArgumentException malformed) {
+                throw problem(
+                        "certificate %d is malformed: %s"
+                                .formatted(all.size() + 1, malformed.getMessage()));
+            }
+        }
+        if (all.isEmpty()) throw problem("holds no certificate in PEM format");
+        return all;
+    }
+
+    CertificateFileException problem(String cause) {
+        return new CertificateFileException(path, cause);
+    }
+
+    /** The text may be a secret. */
+    @Override
+    public String toString() {
+        return path.toString();
+    }
+}

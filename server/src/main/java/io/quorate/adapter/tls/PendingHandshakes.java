@@ -1,0 +1,111 @@
+package io.quorate.adapter.tls;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The connections of a port that have not finished their handshake. Anybody can open them, so their
+ * time and their bytes are limited, and they give way to newer ones. Owned by the port's loop.
+ */
+final class PendingHandshakes {
+
+    static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    /**
+     * How much all of them may have sent. Bytes pile up while a handshake waits for its thread. An
+     * ordinary one has 2 to 5 KiB.
+     */
+    static final long BYTES_MAX = 32 << 20;
+
+    /** Each takes some 20 KiB of the heap, and their thread ends no more within the timeout. */
+    private static final int COUNT_MAX = 4_096;
+
+    private final TlsFailures failures;
+    private final Duration timeout;
+    private final SequencedSet<Entry> oldestFirst = new LinkedHashSet<>();
+    private long bytes;
+
+    PendingHandshakes(TlsFailures failures, Duration timeout) {
+        this.failures = failures;
+        this.timeout = timeout;
+    }
+
+    /** Closes the oldest one. Returns whether there was one. */
+    boolean evictOldest() {
+        if (oldestFirst.isEmpty()) return false;
+        oldestFirst.getFirst().fail(HandshakeFailure.EVICTED, "a newer one needs its place");
+        return true;
+    }
+
+    /** The handler of one connection. It stands before TLS, so its close waits for nothing. */
+    final class Entry extends ChannelInboundHandlerAdapter {
+
+        private ChannelHandlerContext context;
+        private Optional<Future<?>> timer = Optional.empty();
+        private long received;
+        private boolean hasFailed;
+
+        @Override
+        public void channelActive(ChannelHandlerContext active) {
+            context = active;
+            if (oldestFirst.size() == COUNT_MAX) evictOldest();
+            oldestFirst.add(this);
+            Runnable late = () -> fail(HandshakeFailure.TIMEOUT, "no handshake in time");
+            timer =
+                    Optional.of(
+                            active.executor()
+                                    .schedule(late, timeout.toNanos(), TimeUnit.NANOSECONDS));
+            active.channel().closeFuture().addListener(_ -> forget());
+            active.fireChannelActive();
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext reading, Object message) {
+            if (message instanceof ByteBuf read && oldestFirst.contains(this)) {
+                received += read.readableBytes();
+                bytes += read.readableBytes();
+            }
+            reading.fireChannelRead(message);
+            while (bytes > BYTES_MAX) {
+                Collections.max(oldestFirst, Comparator.comparingLong(entry -> entry.received))
+                        .fail(
+                                HandshakeFailure.EVICTED,
+                                "it has sent too much before its handshake");
+            }
+        }
+
+        /** The connection may stay. */
+        void finish() {
+            if (forget()) context.pipeline().remove(this);
+        }
+
+        private void fail(HandshakeFailure reason, String why) {
+            if (!forget()) return;
+            hasFailed = true;
+            failures.add(reason, context.channel(), why);
+            var _ = context.close();
+        }
+
+        private boolean forget() {
+            if (!oldestFirst.remove(this)) return false;
+            bytes -= received;
+            timer.ifPresent(running -> running.cancel(false));
+            return true;
+        }
+
+        /** Whether this class has closed the connection, and counted that. */
+        boolean hasFailed() {
+            return hasFailed;
+        }
+    }
+}

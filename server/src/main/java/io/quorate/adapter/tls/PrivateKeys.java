@@ -1,0 +1,90 @@
+package io.quorate.adapter.tls;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.Signature;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.Arrays;
+import java.util.Map;
+
+/** Reads a private key in the formats PKCS#8, PKCS#1 and SEC1. No message quotes the key. */
+final class PrivateKeys {
+
+    /** A signature algorithm for each supported kind of key. */
+    private static final Map<String, String> SIGNATURES =
+            Map.of("RSA", "SHA256withRSA", "EC", "SHA256withECDSA", "EdDSA", "EdDSA");
+
+    private static final int SEQUENCE = 0x30;
+    private static final int OCTET_STRING = 0x04;
+    private static final byte[] VERSION_0 = {0x02, 0x01, 0x00};
+
+    private PrivateKeys() {}
+
+    /** The key in a file, which must belong to the public key of the file {@code certificate}. */
+    static PrivateKey read(PemFile file, PublicKey pair, Path certificate)
+            throws CertificateFileException {
+        PemFile.Block block =
+                file.blocks().stream()
+                        .filter(each -> each.label().endsWith("PRIVATE KEY"))
+                        .findFirst()
+                        .orElseThrow(() -> file.problem("holds no private key in PEM format"));
+        if (block.label().startsWith("ENCRYPTED") || block.body().contains(",ENCRYPTED")) {
+            throw file.problem("the key is encrypted; decrypt it with 'openssl pkey'");
+        }
+        if (!SIGNATURES.containsKey(pair.getAlgorithm())) {
+            throw new CertificateFileException(
+                    certificate,
+                    "its key is " + pair.getAlgorithm() + "; use RSA, ECDSA or Ed25519");
+        }
+        String misfit = "the key does not fit the first certificate in " + certificate;
+        try {
+            byte[] pkcs8 =
+                    block.label().equals("PRIVATE KEY")
+                            ? block.bytes()
+                            : pkcs8(block.bytes(), pair);
+            PrivateKey key =
+                    KeyFactory.getInstance(pair.getAlgorithm())
+                            .generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
+            if (fits(key, pair)) return key;
+        } catch (GeneralSecurityException | IllegalArgumentException _) {
+            throw file.problem(misfit + ": it is no valid " + pair.getAlgorithm() + " key");
+        }
+        throw file.problem(misfit);
+    }
+
+    private static boolean fits(PrivateKey key, PublicKey pair) throws GeneralSecurityException {
+        var signature = Signature.getInstance(SIGNATURES.get(pair.getAlgorithm()));
+        signature.initSign(key);
+        signature.update(pair.getEncoded());
+        byte[] signed = signature.sign();
+        signature.initVerify(pair);
+        signature.update(pair.getEncoded());
+        return signature.verify(signed);
+    }
+
+    /**
+     * The JDK reads only PKCS#8, which is a key in PKCS#1 or SEC1 after the name of its algorithm
+     * (RFC 5208, section 5). The public key begins with the same name (RFC 5280, section 4.1).
+     */
+    private static byte[] pkcs8(byte[] key, PublicKey pair) {
+        byte[] info = pair.getEncoded();
+        int start = info[1] < 0 ? 2 + (info[1] & 0x7f) : 2;
+        byte[] algorithm = Arrays.copyOfRange(info, start, start + 2 + info[start + 1]);
+        return der(SEQUENCE, VERSION_0, algorithm, der(OCTET_STRING, key));
+    }
+
+    private static byte[] der(int tag, byte[]... parts) {
+        int length = Arrays.stream(parts).mapToInt(part -> part.length).sum();
+        var out = new ByteArrayOutputStream();
+        out.write(tag);
+        if (length > 0xff) out.writeBytes(new byte[] {(byte) 0x82, (byte) (length >> 8)});
+        else if (length > 0x7f) out.write(0x81);
+        out.write(length);
+        for (byte[] part : parts) out.writeBytes(part);
+        return out.toByteArray();
+    }
+}

@@ -1,0 +1,122 @@
+package io.quorate.adapter.tls;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.TrustManager;
+
+/**
+ * A certificate, its key and the CAs, checked against each other. Each context has its own cache of
+ * sessions, so no session outlives the CAs that verified it. Safe to share between threads.
+ *
+ * @param verifier empty for a port that verifies nobody
+ * @param expiries when the first certificate of each file expires
+ */
+record TlsContext(
+        CertificateFiles files,
+        X509Certificate certificate,
+        Optional<ChainVerifier> verifier,
+        Map<Path, Instant> expiries,
+        SSLContext jdk) {
+
+    private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
+
+    /** Those that HTTP/2 allows (RFC 9113, section 9.2.2). */
+    private static final String[] CIPHERS = {
+        "TLS_AES_128_GCM_SHA256",
+        "TLS_AES_256_GCM_SHA384",
+        "TLS_CHACHA20_POLY1305_SHA256",
+        "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256",
+        "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256",
+        "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384",
+        "TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384",
+        "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256",
+        "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256"
+    };
+
+    /** The JDK would keep 20,480 sessions, each with its certificates, on a small heap. */
+    private static final int SESSIONS_MAX = 256;
+
+    /** The key store exists only in memory. */
+    private static final char[] NO_PASSWORD = {};
+
+    static {
+        // A client of TLS 1.2 could otherwise demand one handshake after the other.
+        System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
+    }
+
+    static TlsContext load(CertificateFiles files) throws CertificateFileException {
+        PemFile file = files.certificate();
+        List<X509Certificate> chain = file.certificates();
+        PrivateKey key =
+                PrivateKeys.read(files.key(), chain.getFirst().getPublicKey(), file.path());
+        Optional<ChainVerifier> verifier = verifier(files);
+        Map<Path, Instant> expiries = new TreeMap<>(Map.of(file.path(), TrustedCas.expiry(chain)));
+        for (PemFile cas : Stream.concat(files.ca().stream(), files.clientCa().stream()).toList()) {
+            expiries.put(cas.path(), TrustedCas.expiry(cas.certificates()));
+        }
+        try {
+            TrustedCas.requireCurrent(chain.getFirst());
+            if (verifier.isPresent()) {
+                verifier.get().nodes().verify(chain, TrustedCas.Usage.SERVER);
+                verifier.get().nodes().verify(chain, TrustedCas.Usage.CLIENT);
+            }
+            return new TlsContext(
+                    files, chain.getFirst(), verifier, expiries, jdk(chain, key, verifier));
+        } catch (CertificateException refused) {
+            throw file.problem(refused.getMessage());
+        } catch (GeneralSecurityException | IOException refused) {
+            throw file.problem("cannot be used: " + refused.getMessage());
+        }
+    }
+
+    private static Optional<ChainVerifier> verifier(CertificateFiles files)
+            throws CertificateFileException {
+        if (files.ca().isEmpty()) return Optional.empty();
+        PemFile ca = files.ca().get();
+        return Optional.of(
+                new ChainVerifier(TrustedCas.of(ca), TrustedCas.of(files.clientCa().orElse(ca))));
+    }
+
+    private static SSLContext jdk(
+            List<X509Certificate> chain, PrivateKey key, Optional<ChainVerifier> verifier)
+            throws GeneralSecurityException, IOException {
+        // Unlike PKCS12, this kind takes a chain in any order, and derives no key from the
+        // password.
+        var store = KeyStore.getInstance("JKS");
+        store.load(null, null);
+        store.setKeyEntry("own", key, NO_PASSWORD, chain.toArray(X509Certificate[]::new));
+        var keys = KeyManagerFactory.getInstance("SunX509");
+        keys.init(store, NO_PASSWORD);
+        var context = SSLContext.getInstance("TLS");
+        context.init(keys.getKeyManagers(), verifier.stream().toArray(TrustManager[]::new), null);
+        context.getServerSessionContext().setSessionCacheSize(SESSIONS_MAX);
+        return context;
+    }
+
+    /** An engine for one connection, which will carry this protocol. */
+    SSLEngine newEngine(TrustedCas.Usage side, Protocol protocol) {
+        SSLEngine engine = jdk.createSSLEngine();
+        engine.setUseClientMode(side == TrustedCas.Usage.CLIENT);
+        var parameters = new SSLParameters(CIPHERS, PROTOCOLS);
+        parameters.setUseCipherSuitesOrder(true);
+        parameters.setApplicationProtocols(new String[] {protocol.alpn()});
+        engine.setSSLParameters(parameters);
+        return engine;
+    }
+}

@@ -1,0 +1,69 @@
+package io.quorate.adapter.tls;
+
+import io.netty.channel.Channel;
+import io.netty.handler.ssl.NotSslRecordException;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLongArray;
+
+import javax.net.ssl.SSLException;
+
+/** Counts and logs the failed handshakes of a port. On its loop, but any thread may read counts. */
+public final class TlsFailures {
+
+    private static final Logger LOG = LoggerFactory.getLogger(TlsFailures.class);
+
+    /** Strangers decide how often a handshake fails, so each reason gets a line only this often. */
+    private static final long LINE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final int CHARACTERS_MAX = 300;
+
+    private final Port port;
+    private final AtomicLongArray counts = new AtomicLongArray(HandshakeFailure.values().length);
+    private final Map<HandshakeFailure, Long> loggedNanos = new EnumMap<>(HandshakeFailure.class);
+
+    TlsFailures(Port port) {
+        this.port = port;
+    }
+
+    @SuppressWarnings("EnumOrdinal") // The array is private, and has a place for each constant.
+    public long count(HandshakeFailure reason) {
+        return counts.get(reason.ordinal());
+    }
+
+    @SuppressWarnings("EnumOrdinal")
+    void add(HandshakeFailure reason, Channel connection, String why) {
+        counts.incrementAndGet(reason.ordinal());
+        long now = System.nanoTime();
+        if (now - loggedNanos.getOrDefault(reason, now - LINE_NANOS) < LINE_NANOS) return;
+        loggedNanos.put(reason, now);
+        LOG.info(
+                "the {} port has closed a connection from {}: {}",
+                port.word(),
+                connection.remoteAddress(),
+                printable(why));
+    }
+
+    /** What TLS has to say about a failed connection, as one short line; empty if nothing. */
+    public static Optional<String> explain(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof NotSslRecordException) {
+                return Optional.of("the other end does not speak TLS");
+            }
+            if (cause instanceof SSLException) return Optional.of(printable(cause.getMessage()));
+        }
+        return Optional.empty();
+    }
+
+    /** The other end chooses the names in its certificate. */
+    static String printable(String text) {
+        String line = String.valueOf(text).replaceAll("[^ -~]", "?");
+        return line.length() <= CHARACTERS_MAX ? line : line.substring(0, CHARACTERS_MAX) + "...";
+    }
+}

@@ -1,0 +1,165 @@
+package io.quorate.adapter.tls;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.util.concurrent.Future;
+
+import java.time.Duration;
+import java.util.Optional;
+
+import javax.net.ssl.SSLEngine;
+
+/**
+ * Decides which connections a port takes, and puts TLS under those that want it. Later handlers get
+ * {@link Negotiated}. Owned by the port's loop.
+ */
+public final class TlsPort {
+
+    private static final String USE_TLS =
+            """
+            HTTP/1.1 400 Bad Request\r
+            content-type: text/plain\r
+            connection: close\r
+            \r
+            this port takes only TLS
+            """;
+
+    private final Port port;
+    private final TlsMode mode;
+    private final TlsSettings.ClientCerts clientCerts;
+    private final Optional<Handshaker> handshaker;
+    private final TlsFailures failures;
+    private final PendingHandshakes pending;
+
+    /**
+     * @param handshaker present unless the mode is {@code OFF}
+     * @param timeout for a handshake
+     */
+    TlsPort(
+            Port port,
+            TlsMode mode,
+            TlsSettings.ClientCerts clientCerts,
+            Optional<Handshaker> handshaker,
+            Duration timeout) {
+        this.port = port;
+        this.mode = mode;
+        this.clientCerts = clientCerts;
+        this.handshaker = handshaker;
+        this.failures = new TlsFailures(port);
+        this.pending = new PendingHandshakes(failures, timeout);
+    }
+
+    /** A port without TLS. */
+    public static TlsPort plain(Port port) {
+        return new TlsPort(
+                port,
+                TlsMode.OFF,
+                TlsSettings.ClientCerts.ASK,
+                Optional.empty(),
+                PendingHandshakes.TIMEOUT);
+    }
+
+    public TlsMode mode() {
+        return mode;
+    }
+
+    public TlsFailures failures() {
+        return failures;
+    }
+
+    /** The handlers of a new connection. They stand before all that read or write its content. */
+    public ChannelHandler[] newHandlers() {
+        PendingHandshakes.Entry entry = pending.new Entry();
+        var detector = new ProtocolDetector(new Admission(entry));
+        return mode == TlsMode.OFF
+                ? new ChannelHandler[] {detector}
+                : new ChannelHandler[] {entry, detector};
+    }
+
+    /**
+     * Makes room at a full port: closes the oldest connection that has not finished its handshake.
+     * Returns whether there was one.
+     */
+    public boolean evictOldest() {
+        return pending.evictOldest();
+    }
+
+    private void askForCertificate(SSLEngine engine) {
+        switch (port) {
+            case CLIENT -> {
+                if (clientCerts == TlsSettings.ClientCerts.DEMAND) engine.setNeedClientAuth(true);
+                else engine.setWantClientAuth(true);
+            }
+            case PEER -> engine.setNeedClientAuth(true);
+            case HTTP -> {} // A browser would ask its user to choose one.
+        }
+    }
+
+    /** The way of one connection into this port. */
+    private final class Admission implements ProtocolDetector.Routes {
+
+        private final PendingHandshakes.Entry entry;
+
+        Admission(PendingHandshakes.Entry entry) {
+            this.entry = entry;
+        }
+
+        /** Under {@code ONLY}, the HTTP port answers probes in plain text, and refuses the rest. */
+        @Override
+        public boolean plain(ChannelHandlerContext context, Protocol protocol) {
+            if (mode != TlsMode.ONLY || port == Port.HTTP) {
+                entry.finish();
+                context.fireUserEventTriggered(Negotiated.plain(protocol));
+                return true;
+            }
+            String why = "it speaks plain text, and " + port.flag() + " is only";
+            failures.add(HandshakeFailure.PLAIN_TEXT, context.channel(), why);
+            String answer = protocol == Protocol.HTTP_1 ? USE_TLS : "";
+            context.writeAndFlush(Unpooled.copiedBuffer(answer, US_ASCII))
+                    .addListener(ChannelFutureListener.CLOSE);
+            return false;
+        }
+
+        @Override
+        public boolean tls(ChannelHandlerContext context) {
+            if (handshaker.isEmpty()) {
+                String why = "it speaks TLS, and " + port.flag() + " is off";
+                failures.add(HandshakeFailure.TLS_OFF, context.channel(), why);
+                var _ = context.close();
+                return false;
+            }
+            Protocol protocol = port == Port.HTTP ? Protocol.HTTP_1 : Protocol.HTTP_2;
+            Future<Optional<Identity>> result =
+                    handshaker
+                            .get()
+                            .begin(
+                                    context,
+                                    TrustedCas.Usage.SERVER,
+                                    protocol,
+                                    TlsPort.this::askForCertificate);
+            result.addListener(
+                    done -> {
+                        if (done.isSuccess()) admit(context, protocol, result.getNow());
+                        else refuse(context, done.cause());
+                    });
+            return true;
+        }
+
+        /** Who is no node stays at the peer port only to hear that it is denied. */
+        private void admit(
+                ChannelHandlerContext context, Protocol protocol, Optional<Identity> identity) {
+            if (port != Port.PEER || identity.flatMap(Identity::node).isPresent()) entry.finish();
+            context.pipeline().fireUserEventTriggered(new Negotiated(protocol, true, identity));
+        }
+
+        private void refuse(ChannelHandlerContext context, Throwable cause) {
+            if (entry.hasFailed()) return;
+            String why = TlsFailures.explain(cause).orElse("the other end has hung up");
+            failures.add(HandshakeFailure.REFUSED, context.channel(), "no TLS handshake: " + why);
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package io.quorate.adapter.tls;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
+
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
+
+/** The CAs of one file. The JDK verifies chains; this class says in plain words why one fails. */
+record TrustedCas(Path file, X509TrustManager verifier) {
+
+    /** What a certificate is shown for. */
+    enum Usage {
+        CLIENT,
+        SERVER
+    }
+
+    /** JSSE's name for the key exchange of TLS 1.3. It demands a key that may sign. */
+    private static final String KEY_EXCHANGE = "UNKNOWN";
+
+    static TrustedCas of(PemFile file) throws CertificateFileException {
+        List<X509Certificate> cas = file.certificates();
+        try {
+            var store = KeyStore.getInstance("PKCS12");
+            store.load(null, null);
+            for (X509Certificate ca : cas) store.setCertificateEntry("ca" + store.size(), ca);
+            var factory = TrustManagerFactory.getInstance("PKIX");
+            factory.init(store);
+            return new TrustedCas(file.path(), (X509TrustManager) factory.getTrustManagers()[0]);
+        } catch (GeneralSecurityException | IOException refused) {
+            throw file.problem("cannot be used: " + refused.getMessage());
+        }
+    }
+
+    /** Throws unless the chain is valid now, and leads to one of these CAs. */
+    void verify(List<X509Certificate> chain, Usage usage) throws CertificateException {
+        requireCurrent(chain.getFirst());
+        X509Certificate[] all = chain.toArray(X509Certificate[]::new);
+        try {
+            switch (usage) {
+                case CLIENT -> verifier.checkClientTrusted(all, KEY_EXCHANGE);
+                case SERVER -> verifier.checkServerTrusted(all, KEY_EXCHANGE);
+            }
+        } catch (CertificateException refused) {
+            String untrusted = "is not signed by a CA in " + file;
+            String why =
+                    switch (refused.getCause()) {
+                        case CertPathBuilderException _ -> untrusted;
+                        case CertPathValidatorException bad -> untrusted + ": " + bad.getMessage();
+                        case null, default -> "is refused: " + refused.getMessage();
+                    };
+            throw new CertificateException(describe(chain.getFirst()) + " " + why);
+        }
+    }
+
+    /** Throws if the certificate has expired, or is not valid yet. */
+    static void requireCurrent(X509Certificate certificate) throws CertificateException {
+        Instant now = Instant.now();
+        Instant from = certificate.getNotBefore().toInstant();
+        Instant until = certificate.getNotAfter().toInstant();
+        if (now.isAfter(until)) {
+            throw new CertificateException(describe(certificate) + " expired at " + until);
+        }
+        if (now.isBefore(from)) {
+            throw new CertificateException(describe(certificate) + " is not valid before " + from);
+        }
+    }
+
+    /** When the first of these certificates expires. */
+    static Instant expiry(List<X509Certificate> certificates) {
+        return certificates.stream()
+                .map(each -> each.getNotAfter().toInstant())
+                .min(Instant::compareTo)
+                .orElseThrow();
+    }
+
+    private static String describe(X509Certificate certificate) {
+        String subject = certificate.getSubjectX500Principal().getName();
+        return "the certificate" + (subject.isEmpty() ? "" : " '" + subject + "'");
+    }
+}

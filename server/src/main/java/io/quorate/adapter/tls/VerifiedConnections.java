@@ -1,0 +1,95 @@
+package io.quorate.adapter.tls;
+
+import io.netty.channel.Channel;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLPeerUnverifiedException;
+
+/**
+ * The open connections whose other end has shown a certificate. One ends when that expires or its
+ * CA is dropped. Safe to share between threads.
+ */
+final class VerifiedConnections {
+
+    private static final Logger LOG = LoggerFactory.getLogger(VerifiedConnections.class);
+
+    /** How long calls in flight may go on, and a link has to move to a new connection. */
+    private static final long GRACE_MILLIS = 2_000;
+
+    private record Proof(List<X509Certificate> chain, TrustedCas.Usage usage, TlsContext by) {}
+
+    private final CertificateNames names;
+    private final Map<Channel, Proof> open = new ConcurrentHashMap<>();
+
+    VerifiedConnections(CertificateNames names) {
+        this.names = names;
+    }
+
+    /**
+     * Adds a connection whose handshake has succeeded, and tells who is at its other end.
+     *
+     * @throws CertificateException if it has resumed a session whose certificate has expired
+     */
+    Optional<Identity> add(Channel connection, SSLEngine engine, TlsContext by)
+            throws CertificateException {
+        List<X509Certificate> chain;
+        try {
+            chain =
+                    Stream.of(engine.getSession().getPeerCertificates())
+                            .map(X509Certificate.class::cast)
+                            .toList();
+        } catch (SSLPeerUnverifiedException _) {
+            return Optional.empty();
+        }
+        TrustedCas.requireCurrent(chain.getFirst());
+        var usage = engine.getUseClientMode() ? TrustedCas.Usage.SERVER : TrustedCas.Usage.CLIENT;
+        open.put(connection, new Proof(chain, usage, by));
+        connection.closeFuture().addListener(_ -> open.remove(connection));
+        return Optional.of(names.identity(chain.getFirst()));
+    }
+
+    /** Verifies again what other CAs have verified, or what has expired. Not on an event loop. */
+    void verifyAll(TlsContext current) {
+        Instant now = Instant.now();
+        open.forEach(
+                (connection, proof) -> {
+                    boolean hasExpired = now.isAfter(TrustedCas.expiry(proof.chain()));
+                    if (hasExpired || !proof.by().equals(current))
+                        verify(connection, proof, current);
+                });
+    }
+
+    private void verify(Channel connection, Proof proof, TlsContext current) {
+        try {
+            current.verifier().orElseThrow().verify(proof.chain(), proof.usage());
+            open.replace(connection, new Proof(proof.chain(), proof.usage(), current));
+        } catch (CertificateException refused) {
+            open.remove(connection);
+            LOG.info(
+                    "closing the connection with {}: {}",
+                    connection.remoteAddress(),
+                    TlsFailures.printable(refused.getMessage()));
+            close(connection);
+        }
+    }
+
+    /** HTTP/2 first says that it takes no new calls, and would then wait for all streams. */
+    private static void close(Channel connection) {
+        var _ = connection.close();
+        Runnable cut = () -> connection.unsafe().close(connection.voidPromise());
+        var _ = connection.eventLoop().schedule(cut, GRACE_MILLIS, TimeUnit.MILLISECONDS);
+    }
+}

@@ -1,0 +1,139 @@
+package io.quorate.boot;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.grpc.ChannelCredentials;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.TlsChannelCredentials;
+import io.grpc.netty.NettyChannelBuilder;
+import io.quorate.adapter.tls.Await;
+import io.quorate.adapter.tls.TestCertificate;
+import io.quorate.boot.config.KvdConfig;
+import io.quorate.wire.Address;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+import javax.net.ssl.KeyManager;
+
+/** Whole nodes with certificates of one CA, and clients for them. Nodes count from 1. */
+final class TlsNodes implements AutoCloseable {
+
+    final TestCertificate ca = TestCertificate.ca("ca");
+
+    private final Path directory;
+    private final List<List<String>> flags;
+    private final Map<Integer, KvdConfig> configs = new TreeMap<>();
+    private final Map<Integer, Node> running = new TreeMap<>();
+    private final List<ManagedChannel> channels = new ArrayList<>();
+    private final List<Throwable> fatal = new CopyOnWriteArrayList<>();
+
+    TlsNodes(Path directory, int size) throws IOException {
+        this.directory = directory;
+        this.flags = NodeFlags.ofCluster(directory, size);
+        for (int node = 1; node <= size; node++) ca.node("n" + node).writeTo(files(node), ca);
+    }
+
+    Path files(int node) {
+        return directory.resolve("tls-n" + node);
+    }
+
+    /** Starts a node or restarts it, with these modes of its client and peer ports. */
+    KvdConfig start(int node, String mode, String... more) throws Exception {
+        stop(node);
+        var all = new ArrayList<>(flags.get(node - 1));
+        all.addAll(
+                List.of("--tls-dir=" + files(node), "--client-tls=" + mode, "--peer-tls=" + mode));
+        all.addAll(List.of(more));
+        configs.put(node, NodeFlags.config(all));
+        running.put(node, Node.start(config(node), fatal::add));
+        return config(node);
+    }
+
+    void stop(int node) {
+        if (running.containsKey(node)) running.remove(node).close();
+    }
+
+    KvdConfig config(int node) {
+        return configs.get(node);
+    }
+
+    /** Gives a running node other files. */
+    void replace(int node, TestCertificate own, TestCertificate... cas) throws IOException {
+        own.writeTo(files(node), cas);
+        running.get(node).reloadCertificates();
+    }
+
+    ManagedChannel plain(Address to) {
+        return channel(to, InsecureChannelCredentials.create());
+    }
+
+    /** With gRPC's own TLS, which checks the host name. */
+    ManagedChannel secure(Address to, KeyManager... own)
+            throws GeneralSecurityException, IOException {
+        var tls = TlsChannelCredentials.newBuilder().trustManager(ca.trust().getTrustManagers());
+        return channel(to, (own.length == 0 ? tls : tls.keyManager(own)).build());
+    }
+
+    private ManagedChannel channel(Address to, ChannelCredentials credentials) {
+        channels.add(NettyChannelBuilder.forTarget(to.toString(), credentials).build());
+        return channels.getLast();
+    }
+
+    /** The whole response to a request, which lacks only its last lines. */
+    String https(int node, TestCertificate trusted, String request) throws Exception {
+        Address to = config(node).addresses().httpListen();
+        return exchange(
+                trusted.client().getSocketFactory().createSocket(to.host(), to.port()), request);
+    }
+
+    String http(int node, String request) throws IOException {
+        Address to = config(node).addresses().httpListen();
+        return exchange(new Socket(to.host(), to.port()), request);
+    }
+
+    private static String exchange(Socket connected, String request) throws IOException {
+        try (var socket = connected) {
+            String end = "\r\nHost: localhost\r\nConnection: close\r\n\r\n";
+            socket.getOutputStream().write((request + end).getBytes(UTF_8));
+            return new String(socket.getInputStream().readAllBytes(), UTF_8);
+        }
+    }
+
+    double metric(int node, TestCertificate trusted, String series) throws Exception {
+        String prefix = "quorate_" + series + " ";
+        return https(node, trusted, "GET /metrics HTTP/1.1")
+                .lines()
+                .filter(line -> line.startsWith(prefix))
+                .mapToDouble(line -> Double.parseDouble(line.substring(prefix.length())))
+                .findFirst()
+                .orElse(Double.NaN);
+    }
+
+    double metric(int node, String series) throws Exception {
+        return metric(node, ca, series);
+    }
+
+    void awaitReady(int node) throws Exception {
+        Await.until(
+                "n" + node + " is ready",
+                () -> http(node, "GET /readyz HTTP/1.1").startsWith("HTTP/1.1 200"));
+    }
+
+    @Override
+    public void close() {
+        channels.forEach(ManagedChannel::shutdownNow);
+        running.values().forEach(Node::close);
+        assertEquals(List.of(), fatal);
+    }
+}
