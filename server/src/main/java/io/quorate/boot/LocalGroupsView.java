@@ -16,7 +16,8 @@ record LocalGroupsView(
         ReplicaRegistry replicas,
         GroupReconciler reconciler,
         GroupScheduler scheduler,
-        NodeHealth health)
+        NodeHealth health,
+        boolean takesPlainPeers)
         implements LocalGroups {
 
     @Override

@@ -3,14 +3,18 @@ package io.quorate.boot;
 import io.quorate.adapter.grpc.GrpcServers;
 import io.quorate.adapter.grpc.PeerCodecs;
 import io.quorate.adapter.grpc.ServiceContext;
+import io.quorate.adapter.grpc.auth.AccessControl;
+import io.quorate.adapter.grpc.call.CallListener;
 import io.quorate.adapter.grpc.memory.CallMemory;
 import io.quorate.adapter.grpc.peer.GrpcPeers;
 import io.quorate.adapter.grpc.peer.LocalNodeInfo;
 import io.quorate.adapter.loop.NodeLoop;
 import io.quorate.adapter.metrics.NodeMetrics;
 import io.quorate.adapter.tls.NodeTls;
+import io.quorate.adapter.tls.Port;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.config.KvdVersion;
+import io.quorate.boot.config.PlainTextPorts;
 import io.quorate.boot.console.RecentEvents;
 import io.quorate.boot.storage.NodeStorage;
 import io.quorate.boot.storage.RosterFile;
@@ -21,6 +25,7 @@ import io.quorate.replica.node.GroupMailbox;
 import io.quorate.replica.node.GroupReconciler;
 import io.quorate.replica.node.GroupScheduler;
 
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -67,17 +72,30 @@ record NodeNetwork(
                         scheduler,
                         new ReconcilerHost(replicas, peers));
         var health = new NodeHealth(replicas, reconciler, scheduler, events);
+        CallListener calls = MetricsWiring.calls(metrics);
+        var access =
+                new AccessControl(
+                        threads.eventLoop(),
+                        config.cluster().id(),
+                        input -> loop.post(GroupId.FIRST, input),
+                        reconciler::directory,
+                        config.users().rightsStaleMax(),
+                        InstantSource.system(),
+                        calls);
+        boolean takesPlainPeers = PlainTextPorts.exposed(config).contains(Port.PEER);
         var services =
                 new ServiceContext(
                         threads.eventLoop(),
                         peers,
-                        new LocalGroupsView(replicas, reconciler, scheduler, health),
+                        new LocalGroupsView(
+                                replicas, reconciler, scheduler, health, takesPlainPeers),
                         CallMemory.ofProcess(),
                         threads.pool(),
                         storage.budgets().backups(),
-                        MetricsWiring.calls(metrics),
+                        calls,
                         loop::pausedNanos,
-                        scheduler::refusal);
+                        scheduler::refusal,
+                        access);
         var servers =
                 new GrpcServers(
                         services,

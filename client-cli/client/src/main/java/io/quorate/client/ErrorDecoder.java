@@ -161,7 +161,13 @@ final class ErrorDecoder {
             case WRONG_CLUSTER -> Reason.WRONG_CLUSTER;
             case MEMBER_UNREACHABLE -> Reason.UNREACHABLE;
             case ERROR_REASON_UNSPECIFIED -> Reason.PROTOCOL_BROKEN;
-            case UNRECOGNIZED -> Reason.OTHER;
+            case UNAUTHENTICATED,
+                    PERMISSION_DENIED,
+                    USERS_OFF,
+                    ACCOUNT_NOT_FOUND,
+                    ACCOUNT_EXISTS,
+                    UNRECOGNIZED ->
+                    Reason.OTHER;
         };
     }
 

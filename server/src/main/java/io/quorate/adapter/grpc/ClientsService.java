@@ -3,6 +3,7 @@ package io.quorate.adapter.grpc;
 import io.grpc.stub.StreamObserver;
 import io.quorate.adapter.grpc.access.GroupContext;
 import io.quorate.adapter.grpc.access.WriteSubmitter;
+import io.quorate.adapter.grpc.auth.Permit;
 import io.quorate.adapter.grpc.call.ResponseHeaders;
 import io.quorate.adapter.grpc.transport.Responses;
 import io.quorate.core.InvariantViolation;
@@ -83,6 +84,7 @@ final class ClientsService extends ClientsGrpc.ClientsImplBase {
             Command command,
             StreamObserver<T> responses,
             BiFunction<Outcome, ReplicaPosition, T> response) {
-        Responses.checked(responses, () -> writes.command(command, responses, response));
+        Responses.checked(
+                responses, () -> writes.command(Permit.ofCall(), command, responses, response));
     }
 }

@@ -65,6 +65,11 @@ final class ClusterSurvey {
                                 .anyMatch(group -> participates(group) && !isCaughtUp(group)));
     }
 
+    /** For a node that has responded. */
+    boolean takesPlainPeers(NodeId node) {
+        return responses.get(node).getTakesPlainPeers();
+    }
+
     boolean hasCaughtUp(NodeId node, GroupId id) {
         return where(id, this::isCaughtUp).contains(node);
     }

@@ -4,6 +4,7 @@ import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
+import io.quorate.adapter.grpc.auth.Permit;
 import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.relay.ForwardingChannels;
 import io.quorate.adapter.grpc.transport.Responses;
@@ -115,7 +116,7 @@ final class ClusterSurveyor {
                         });
         NodeId self = node.links().self().node();
         if (nodes.contains(self))
-            calls.put(self, CompletableFuture.completedFuture(localService.list()));
+            calls.put(self, CompletableFuture.completedFuture(localService.list(Permit.NODE)));
         var _ =
                 CompletableFuture.allOf(calls.values().toArray(CompletableFuture<?>[]::new))
                         .whenComplete(

@@ -9,11 +9,14 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.grpc.StatusRuntimeException;
+import io.quorate.adapter.grpc.auth.AccessControl.Port;
 import io.quorate.adapter.grpc.call.GroupCalls;
 import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.call.KeyspaceErrors;
+import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.GroupId;
 import io.quorate.replica.api.Failure;
+import io.quorate.v1.AuthGrpc;
 import io.quorate.v1.ClientsGrpc;
 import io.quorate.v1.ClusterGrpc;
 import io.quorate.v1.DigestsGrpc;
@@ -25,6 +28,8 @@ import io.quorate.v1.KvGrpc;
 import io.quorate.v1.LeasesGrpc;
 import io.quorate.v1.LocksGrpc;
 import io.quorate.v1.MaintenanceGrpc;
+import io.quorate.v1.RolesGrpc;
+import io.quorate.v1.UsersGrpc;
 import io.quorate.v1.WatchGrpc;
 import io.quorate.wire.GroupHeader;
 
@@ -37,13 +42,8 @@ import java.util.Optional;
 /** Routes each call to the services of the group that it names. On the loop. */
 final class GroupRouter {
 
-    /** Where a call has come in. */
-    enum Port {
-        CLIENTS,
-        PEERS
-    }
-
-    private static final List<ServiceDescriptor> SERVICES =
+    /** The services of the API, which both ports have. */
+    static final List<ServiceDescriptor> SERVICES =
             List.of(
                     KvGrpc.getServiceDescriptor(),
                     KeyspacesGrpc.getServiceDescriptor(),
@@ -56,7 +56,10 @@ final class GroupRouter {
                     ClusterGrpc.getServiceDescriptor(),
                     GroupsGrpc.getServiceDescriptor(),
                     MaintenanceGrpc.getServiceDescriptor(),
-                    DigestsGrpc.getServiceDescriptor());
+                    DigestsGrpc.getServiceDescriptor(),
+                    AuthGrpc.getServiceDescriptor(),
+                    UsersGrpc.getServiceDescriptor(),
+                    RolesGrpc.getServiceDescriptor());
 
     private record GroupHandlers(
             GroupCalls calls,
@@ -143,6 +146,8 @@ final class GroupRouter {
                 (port == Port.CLIENTS ? handlersOfGroup.forClients() : handlersOfGroup.forPeers())
                         .get(method);
         if (handler != null) return handler;
+        if (context.localGroups().directory().find(group).flatMap(KeyspaceLocation::ring).isEmpty())
+            new GrpcErrors(context.links().directory(), group).requireFirstGroup();
         throw KeyspaceErrors.needsConsensus(method.substring(method.lastIndexOf('.') + 1));
     }
 

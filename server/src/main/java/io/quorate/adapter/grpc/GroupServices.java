@@ -23,6 +23,7 @@ import io.quorate.adapter.grpc.watch.WireEventCache;
 import io.quorate.core.directory.Directory;
 import io.quorate.replica.api.ReplicaMailbox;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -34,7 +35,7 @@ final class GroupServices implements GroupCalls {
     private final KeyspacePlacement placement;
     private final LeasesService leases;
     private final LeaderForwarder leaderForwarder;
-    private final List<BindableService> services;
+    private final List<BindableService> services = new ArrayList<>();
 
     GroupServices(
             ServiceContext node,
@@ -89,7 +90,7 @@ final class GroupServices implements GroupCalls {
         var surveyor = new ClusterSurveyor(node, channels, groups, failures);
         var checks = new MembershipSafetyChecks(context, group, node.localGroups(), surveyor);
         leases = new LeasesService(context);
-        services =
+        services.addAll(
                 List.of(
                         new KvService(context, historicalGets, pipelines),
                         new KeyspacesService(
@@ -104,7 +105,9 @@ final class GroupServices implements GroupCalls {
                         new ClusterService(context, description, links, checks),
                         groups,
                         maintenance,
-                        new DigestsService(context));
+                        new DigestsService(context)));
+        if (group.id().isFirst())
+            services.addAll(new AccountServices(node, channels, group, context, surveyor).all());
         maintenance.start();
     }
 

@@ -1,6 +1,7 @@
 package io.quorate.adapter.grpc;
 
 import io.grpc.stub.StreamObserver;
+import io.quorate.adapter.grpc.auth.Permit;
 import io.quorate.adapter.grpc.call.ResponseHeaders;
 import io.quorate.adapter.grpc.dynamo.ServedRing;
 import io.quorate.adapter.grpc.peer.GrpcPeers;
@@ -40,10 +41,11 @@ final class GroupsService extends GroupsGrpc.GroupsImplBase {
 
     @Override
     public void list(ListGroupsRequest request, StreamObserver<ListGroupsResponse> responses) {
-        Responses.send(responses, list());
+        Responses.send(responses, list(Permit.ofCall()));
     }
 
-    ListGroupsResponse list() {
+    /** The groups and rings that the caller may see. */
+    ListGroupsResponse list(Permit permit) {
         List<ServedGroup> groups = localGroups.groups();
         ServedGroup first = groups.getFirst();
         ReplicaPosition position = ReplicaPosition.of(first.engineView().round(), first.state());
@@ -51,14 +53,16 @@ final class GroupsService extends GroupsGrpc.GroupsImplBase {
                 ListGroupsResponse.newBuilder()
                         .setHeader(headers.ofRead(position, ReplicaInput.ReadLevel.EVENTUAL));
         for (ServedGroup group : groups) {
-            if (!localGroups.directory().hasEnded(group.id()))
+            if (!localGroups.directory().hasEnded(group.id()) && permit.sees(group.id()))
                 response.addGroups(describe(group, first.engineView().members()));
         }
         for (ServedRing ring : localGroups.rings()) {
-            if (ring.status().get().condition() == ReplicaCondition.SERVING)
-                response.addServingRings(ring.id().value());
+            if (ring.status().get().condition() == ReplicaCondition.SERVING
+                    && permit.sees(ring.id())) response.addServingRings(ring.id().value());
         }
-        return response.setCannotWrite(!localGroups.canWrite()).build();
+        return response.setCannotWrite(!localGroups.canWrite())
+                .setTakesPlainPeers(localGroups.takesPlainPeers())
+                .build();
     }
 
     private Group describe(ServedGroup group, Members cluster) {

@@ -1,14 +1,18 @@
 package io.quorate.adapter.grpc;
 
 import io.grpc.Server;
+import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoop;
+import io.quorate.adapter.grpc.auth.AccessControl;
+import io.quorate.adapter.grpc.auth.Policies;
 import io.quorate.adapter.grpc.call.CallTracerFactory;
 import io.quorate.adapter.grpc.call.ClusterIdCheck;
 import io.quorate.adapter.grpc.call.GrpcErrors;
@@ -43,6 +47,7 @@ import io.quorate.adapter.tls.TlsPort;
 import io.quorate.core.command.Limits;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
+import io.quorate.peer.v1.PeerGrpc;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.node.Mailboxes;
 
@@ -51,6 +56,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** This node's two gRPC servers, for clients and for peers, on the node's one event loop. */
 public final class GrpcServers {
@@ -89,6 +95,16 @@ public final class GrpcServers {
     private static final long BUDGET_RETRY_MILLIS = 2;
 
     private static final long HANDSHAKE_SECONDS_MAX = 10;
+
+    /** The policies of all that either port serves. */
+    public static final Policies POLICIES =
+            new Policies(
+                    Stream.concat(
+                                    GroupRouter.SERVICES.stream(),
+                                    Stream.of(
+                                            HealthGrpc.getServiceDescriptor(),
+                                            PeerGrpc.getServiceDescriptor()))
+                            .toList());
 
     private final EventLoop loop;
     private final HealthStatusManager health = new HealthStatusManager();
@@ -140,6 +156,8 @@ public final class GrpcServers {
                                                 readScheduler.newHandler(),
                                                 new IdleClientCloser(KeepAlive.DEFAULT)),
                         clientTls::evictOldest);
+        AccessControl access = context.access();
+        scheduleEvery(AccessControl.TICK_MILLIS, access::tick);
         var tracing = new CallTracerFactory(context.calls());
         channels = new ForwardingChannels(loop, memory.buffers(), tls.toPeers());
         peerService = new PeerService(links, mailboxes);
@@ -170,11 +188,14 @@ public final class GrpcServers {
                         .addStreamTracerFactory(tracing)
                         .addStreamTracerFactory(CallMeter.factory(memory, loop))
                         .intercept(forwarder)
+                        .intercept(
+                                access.guard(
+                                        AccessControl.Port.CLIENTS, POLICIES, GroupRouter::groupOf))
                         .intercept(memoryLimiter)
                         .intercept(streams)
                         .intercept(expiredWrites)
                         .intercept(clusterIdCheck)
-                        .addServices(groups.services(GroupRouter.Port.CLIENTS))
+                        .addServices(groups.services(AccessControl.Port.CLIENTS))
                         .addService(health.getHealthService())
                         .build();
         tracing.setServices(clients.getServices());
@@ -195,10 +216,17 @@ public final class GrpcServers {
                         .addService(
                                 ServerInterceptors.intercept(
                                         peerService, new PeerReadAhead(peerConnections)));
-        for (ServerServiceDefinition service : groups.services(GroupRouter.Port.PEERS)) {
+        ServerInterceptor peerGuard =
+                access.guard(AccessControl.Port.PEERS, POLICIES, GroupRouter::groupOf);
+        for (ServerServiceDefinition service : groups.services(AccessControl.Port.PEERS)) {
             peerBuilder.addService(
                     ServerInterceptors.interceptForward(
-                            service, clusterIdCheck, expiredWrites, streams, memoryLimiter));
+                            service,
+                            clusterIdCheck,
+                            expiredWrites,
+                            streams,
+                            memoryLimiter,
+                            peerGuard));
         }
         peers = peerBuilder.build();
         setServing(false);
@@ -249,6 +277,8 @@ public final class GrpcServers {
 
     /** Serves a consensus group from now on. On the loop. */
     public void serve(ServedGroup group) {
+        context.access().add(group.id(), group.state());
+        if (group.id().isFirst()) context.access().follow(group.engineView());
         groups.add(group.id(), new GroupServices(context, channels, events, group));
     }
 
@@ -260,6 +290,7 @@ public final class GrpcServers {
     /** Stops serving a group that has ended. On the loop. */
     public void drop(GroupId group) {
         groups.remove(group);
+        context.access().remove(group);
     }
 
     /** The number of requests that were refused for lack of memory. */
@@ -320,6 +351,7 @@ public final class GrpcServers {
         loop.execute(channels::close);
         loop.execute(peerService::stop);
         end(peers, waitMillis);
+        context.access().stop();
     }
 
     private static void end(Server server, long waitMillis) {

@@ -3,6 +3,7 @@ package io.quorate.adapter.grpc;
 import io.grpc.stub.StreamObserver;
 import io.quorate.adapter.grpc.access.GroupContext;
 import io.quorate.adapter.grpc.access.WriteSubmitter;
+import io.quorate.adapter.grpc.auth.Permit;
 import io.quorate.adapter.grpc.call.ResponseHeaders;
 import io.quorate.adapter.grpc.transport.Responses;
 import io.quorate.core.InvariantViolation;
@@ -27,7 +28,9 @@ final class HistoryService extends HistoryGrpc.HistoryImplBase {
     @Override
     public void compact(CompactRequest request, StreamObserver<CompactResponse> responses) {
         var command = new Command.Compact(request.getRevision());
-        Responses.checked(responses, () -> writes.command(command, responses, this::compacted));
+        Responses.checked(
+                responses,
+                () -> writes.command(Permit.ofCall(), command, responses, this::compacted));
     }
 
     private CompactResponse compacted(Outcome outcome, ReplicaPosition position) {

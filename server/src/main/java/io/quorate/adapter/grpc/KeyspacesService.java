@@ -5,6 +5,7 @@ import io.quorate.adapter.grpc.access.GroupContext;
 import io.quorate.adapter.grpc.access.KeyspaceResolver;
 import io.quorate.adapter.grpc.access.ReadLevel;
 import io.quorate.adapter.grpc.access.WriteSubmitter;
+import io.quorate.adapter.grpc.auth.Permit;
 import io.quorate.adapter.grpc.call.FailureCallback;
 import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.call.Requests;
@@ -61,6 +62,7 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
 
     @Override
     public void create(CreateKeyspaceRequest request, StreamObserver<KeyspaceResponse> responses) {
+        Permit permit = Permit.ofCall();
         if (request.getReplication() == Replication.QUORUM) {
             createOutsideFirstGroup(
                     request,
@@ -69,7 +71,8 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
             return;
         }
         Responses.checked(
-                responses, () -> change(creation(request), request.getContext(), responses));
+                responses,
+                () -> change(permit, creation(request), request.getContext(), responses));
     }
 
     @Override
@@ -93,6 +96,7 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
             CreateKeyspaceRequest request,
             Function<Members, Route> routeOf,
             StreamObserver<KeyspaceResponse> responses) {
+        Permit permit = Permit.ofCall();
         Runnable create =
                 () -> {
                     var command =
@@ -100,7 +104,7 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
                                     creation(request), routeOf.apply(placement.placementMembers()));
                     var counted = placement.reserveCapacity(request.getName(), responses);
                     Responses.checked(
-                            counted, () -> change(command, request.getContext(), counted));
+                            counted, () -> change(permit, command, request.getContext(), counted));
                 };
         Responses.checked(
                 responses,
@@ -138,6 +142,7 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
 
     @Override
     public void alter(AlterKeyspaceRequest request, StreamObserver<KeyspaceResponse> responses) {
+        Permit permit = Permit.ofCall();
         var limits =
                 new KeyspaceLimits.Alteration(
                         request.hasKeysMax()
@@ -155,6 +160,7 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
                 responses,
                 id ->
                         change(
+                                permit,
                                 new Command.AlterKeyspace(id, limits),
                                 request.getContext(),
                                 responses));
@@ -162,12 +168,14 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
 
     @Override
     public void delete(DeleteKeyspaceRequest request, StreamObserver<KeyspaceResponse> responses) {
+        Permit permit = Permit.ofCall();
         resolveName(
                 names.with(placement::quorumKeyspace),
                 request.getName(),
                 responses,
                 id ->
                         change(
+                                permit,
                                 new Command.DeleteKeyspace(id),
                                 request.getContext(),
                                 placement.afterNameIsFree(responses)));
@@ -193,10 +201,16 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
     }
 
     private void change(
-            Command command, RequestContext context, StreamObserver<KeyspaceResponse> responses) {
+            Permit permit,
+            Command command,
+            RequestContext context,
+            StreamObserver<KeyspaceResponse> responses) {
         Optional<SessionTokenState> session = headers.session(context);
         writes.command(
-                command, responses, (outcome, position) -> changed(outcome, position, session));
+                permit,
+                command,
+                responses,
+                (outcome, position) -> changed(outcome, position, session));
     }
 
     private KeyspaceResponse changed(
@@ -240,6 +254,7 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
     @Override
     public void list(
             ListKeyspacesRequest request, StreamObserver<ListKeyspacesResponse> responses) {
+        Permit permit = Permit.ofCall();
         Responses.checked(
                 responses,
                 () -> {
@@ -254,6 +269,7 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
                                         ListKeyspacesResponse.newBuilder()
                                                 .setHeader(level.header(headers, position));
                                 placement.keyspaces().stream()
+                                        .filter(keyspace -> permit.sees(keyspace.id()))
                                         .map(placement::toWire)
                                         .forEach(response::addKeyspaces);
                                 Responses.send(responses, response.build());

@@ -4,12 +4,16 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.quorate.adapter.grpc.access.GroupContext;
 import io.quorate.adapter.grpc.access.WriteSubmitter;
+import io.quorate.adapter.grpc.auth.Permit;
+import io.quorate.adapter.grpc.call.AccessErrors;
 import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.call.ResponseHeaders;
 import io.quorate.adapter.grpc.memory.CallMeter;
 import io.quorate.adapter.grpc.memory.MemoryLimiter;
 import io.quorate.adapter.grpc.transport.Responses;
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.access.Access;
+import io.quorate.core.access.Right;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.state.KeyValueMachine;
@@ -54,22 +58,38 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
     @Override
     public void grant(GrantLeaseRequest request, StreamObserver<LeaseResponse> responses) {
         long ttlNanos = TimeUnit.MILLISECONDS.toNanos(request.getTtlMs());
-        command(new Command.GrantLease(request.getLease(), ttlNanos), responses, this::leased);
+        command(
+                Permit.ofCall(),
+                new Command.GrantLease(request.getLease(), ttlNanos),
+                responses,
+                this::leased);
     }
 
     @Override
     public void keepOnce(KeepLeaseRequest request, StreamObserver<LeaseResponse> responses) {
-        command(new Command.KeepAliveLease(request.getLease()), responses, this::leased);
+        command(
+                Permit.ofCall(),
+                new Command.KeepAliveLease(request.getLease()),
+                responses,
+                this::leased);
     }
 
     @Override
     public void timeToLive(TimeToLiveRequest request, StreamObserver<LeaseResponse> responses) {
-        command(new Command.LeaseTimeToLive(request.getLease()), responses, this::leased);
+        command(
+                Permit.ofCall(),
+                new Command.LeaseTimeToLive(request.getLease()),
+                responses,
+                this::leased);
     }
 
     @Override
     public void revoke(RevokeLeaseRequest request, StreamObserver<RevokeLeaseResponse> responses) {
-        command(new Command.RevokeLease(request.getLease()), responses, this::revoked);
+        command(
+                Permit.ofCall(),
+                new Command.RevokeLease(request.getLease()),
+                responses,
+                this::revoked);
     }
 
     /**
@@ -93,6 +113,7 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
     private final class KeepAliveStream implements StreamObserver<KeepLeaseRequest> {
 
         private final ServerCallStreamObserver<LeaseResponse> call;
+        private final Permit permit = Permit.ofCall();
         private Optional<Command> waiting = Optional.empty();
         private boolean isInFlight;
         private boolean isLast;
@@ -128,7 +149,7 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
             if (waiting.isEmpty() || !call.isReady()) return;
             Command keep = waiting.get();
             waiting = Optional.empty();
-            command(keep, responseObserver(), LeasesService.this::leased);
+            command(permit, keep, responseObserver(), LeasesService.this::leased);
         }
 
         /** Passes one command's response on, and takes the next request. */
@@ -180,17 +201,25 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
 
     @Override
     public void list(ListLeasesRequest request, StreamObserver<ListLeasesResponse> responses) {
+        Permit permit = Permit.ofCall();
         var callback =
                 new ReadCallback() {
                     @Override
                     public void serve(KeyValueMachine state, ReplicaPosition position) {
+                        Access access = permit.judge(state, user -> user.has(Right.LEASE));
+                        if (access != Access.ALLOWED) {
+                            Responses.fail(responses, AccessErrors.of(access));
+                            return;
+                        }
                         var response =
                                 ListLeasesResponse.newBuilder()
                                         .setHeader(
                                                 headers.ofRead(
                                                         position,
                                                         ReplicaInput.ReadLevel.LINEARIZABLE));
-                        Responses.send(responses, response.addAllLeases(state.leases()).build());
+                        Responses.send(
+                                responses,
+                                response.addAllLeases(state.leases(permit.owner(state))).build());
                     }
 
                     @Override
@@ -224,9 +253,10 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
     }
 
     private <T> void command(
+            Permit permit,
             Command command,
             StreamObserver<T> responses,
             BiFunction<Outcome, ReplicaPosition, T> response) {
-        Responses.checked(responses, () -> writes.command(command, responses, response));
+        Responses.checked(responses, () -> writes.command(permit, command, responses, response));
     }
 }

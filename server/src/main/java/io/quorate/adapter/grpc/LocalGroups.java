@@ -25,6 +25,9 @@ public interface LocalGroups {
     /** The rings that this node holds, ascending. */
     List<ServedRing> rings();
 
+    /** Whether this node's peer port takes plain text from other machines. */
+    boolean takesPlainPeers();
+
     /** Whether this node's disk takes writes. */
     boolean canWrite();
 

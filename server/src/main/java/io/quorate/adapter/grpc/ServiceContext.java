@@ -1,6 +1,7 @@
 package io.quorate.adapter.grpc;
 
 import io.netty.channel.EventLoop;
+import io.quorate.adapter.grpc.auth.AccessControl;
 import io.quorate.adapter.grpc.call.CallListener;
 import io.quorate.adapter.grpc.memory.CallMemory;
 import io.quorate.adapter.grpc.peer.GrpcPeers;
@@ -31,4 +32,5 @@ public record ServiceContext(
         ByteRateLimiter backups,
         CallListener calls,
         LongSupplier pausedNanos,
-        Supplier<Optional<Failure>> refusal) {}
+        Supplier<Optional<Failure>> refusal,
+        AccessControl access) {}

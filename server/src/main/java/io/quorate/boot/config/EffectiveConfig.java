@@ -101,6 +101,8 @@ final class EffectiveConfig {
             case CLIENT_CA -> config.tls().clientCa().map(Path::toString).orElse("");
             case CLIENT_CERTS -> SettingParsers.lowerCaseName(config.tls().clientCerts());
             case CERT_NAMES -> SettingParsers.lowerCaseName(config.tls().certNames());
+            case RIGHTS_STALE_MAX ->
+                    config.users().rightsStaleMax().map(Quantities::format).orElse("off");
             case ENGINE -> SettingParsers.lowerCaseName(config.consensus().engine());
             case ELECTION_TIMEOUT -> Quantities.format(config.consensus().electionTimeout());
             case LEADER_LEASE -> SettingParsers.lowerCaseName(config.consensus().leaderLease());

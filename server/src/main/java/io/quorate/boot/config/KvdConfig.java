@@ -30,6 +30,7 @@ public record KvdConfig(
         Cluster cluster,
         Addresses addresses,
         TlsSettings tls,
+        Users users,
         Consensus consensus,
         Storage storage,
         Operation operation) {
@@ -151,6 +152,14 @@ public record KvdConfig(
      */
     public record Operation(ConsoleWrites consoleWrites, LogLevel logLevel) {}
 
+    /**
+     * How this node treats users.
+     *
+     * @param rightsStaleMax how long it goes on by the rights that it knows, without a leader of
+     *     group 1; empty for no limit
+     */
+    public record Users(Optional<Duration> rightsStaleMax) {}
+
     /** Whether a leader may serve reads without asking the other members. */
     public enum LeaderLease {
         OFF,
@@ -195,7 +204,7 @@ public record KvdConfig(
     /** The same configuration in this cluster, whose id does not follow from the settings alone. */
     public KvdConfig withClusterId(long id) {
         return new KvdConfig(
-                node, cluster.withId(id), addresses, tls, consensus, storage, operation);
+                node, cluster.withId(id), addresses, tls, users, consensus, storage, operation);
     }
 
     /**

@@ -143,6 +143,11 @@ enum Setting {
             fixed("uri"),
             "Where a certificate names its user: in the URI quorate://CLUSTER-NAME/user/NAME, or in"
                     + " its common name."),
+    RIGHTS_STALE_MAX(
+            Group.USERS,
+            "DURATION|off",
+            fixed("1h"),
+            "How long a member without a leader of group 1 goes on by the users and rights that it knows. Then it refuses all but status and metrics."),
     ENGINE(
             Group.CONSENSUS,
             "ENGINE",
@@ -230,6 +235,7 @@ enum Setting {
         CLUSTER("Its cluster"),
         ADDRESSES("Addresses"),
         TLS("TLS"),
+        USERS("Users"),
         CONSENSUS("Consensus"),
         STORAGE("Storage"),
         OPERATION("Operation");

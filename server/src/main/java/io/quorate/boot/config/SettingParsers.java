@@ -320,7 +320,7 @@ final class SettingParsers {
         return heartbeat;
     }
 
-    static Duration newClusterWait(String text) throws InvalidSettingException {
+    static Duration longWait(String text) throws InvalidSettingException {
         Duration wait = Quantities.duration(text);
         if (wait.compareTo(NEW_CLUSTER_WAIT_MAX) <= 0) return wait;
         throw new InvalidSettingException(
@@ -328,6 +328,10 @@ final class SettingParsers {
                         + " is too long: "
                         + Quantities.format(NEW_CLUSTER_WAIT_MAX)
                         + " is the most");
+    }
+
+    static Optional<Duration> rightsStaleMax(String text) throws InvalidSettingException {
+        return text.equalsIgnoreCase("off") ? Optional.empty() : Optional.of(longWait(text));
     }
 
     static Duration electionTimeout(String text) throws InvalidSettingException {

@@ -67,7 +67,7 @@ final class SettingsReader {
         var election = read(Setting.ELECTION_TIMEOUT, SettingParsers::electionTimeout);
         var lease = read(Setting.LEADER_LEASE, SettingParsers::lease);
         var heartbeat = read(Setting.HEARTBEAT, SettingParsers::heartbeat);
-        var wait = read(Setting.NEW_CLUSTER_WAIT, SettingParsers::newClusterWait);
+        var wait = read(Setting.NEW_CLUSTER_WAIT, SettingParsers::longWait);
         if (election.isPresent() && heartbeat.isPresent()) {
             checkTimes(election.get(), heartbeat.get());
         }
@@ -88,6 +88,7 @@ final class SettingsReader {
         moved.values().forEach(address -> checkDialAddress(Setting.MOVED_TO, address));
         var network = readNetwork(id, members, moved);
         var tls = readTls();
+        var staleMax = read(Setting.RIGHTS_STALE_MAX, SettingParsers::rightsStaleMax);
         if (network.isEmpty() || !problems.isEmpty()) return Optional.empty();
         NodeId self = id.orElseThrow();
         var first = network.get().members();
@@ -107,6 +108,7 @@ final class SettingsReader {
                                 wait.orElseThrow()),
                         network.get().addresses(),
                         tls,
+                        new KvdConfig.Users(staleMax.orElseThrow()),
                         new KvdConfig.Consensus(
                                 engine.orElseThrow(),
                                 election.orElseThrow(),

@@ -157,7 +157,10 @@ public final class StateModel {
                     Command.CreateRoutedKeyspace _,
                     Command.SetZones _,
                     Command.AlterKeyspace _,
-                    Command.DeleteKeyspace _ ->
+                    Command.DeleteKeyspace _,
+                    Command.By _,
+                    Command.ChangeAccounts _,
+                    Command.SetRights _ ->
                     throw new AssertionError(command);
         }
         revision = effect.revision();

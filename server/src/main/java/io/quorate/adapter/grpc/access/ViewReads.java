@@ -1,6 +1,7 @@
 package io.quorate.adapter.grpc.access;
 
 import io.grpc.stub.StreamObserver;
+import io.quorate.adapter.grpc.auth.ReadGuard;
 import io.quorate.adapter.grpc.call.FailureCallback;
 import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.call.ResponseHeaders;
@@ -87,19 +88,21 @@ public final class ViewReads {
      * @param then called on the loop; it has to {@link #close close} the view
      */
     public void begin(
-            ReadLevel level, String keyspace, FailureCallback failureCallback, ViewReader then) {
+            ReadLevel level,
+            String keyspace,
+            ReadGuard guard,
+            FailureCallback failureCallback,
+            ViewReader then) {
         names.read(
                 level::read,
                 keyspace,
                 failureCallback,
-                (state, position, id) ->
-                        open(state, failureCallback)
-                                .ifPresent(
-                                        view ->
-                                                then.read(
-                                                        level.header(headers, position),
-                                                        view,
-                                                        id)));
+                (state, position, id) -> {
+                    if (!guard.admits(state, id, failureCallback)) return;
+                    open(state, failureCallback)
+                            .ifPresent(
+                                    view -> then.read(level.header(headers, position), view, id));
+                });
     }
 
     /**
@@ -148,6 +151,7 @@ public final class ViewReads {
      */
     public <T> void query(
             int keyspace,
+            ReadGuard guard,
             StreamObserver<?> call,
             Function<KeyValueView, T> query,
             BiConsumer<ResponseHeader, T> then) {
@@ -157,6 +161,7 @@ public final class ViewReads {
                 keyspace,
                 failureCallback,
                 (state, position, _) -> {
+                    if (!guard.admits(state, keyspace, failureCallback)) return;
                     ResponseHeader header = ReadLevel.LINEARIZABLE.header(headers, position);
                     open(state, failureCallback)
                             .ifPresent(

@@ -2,6 +2,7 @@ package io.quorate.adapter.grpc.access;
 
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import io.quorate.adapter.grpc.auth.Permit;
 import io.quorate.adapter.grpc.call.CallListener;
 import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.call.RejectionErrors;
@@ -40,9 +41,9 @@ public final class WriteSubmitter {
      * Does a write and responds to the call. If the call ends before the write reaches the log, the
      * write is dropped, because its client may have gone on to a newer one.
      */
-    public <T> void write(ClientWrite<T> write, StreamObserver<T> responses) {
+    public <T> void write(Permit permit, ClientWrite<T> write, StreamObserver<T> responses) {
         post(
-                write.command(),
+                permit.bind(write.command()),
                 responses,
                 write::validate,
                 write.response(),
@@ -54,12 +55,13 @@ public final class WriteSubmitter {
      * Does a command and responds to the call. Throws the call's status if the command is invalid.
      */
     public <T> void command(
+            Permit permit,
             Command command,
             StreamObserver<T> responses,
             BiFunction<Outcome, ReplicaPosition, T> response) {
         Requests.check(Limits.whyInvalid(command));
         post(
-                command,
+                permit.bind(command),
                 responses,
                 UnaryOperator.identity(),
                 response,

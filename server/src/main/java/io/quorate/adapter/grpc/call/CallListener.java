@@ -57,4 +57,7 @@ public interface CallListener {
      * @param reason the {@code ErrorReason} that the client gets
      */
     void commandRejected(String reason);
+
+    /** A request without a credential was let in while users are on. */
+    default void anonymousRequest() {}
 }

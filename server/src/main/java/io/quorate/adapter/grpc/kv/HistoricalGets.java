@@ -34,6 +34,7 @@ public final class HistoricalGets {
         reads.begin(
                 level,
                 get.keyspace(),
+                get.guard(),
                 caller,
                 (header, view, keyspace) ->
                         reads.pool()

@@ -5,6 +5,8 @@ import com.google.protobuf.ByteString;
 import io.quorate.adapter.grpc.access.ClientWrite;
 import io.quorate.adapter.grpc.access.KeyspaceResolver;
 import io.quorate.adapter.grpc.access.ReadLevel;
+import io.quorate.adapter.grpc.auth.Permit;
+import io.quorate.adapter.grpc.auth.ReadGuard;
 import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.call.Requests;
 import io.quorate.adapter.grpc.call.ResponseHeaders;
@@ -40,7 +42,7 @@ import java.util.function.Predicate;
 final class KvRequests {
 
     /** A read of one key. */
-    record Get(GetRequest request, Bytes key, ReadLevel level) {
+    record Get(GetRequest request, Bytes key, ReadLevel level, ReadGuard guard) {
 
         /** The name of the keyspace to read. */
         String keyspace() {
@@ -160,10 +162,11 @@ final class KvRequests {
         return once;
     }
 
-    Get get(GetRequest request) {
+    Get get(Permit permit, GetRequest request) {
         ReadLevel level = ReadLevel.of(request.getContext(), headers);
         Bytes key = Requests.bytes(request.getKey());
         Requests.check(Limits.whyInvalidKey(key));
-        return new Get(request, key, level);
+        return new Get(
+                request, key, level, permit.reading(keyspace -> new Keys.One(keyspace, key)));
     }
 }

@@ -6,6 +6,7 @@ import io.quorate.adapter.grpc.access.GroupContext;
 import io.quorate.adapter.grpc.access.KeyspaceResolver;
 import io.quorate.adapter.grpc.access.ReadLevel;
 import io.quorate.adapter.grpc.access.WriteSubmitter;
+import io.quorate.adapter.grpc.auth.Permit;
 import io.quorate.adapter.grpc.call.FailureCallback;
 import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.call.ResponseHeaders;
@@ -52,31 +53,34 @@ public final class KvService extends KvGrpc.KvImplBase {
 
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> responses) {
+        Permit permit = Permit.ofCall();
         names.resolve(
                 request.getContext(),
                 responses,
-                keyspace -> writes.write(requests.put(keyspace, request), responses));
+                keyspace -> writes.write(permit, requests.put(keyspace, request), responses));
     }
 
     @Override
     public void delete(DeleteRequest request, StreamObserver<DeleteResponse> responses) {
+        Permit permit = Permit.ofCall();
         names.resolve(
                 request.getContext(),
                 responses,
-                keyspace -> writes.write(requests.delete(keyspace, request), responses));
+                keyspace -> writes.write(permit, requests.delete(keyspace, request), responses));
     }
 
     @Override
     public void txn(TxnRequest request, StreamObserver<TxnResponse> responses) {
+        Permit permit = Permit.ofCall();
         names.resolve(
                 request.getContext(),
                 responses,
-                keyspace -> writes.write(requests.txn(keyspace, request), responses));
+                keyspace -> writes.write(permit, requests.txn(keyspace, request), responses));
     }
 
     @Override
     public void get(GetRequest request, StreamObserver<GetResponse> responses) {
-        Responses.checked(responses, () -> get(requests.get(request), responses));
+        Responses.checked(responses, () -> get(requests.get(Permit.ofCall(), request), responses));
     }
 
     private void get(KvRequests.Get get, StreamObserver<GetResponse> responses) {
@@ -87,10 +91,12 @@ public final class KvService extends KvGrpc.KvImplBase {
                             get.level()::read,
                             get.keyspace(),
                             caller,
-                            (state, position, keyspace) ->
+                            (state, position, keyspace) -> {
+                                if (get.guard().admits(state, keyspace, caller))
                                     Responses.send(
                                             responses,
-                                            get.read(state, keyspace, position, headers)));
+                                            get.read(state, keyspace, position, headers));
+                            });
             case ReadLevel.AtRevision at ->
                     historicalGets.begin(
                             get, at, caller, response -> Responses.send(responses, response));

@@ -1,7 +1,9 @@
 package io.quorate.adapter.grpc.kv;
 
 import io.quorate.adapter.grpc.access.ReadLevel;
+import io.quorate.adapter.grpc.call.AccessErrors;
 import io.quorate.adapter.grpc.call.KeyspaceErrors;
+import io.quorate.core.access.Access;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.api.ReadCallback;
 import io.quorate.replica.api.ReplicaPosition;
@@ -79,14 +81,14 @@ final class PipelineGet extends PipelineStep implements ReadCallback {
                 .names()
                 .find(request.keyspace())
                 .ifPresentOrElse(
-                        keyspace ->
-                                complete(
-                                        request.read(
-                                                state,
-                                                keyspace,
-                                                position,
-                                                stream().pipelines().headers())),
+                        keyspace -> read(state, position, keyspace),
                         () -> refused(KeyspaceErrors.notFound(request.keyspace())));
+    }
+
+    private void read(KeyValueMachine state, ReplicaPosition position, int keyspace) {
+        Access access = request.guard().judge(state, keyspace);
+        if (access != Access.ALLOWED) refused(AccessErrors.of(access));
+        else complete(request.read(state, keyspace, position, stream().pipelines().headers()));
     }
 
     void complete(GetResponse response) {

@@ -1,5 +1,6 @@
 package io.quorate.adapter.grpc.kv;
 
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorate.replica.api.Failure;
 import io.quorate.v1.PipelineResult;
@@ -114,6 +115,9 @@ abstract sealed class PipelineStep
 
         @Override
         void begin() {
+            // The client signs in, and needs a new stream for that.
+            if (why.getStatus().getCode() == Status.Code.UNAUTHENTICATED)
+                stream().endAfter(this, why);
             refused(why);
         }
     }

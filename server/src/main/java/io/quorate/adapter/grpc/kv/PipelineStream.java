@@ -3,6 +3,7 @@ package io.quorate.adapter.grpc.kv;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.quorate.adapter.grpc.auth.Permit;
 import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.memory.CallMeter;
 import io.quorate.adapter.grpc.memory.MemoryLimiter;
@@ -42,6 +43,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     private static final int RESPONSE_BYTES = 1 << 20;
 
     private final Pipelines pipelines;
+    private final Permit permit = Permit.ofCall();
     private final ServerCallStreamObserver<PipelineResponse> call;
 
     /** The operations that have not begun, in the order sent. */
@@ -78,6 +80,10 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     PipelineStream(Pipelines pipelines, ServerCallStreamObserver<PipelineResponse> call) {
         this.pipelines = pipelines;
         this.call = call;
+    }
+
+    Permit permit() {
+        return permit;
     }
 
     Pipelines pipelines() {

@@ -31,7 +31,7 @@ final class PipelineWrite extends PipelineStep implements WriteCallback {
 
     @Override
     void begin() {
-        stream().pipelines().post(write.command(), this);
+        stream().pipelines().post(stream().permit().bind(write.command()), this);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.quorate.adapter.grpc.access.ClientWrite;
 import io.quorate.adapter.grpc.access.GroupContext;
 import io.quorate.adapter.grpc.access.KeyspaceResolver;
 import io.quorate.adapter.grpc.access.ReadLevel;
+import io.quorate.adapter.grpc.call.AccessErrors;
 import io.quorate.adapter.grpc.call.CallListener;
 import io.quorate.adapter.grpc.call.FailureCallback;
 import io.quorate.adapter.grpc.call.GrpcErrors;
@@ -14,6 +15,7 @@ import io.quorate.adapter.grpc.call.ResponseHeaders;
 import io.quorate.adapter.grpc.memory.CallMemory;
 import io.quorate.adapter.grpc.memory.CallMeter;
 import io.quorate.core.BudgetShare;
+import io.quorate.core.access.Access;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Outcome;
@@ -165,6 +167,10 @@ public final class Pipelines {
 
     /** Makes the step of an operation. Each operation names its own keyspace. */
     PipelineStep step(PipelineStream stream, PipelineOperation operation) {
+        Access access = stream.permit().judge(operation);
+        if (access != Access.ALLOWED)
+            return PipelineStep.refused(
+                    stream, operation.getSerializedSize(), AccessErrors.of(access));
         return names.ofWrite(context(operation))
                 .map(keyspace -> step(stream, operation, keyspace))
                 .orElseGet(
@@ -201,7 +207,9 @@ public final class Pipelines {
                                 resultSizeOf(operation.getTxn()),
                                 requests.txn(keyspace, operation.getTxn()),
                                 PipelineResult.Builder::setTxn);
-                case GET -> new PipelineGet(stream, bytes, requests.get(operation.getGet()));
+                case GET ->
+                        new PipelineGet(
+                                stream, bytes, requests.get(stream.permit(), operation.getGet()));
                 case OPERATION_NOT_SET ->
                         throw GrpcErrors.invalid("an operation of the batch is empty or unknown");
             };

@@ -3,9 +3,11 @@ package io.quorate.adapter.grpc.kv;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.quorate.adapter.grpc.access.ReadLevel;
 import io.quorate.adapter.grpc.access.ViewReads;
+import io.quorate.adapter.grpc.auth.Permit;
 import io.quorate.adapter.grpc.call.FailureCallback;
 import io.quorate.adapter.grpc.call.Requests;
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Keys;
 import io.quorate.core.command.Selection;
 import io.quorate.core.state.mvcc.KeyValueView;
 import io.quorate.core.state.mvcc.RangeCursor;
@@ -45,6 +47,7 @@ public final class RangeReads {
         reads.begin(
                 level,
                 request.getContext().getKeyspace(),
+                Permit.ofCall().reading(keyspace -> new Keys.Range(keyspace, start, end)),
                 range.caller(),
                 (header, view, keyspace) -> begin(range, header, view, keyspace));
     }

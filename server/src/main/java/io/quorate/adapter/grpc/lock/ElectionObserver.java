@@ -1,6 +1,8 @@
 package io.quorate.adapter.grpc.lock;
 
 import io.grpc.stub.ServerCallStreamObserver;
+import io.quorate.adapter.grpc.auth.Permit;
+import io.quorate.adapter.grpc.auth.ReadGuard;
 import io.quorate.adapter.grpc.transport.Responses;
 import io.quorate.core.command.KeyVersion;
 import io.quorate.core.state.mvcc.KeySpan;
@@ -27,6 +29,7 @@ final class ElectionObserver implements OneShotWatch.Listener {
     private LockQueue queue;
     private final ServerCallStreamObserver<LeaderResponse> call;
     private final LockContext context;
+    private final ReadGuard guard;
     private Optional<OneShotWatch> watch = Optional.empty();
     private long publishedRevision = -1;
     private boolean isDue;
@@ -36,6 +39,7 @@ final class ElectionObserver implements OneShotWatch.Listener {
         this.queue = queue;
         this.call = call;
         this.context = context;
+        this.guard = Permit.ofCall().reading(queue::keysIn);
         call.setOnCancelHandler(() -> watch.ifPresent(OneShotWatch::cancel));
         call.setOnReadyHandler(
                 () -> {
@@ -64,6 +68,7 @@ final class ElectionObserver implements OneShotWatch.Listener {
                 .reads()
                 .query(
                         queue.keyspace(),
+                        guard,
                         call,
                         queue::first,
                         (seen, first) -> context.onLoop(call, () -> publish(seen, first)));

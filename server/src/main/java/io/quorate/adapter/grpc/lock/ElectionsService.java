@@ -2,6 +2,7 @@ package io.quorate.adapter.grpc.lock;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.quorate.adapter.grpc.auth.Permit;
 import io.quorate.adapter.grpc.call.Requests;
 import io.quorate.adapter.grpc.call.WireKeys;
 import io.quorate.adapter.grpc.transport.Payloads;
@@ -60,6 +61,7 @@ public final class ElectionsService extends ElectionsGrpc.ElectionsImplBase {
     @Override
     public void proclaim(ProclaimRequest request, StreamObserver<ProclaimResponse> responses) {
         Fence place = request.getFence();
+        Permit permit = Permit.ofCall().forLock();
         context.group()
                 .names()
                 .resolve(
@@ -69,6 +71,7 @@ public final class ElectionsService extends ElectionsGrpc.ElectionsImplBase {
                                 context.group()
                                         .writes()
                                         .command(
+                                                permit,
                                                 LockCommands.proclaim(
                                                         keyspace,
                                                         place,
@@ -97,6 +100,7 @@ public final class ElectionsService extends ElectionsGrpc.ElectionsImplBase {
 
     @Override
     public void leader(LeaderRequest request, StreamObserver<LeaderResponse> responses) {
+        Permit permit = Permit.ofCall();
         context.group()
                 .names()
                 .resolve(
@@ -108,6 +112,7 @@ public final class ElectionsService extends ElectionsGrpc.ElectionsImplBase {
                                     .reads()
                                     .query(
                                             keyspace,
+                                            permit.reading(queue::keysIn),
                                             responses,
                                             queue::first,
                                             (header, first) ->

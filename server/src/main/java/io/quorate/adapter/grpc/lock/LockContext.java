@@ -4,6 +4,7 @@ import io.grpc.stub.StreamObserver;
 import io.quorate.adapter.grpc.access.GroupContext;
 import io.quorate.adapter.grpc.access.KeyspaceResolver;
 import io.quorate.adapter.grpc.access.WriteSubmitter;
+import io.quorate.adapter.grpc.auth.Permit;
 import io.quorate.adapter.grpc.call.ResponseHeaders;
 import io.quorate.adapter.grpc.transport.Responses;
 import io.quorate.core.state.KeyValueMachine;
@@ -44,6 +45,7 @@ public record LockContext(GroupContext group, WatchHub hub, LongSupplier clock) 
             Fence place,
             StreamObserver<R> responses,
             BiFunction<ResponseHeader, Boolean, R> response) {
+        Permit permit = Permit.ofCall().forLock();
         WriteSubmitter writes = group.writes();
         ResponseHeaders headers = group.headers();
         KeyspaceResolver names = group.names();
@@ -52,6 +54,7 @@ public record LockContext(GroupContext group, WatchHub hub, LongSupplier clock) 
                 responses,
                 keyspace ->
                         writes.command(
+                                permit,
                                 LockCommands.dequeue(keyspace, place),
                                 responses,
                                 (outcome, position) ->

@@ -6,6 +6,7 @@ import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.call.Requests;
 import io.quorate.core.Bytes;
 import io.quorate.core.command.KeyVersion;
+import io.quorate.core.command.Keys;
 import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Limits;
 import io.quorate.core.command.Version;
@@ -75,6 +76,11 @@ record LockQueue(int keyspace, Bytes name) {
     /** The range of keys that contains all places. */
     KeySpan span() {
         return KeySpan.ofRange(keyspace, start(), end());
+    }
+
+    /** The same keys in a keyspace, for the judgement of a read. */
+    Keys keysIn(int other) {
+        return new Keys.Range(other, start(), end());
     }
 
     private Bytes start() {

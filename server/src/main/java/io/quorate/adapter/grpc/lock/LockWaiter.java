@@ -3,6 +3,7 @@ package io.quorate.adapter.grpc.lock;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.quorate.adapter.grpc.auth.Permit;
 import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.call.RejectionErrors;
 import io.quorate.adapter.grpc.transport.Payloads;
@@ -93,6 +94,7 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
     private final EnqueuedCall enqueuedCall;
     private final ResponseFactory<T> response;
     private final LockContext context;
+    private final Permit permit = Permit.ofCall().forLock();
     private final long deadlineNanos;
     private long createRevision;
     private ResponseHeader header = ResponseHeader.getDefaultInstance();
@@ -148,6 +150,7 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
         context.group()
                 .writes()
                 .command(
+                        permit,
                         LockCommands.enqueue(request.queue(), request.lease(), request.value()),
                         entered,
                         (outcome, _) -> LockCommands.enqueued(outcome));
@@ -165,6 +168,7 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
                 .reads()
                 .query(
                         request.queue().keyspace(),
+                        permit.locking(request.queue().name()),
                         enqueuedCall,
                         view -> request.queue().rank(view, request.key(), createRevision),
                         this::ranked);

@@ -10,6 +10,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.netty.channel.EventLoop;
+import io.quorate.adapter.grpc.auth.Permit;
 import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.memory.CallMeter;
 import io.quorate.adapter.grpc.memory.MemoryLimiter;
@@ -105,6 +106,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
         var headers = new Metadata();
         headers.put(ClusterHeader.KEY, ClusterHeader.text(clusterId));
         GroupHeader.addTo(headers, failures.group().value());
+        Permit.ofCall().addTo(headers);
         leader.start(this.new ResponseListener(), headers);
         leader.request(1);
         if (!isUnary())

@@ -10,6 +10,7 @@ import io.netty.channel.EventLoop;
 import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.core.engine.Member;
 import io.quorate.replica.api.Failure;
+import io.quorate.v1.AuthGrpc;
 import io.quorate.v1.ClientsGrpc;
 import io.quorate.v1.ClusterGrpc;
 import io.quorate.v1.ElectionsGrpc;
@@ -20,6 +21,8 @@ import io.quorate.v1.LeasesGrpc;
 import io.quorate.v1.LocksGrpc;
 import io.quorate.v1.PipelineOperation;
 import io.quorate.v1.PipelineRequest;
+import io.quorate.v1.RolesGrpc;
+import io.quorate.v1.UsersGrpc;
 import io.quorate.wire.RedirectHeader;
 
 import java.util.LinkedHashSet;
@@ -69,7 +72,22 @@ public final class LeaderForwarder implements ServerInterceptor {
                             ClusterGrpc.getUpdateMembersMethod(),
                             ClusterGrpc.getCheckChangeMethod(),
                             ClusterGrpc.getSetWriteQuorumMethod(),
-                            ClusterGrpc.getTransferLeadershipMethod())
+                            ClusterGrpc.getTransferLeadershipMethod(),
+                            AuthGrpc.getEnableMethod(),
+                            AuthGrpc.getDisableMethod(),
+                            UsersGrpc.getAddMethod(),
+                            UsersGrpc.getDeleteMethod(),
+                            UsersGrpc.getSetPasswordMethod(),
+                            UsersGrpc.getSignOutMethod(),
+                            UsersGrpc.getGrantRoleMethod(),
+                            UsersGrpc.getRevokeRoleMethod(),
+                            UsersGrpc.getCreateKeyMethod(),
+                            UsersGrpc.getDeleteKeyMethod(),
+                            UsersGrpc.getRevokeCertificateMethod(),
+                            RolesGrpc.getAddMethod(),
+                            RolesGrpc.getDeleteMethod(),
+                            RolesGrpc.getGrantMethod(),
+                            RolesGrpc.getRevokeMethod())
                     .map(MethodDescriptor::getFullMethodName)
                     .collect(Collectors.toUnmodifiableSet());
 

@@ -5,12 +5,15 @@ import io.grpc.stub.StreamObserver;
 import io.quorate.adapter.grpc.access.GroupContext;
 import io.quorate.adapter.grpc.access.KeyspaceResolver;
 import io.quorate.adapter.grpc.access.ReadLevel;
+import io.quorate.adapter.grpc.auth.Permit;
+import io.quorate.adapter.grpc.auth.ReadGuard;
 import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.call.Requests;
 import io.quorate.adapter.grpc.call.ResponseHeaders;
 import io.quorate.adapter.grpc.memory.ResponseBudget;
 import io.quorate.adapter.grpc.transport.Responses;
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Keys;
 import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Limits;
 import io.quorate.core.state.mvcc.KeySpan;
@@ -84,7 +87,16 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
                         TimeUnit.MILLISECONDS.toNanos(progressMs(request)),
                         responseBudget,
                         events);
-        stream.begin(level, request.getContext().getKeyspace(), names);
+        ReadGuard guard = Permit.ofCall().reading(keyspace -> keys(request, keyspace));
+        stream.begin(level, request.getContext().getKeyspace(), guard, names);
+    }
+
+    private static Keys keys(WatchRequest request, int keyspace) {
+        KeyRange range = request.getRange();
+        return request.hasRange()
+                ? new Keys.Range(
+                        keyspace, Requests.bytes(range.getStart()), Requests.bytes(range.getEnd()))
+                : new Keys.One(keyspace, Requests.bytes(request.getKey()));
     }
 
     private static WatchSelector selector(WatchRequest request, int keyspace) {

@@ -3,11 +3,13 @@ package io.quorate.adapter.grpc.watch;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.quorate.adapter.grpc.access.KeyspaceResolver;
 import io.quorate.adapter.grpc.access.ReadLevel;
+import io.quorate.adapter.grpc.auth.ReadGuard;
 import io.quorate.adapter.grpc.call.FailureCallback;
 import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.call.ResponseHeaders;
 import io.quorate.adapter.grpc.memory.ResponseBudget;
 import io.quorate.adapter.grpc.transport.Responses;
+import io.quorate.core.access.Access;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.session.Floor;
 import io.quorate.core.state.KeyValueMachine;
@@ -49,6 +51,8 @@ final class WatchStream implements WatchSink {
     private final WireEventCache events;
     private Optional<Long> watch = Optional.empty();
     private long epoch;
+    private ReadGuard guard = (_, _) -> Access.DENIED;
+    private int keyspaceId;
     private String keyspaceName = "";
     private long keyspaceCreated;
 
@@ -79,7 +83,8 @@ final class WatchStream implements WatchSink {
      * Opens the watch at its first revision, or at the current one as the consistency level defines
      * it.
      */
-    void begin(ReadLevel now, String keyspace, KeyspaceResolver names) {
+    void begin(ReadLevel now, String keyspace, ReadGuard ofKeys, KeyspaceResolver names) {
+        guard = ofKeys;
         keyspaceName = keyspace;
         call.setOnReadyThreshold(WAITING_BYTES_MAX);
         call.setOnReadyHandler(() -> signal(WatchSignal.Ready::new));
@@ -106,6 +111,8 @@ final class WatchStream implements WatchSink {
     }
 
     private void open(KeyValueMachine state, ReplicaPosition position, int keyspace) {
+        if (!guard.admits(state, keyspace, FailureCallback.of(call, failures))) return;
+        keyspaceId = keyspace;
         epoch = position.epoch();
         // The revision of a creation is one of group 1. Any other group ends with its keyspace.
         if (failures.group().isFirst()) {
@@ -114,6 +121,11 @@ final class WatchStream implements WatchSink {
         }
         if (call.isCancelled()) return;
         watch = hub.open(filter.apply(keyspace), from, progressNanos, this);
+    }
+
+    @Override
+    public Access judge(KeyValueMachine state) {
+        return guard.judge(state, keyspaceId);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.quorate.adapter.grpc.access;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.quorate.adapter.grpc.auth.Permit;
 import io.quorate.adapter.grpc.transport.FakeCall;
 import io.quorate.core.Bytes;
 import io.quorate.core.command.Command;
@@ -20,6 +21,7 @@ final class WriteSubmitterTest {
         var call = new FakeCall<Long>();
         var put = new Command.Put(Keyspaces.DEFAULT, Bytes.utf8("k"), Bytes.utf8(value));
         served.writes.write(
+                Permit.ANONYMOUS,
                 new ClientWrite<>(
                         put,
                         _ -> true,

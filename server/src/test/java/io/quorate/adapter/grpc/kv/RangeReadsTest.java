@@ -20,6 +20,7 @@ import io.quorate.adapter.grpc.peer.PeerDirectory;
 import io.quorate.adapter.grpc.transport.FakeCall;
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.access.Access;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Keyspaces;
@@ -71,7 +72,7 @@ class RangeReadsTest {
         var others = new FakeCall<RangeResponse>();
         FailureCallback nobody = FailureCallback.of(others, failures);
         for (int i = 0; i < OTHER_VIEWS; i++) {
-            views.begin(ReadLevel.EVENTUAL, "", nobody, (_, _, _) -> {});
+            views.begin(ReadLevel.EVENTUAL, "", (_, _) -> Access.ALLOWED, nobody, (_, _, _) -> {});
         }
         turns.turn();
         assertEquals(Optional.empty(), others.failure);

@@ -1,0 +1,132 @@
+package io.quorate.adapter.grpc;
+
+import io.grpc.BindableService;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.MetadataUtils;
+import io.grpc.stub.StreamObserver;
+import io.quorate.adapter.grpc.access.GroupContext;
+import io.quorate.adapter.grpc.call.GrpcErrors;
+import io.quorate.adapter.grpc.relay.ForwardingChannels;
+import io.quorate.adapter.grpc.users.AccountChanges;
+import io.quorate.adapter.grpc.users.AuthService;
+import io.quorate.adapter.grpc.users.MemberRequests;
+import io.quorate.adapter.grpc.users.RolesService;
+import io.quorate.adapter.grpc.users.UsersService;
+import io.quorate.core.NodeId;
+import io.quorate.core.command.ClusterVersion;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaPosition;
+import io.quorate.v1.ErrorReason;
+import io.quorate.v1.ResponseHeader;
+import io.quorate.wire.ClusterHeader;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** The services for users and roles, which only group 1 has. On the loop. */
+final class AccountServices {
+
+    /** How often a member tries again to publish the key of its tokens. */
+    private static final long PUBLISH_SECONDS = 1;
+
+    private final ServedGroup first;
+    private final GrpcErrors failures;
+    private final ClusterSurveyor surveyor;
+    private final List<BindableService> services;
+
+    AccountServices(
+            ServiceContext node,
+            ForwardingChannels channels,
+            ServedGroup first,
+            GroupContext context,
+            ClusterSurveyor surveyor) {
+        this.first = first;
+        this.failures = context.failures();
+        this.surveyor = surveyor;
+        var headers = new Metadata();
+        headers.put(ClusterHeader.KEY, ClusterHeader.text(context.headers().clusterId()));
+        Supplier<Optional<Channel>> otherLeader =
+                () ->
+                        node.links()
+                                .otherLeader(first.engineView())
+                                .flatMap(
+                                        leader -> channels.channelTo(leader.id(), leader.address()))
+                                .map(
+                                        channel ->
+                                                ClientInterceptors.intercept(
+                                                        channel,
+                                                        MetadataUtils.newAttachHeadersInterceptor(
+                                                                headers)));
+        var changes = new AccountChanges(node.loop(), context, node.access());
+        var toLeader = new MemberRequests(node.loop(), node.access(), changes, otherLeader);
+        var _ =
+                node.loop()
+                        .scheduleWithFixedDelay(
+                                () -> toLeader.publishKey(() -> {}),
+                                PUBLISH_SECONDS,
+                                PUBLISH_SECONDS,
+                                TimeUnit.SECONDS);
+        Supplier<ResponseHeader> header =
+                () ->
+                        context.headers()
+                                .ofRead(
+                                        ReplicaPosition.of(
+                                                first.engineView().round(), first.state()),
+                                        ReplicaInput.ReadLevel.EVENTUAL);
+        services =
+                List.of(
+                        new AuthService(
+                                node.access(),
+                                changes,
+                                toLeader,
+                                this::requireClosedPeerPorts,
+                                header),
+                        new UsersService(changes),
+                        new RolesService(changes));
+    }
+
+    List<BindableService> all() {
+        return services;
+    }
+
+    /** Whoever reaches a peer port in plain text can pose as a member, and so as any user. */
+    private void requireClosedPeerPorts(StreamObserver<?> call, Runnable then) {
+        if (!first.engineView().leads())
+            throw failures.of(new Failure.NotLeader(first.engineView().leader()));
+        if (first.state().clusterVersion() < ClusterVersion.WITH_USERS) {
+            throw GrpcErrors.unsupported(
+                    "users need cluster version "
+                            + ClusterVersion.WITH_USERS
+                            + ", which comes when all members are upgraded and connected; not done");
+        }
+        surveyor.survey(
+                call,
+                survey -> {
+                    for (NodeId member : first.engineView().members().ids()) {
+                        if (!survey.responders().contains(member))
+                            throw unsafe(
+                                    member
+                                            + " does not answer, so it may take peers in plain text: start or remove it");
+                        if (survey.takesPlainPeers(member))
+                            throw unsafe(
+                                    member
+                                            + " takes peers in plain text beyond loopback: restart it with --peer-tls only");
+                    }
+                    then.run();
+                });
+    }
+
+    private static StatusRuntimeException unsafe(String why) {
+        return GrpcErrors.status(
+                Status.Code.FAILED_PRECONDITION,
+                why + "; not done",
+                GrpcErrors.notDone(ErrorReason.UNFIT_CHANGE));
+    }
+}

@@ -1,0 +1,227 @@
+package io.quorate.adapter.grpc.auth;
+
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.StatusRuntimeException;
+import io.quorate.adapter.grpc.call.AccessErrors;
+import io.quorate.adapter.grpc.call.CallListener;
+import io.quorate.adapter.grpc.transport.RemoteEnd;
+import io.quorate.core.NodeId;
+import io.quorate.core.access.Access;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.engine.EngineView;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.v1.AccessPolicy;
+
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The users of one node: it guards the calls at both ports, and holds what they share. On the loop.
+ */
+public final class AccessControl {
+
+    /** How often {@link #tick} is to be called. */
+    public static final long TICK_MILLIS = 100;
+
+    /** Where a call has come in. */
+    public enum Port {
+        CLIENTS,
+        PEERS
+    }
+
+    private final CallListener calls;
+    private final KnownRights rights;
+    private final RightsSync sync;
+    private final Tokens tokens;
+    private final Passwords passwords;
+    private final Authenticator authenticator;
+    private final Set<GuardedCall<?, ?>> streams = new LinkedHashSet<>();
+    private Optional<EngineView> cluster = Optional.empty();
+    private long judgedVersion;
+    private long ticks;
+
+    /**
+     * @param firstGroup takes the requests to the replica of group 1
+     * @param staleMax how long the node judges without a leader of group 1; empty for no limit
+     */
+    public AccessControl(
+            Executor loop,
+            long clusterId,
+            Consumer<ReplicaInput> firstGroup,
+            Supplier<Directory> directory,
+            Optional<Duration> staleMax,
+            InstantSource clock,
+            CallListener calls) {
+        this.calls = calls;
+        this.rights = new KnownRights(directory);
+        this.sync = new RightsSync(loop, firstGroup, System::nanoTime, staleMax);
+        this.tokens = new Tokens(clusterId, loop, clock, System::nanoTime);
+        this.passwords = new Passwords(loop, System::nanoTime);
+        this.authenticator = new Authenticator(rights, sync, tokens);
+    }
+
+    /** Knows a consensus group from now on. */
+    public void add(GroupId group, KeyValueMachine state) {
+        rights.add(group, state);
+    }
+
+    /** Takes the members and the leader from the engine of group 1. */
+    public void follow(EngineView first) {
+        cluster = Optional.of(first);
+    }
+
+    public void remove(GroupId group) {
+        rights.remove(group);
+    }
+
+    /**
+     * The guard of one port. It comes before everything that forwards or serves a call.
+     *
+     * @param groupOf the group that a call names; may throw the call's status
+     */
+    public ServerInterceptor guard(
+            Port port, Policies policies, Function<Metadata, GroupId> groupOf) {
+        return new ServerInterceptor() {
+            @Override
+            public <Q, A> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+                GroupId group;
+                try {
+                    group = groupOf.apply(headers);
+                    if (port == Port.CLIENTS && headers.containsKey(CallerHeader.KEY))
+                        throw AccessErrors.of(Access.DENIED);
+                } catch (StatusRuntimeException refusal) {
+                    call.close(refusal.getStatus(), refusal.getTrailers());
+                    return new ServerCall.Listener<>() {};
+                }
+                AccessPolicy policy = policies.of(call.getMethodDescriptor());
+                return needsGuard(call.getMethodDescriptor(), policy, group)
+                        ? guard(port, policy, group, call, headers, next)
+                        : next.startCall(call, headers);
+            }
+        };
+    }
+
+    /** A stream may still be open when users are turned on. */
+    private boolean needsGuard(MethodDescriptor<?, ?> method, AccessPolicy policy, GroupId group) {
+        return rights.newest(group).isEnabled()
+                || method.getType() != MethodDescriptor.MethodType.UNARY
+                || policy == AccessPolicy.ACCESS_OPEN
+                || policy == AccessPolicy.ACCESS_FIRST_USER
+                || policy == AccessPolicy.ACCESS_MEMBER;
+    }
+
+    private <Q, A> ServerCall.Listener<Q> guard(
+            Port port,
+            AccessPolicy policy,
+            GroupId group,
+            ServerCall<Q, A> call,
+            Metadata headers,
+            ServerCallHandler<Q, A> next) {
+        RemoteEnd remote = RemoteEnd.of(call);
+        Optional<CallerHeader> forwarded =
+                Optional.ofNullable(headers.get(CallerHeader.KEY)).flatMap(CallerHeader::parse);
+        String address =
+                forwarded
+                        .map(CallerHeader::address)
+                        .filter(its -> !its.isEmpty())
+                        .orElseGet(() -> ipAddress(remote));
+        var judge = new CallJudge(this, port, policy, group, remote, address);
+        var guarded = new GuardedCall<>(this, judge, call);
+        Consumer<Credential> begin = credential -> guarded.begin(credential, headers, next);
+        if (forwarded.isPresent()) begin.accept(new Credential.Forwarded(forwarded.get().caller()));
+        else if (port == Port.PEERS || policy == AccessPolicy.ACCESS_OPEN || !judge.areUsersOn())
+            begin.accept(new Credential.None());
+        else authenticator.read(headers, remote, address, guarded::refuse, begin);
+        return guarded;
+    }
+
+    /** Without the zone of an IPv6 address. */
+    private static String ipAddress(RemoteEnd remote) {
+        String address = remote.address().getAddress().getHostAddress();
+        int zone = address.indexOf('%');
+        return zone < 0 ? address : address.substring(0, zone);
+    }
+
+    /**
+     * Whether a caller at the peer port is a present member. In plain text, only loopback is
+     * believed.
+     */
+    boolean isMember(RemoteEnd remote) {
+        if (!remote.isEncrypted()) return remote.address().getAddress().isLoopbackAddress();
+        return remote.node()
+                .filter(NodeId::isValid)
+                .map(NodeId::new)
+                .flatMap(node -> cluster.flatMap(engine -> engine.members().find(node)))
+                .isPresent();
+    }
+
+    void opened(GuardedCall<?, ?> stream) {
+        streams.add(stream);
+    }
+
+    void closed(GuardedCall<?, ?> stream) {
+        streams.remove(stream);
+    }
+
+    /**
+     * Judges the open streams again: all if rights have changed, and once a second those that have
+     * expired.
+     */
+    public void tick() {
+        boolean wasTooStale = sync.isTooStale();
+        sync.tick(cluster.flatMap(EngineView::leader).isPresent());
+        boolean isChanged =
+                rights.first().version() != judgedVersion || sync.isTooStale() != wasTooStale;
+        judgedVersion = rights.first().version();
+        boolean isExpiryDue = ++ticks % 10 == 0 && rights.first().isEnabled();
+        if (!isChanged && !isExpiryDue) return;
+        for (GuardedCall<?, ?> stream : List.copyOf(streams)) {
+            if (isChanged || stream.hasExpired()) stream.judgeAgain();
+        }
+    }
+
+    public KnownRights rights() {
+        return rights;
+    }
+
+    public RightsSync sync() {
+        return sync;
+    }
+
+    public Tokens tokens() {
+        return tokens;
+    }
+
+    public Passwords passwords() {
+        return passwords;
+    }
+
+    Authenticator authenticator() {
+        return authenticator;
+    }
+
+    CallListener calls() {
+        return calls;
+    }
+
+    /** Ends the threads. Any thread may call this. */
+    public void stop() {
+        tokens.stop();
+        passwords.stop();
+    }
+}

@@ -1,0 +1,120 @@
+package io.quorate.adapter.grpc.auth;
+
+import io.grpc.Metadata;
+import io.grpc.StatusRuntimeException;
+import io.quorate.adapter.grpc.call.AccessErrors;
+import io.quorate.adapter.grpc.transport.RemoteEnd;
+import io.quorate.core.Bytes;
+import io.quorate.core.access.Accounts;
+import io.quorate.core.access.Caller;
+import io.quorate.core.access.User;
+import io.quorate.wire.AuthorizationHeader;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Finds out which user a call's credential proves. On the loop. */
+final class Authenticator {
+
+    private final KnownRights known;
+    private final RightsSync sync;
+    private final Tokens tokens;
+
+    private Accounts indexed = Accounts.NONE;
+    private final Map<String, User> byName = new HashMap<>();
+    private final Map<Bytes, User> byApiKey = new HashMap<>();
+
+    Authenticator(KnownRights known, RightsSync sync, Tokens tokens) {
+        this.known = known;
+        this.sync = sync;
+        this.tokens = tokens;
+    }
+
+    /**
+     * Reads the credential of a call at the client port. It answers at once, unless it has to
+     * verify a token.
+     */
+    void read(
+            Metadata headers,
+            RemoteEnd remote,
+            String address,
+            Consumer<StatusRuntimeException> refused,
+            Consumer<Credential> then) {
+        String header = headers.get(AuthorizationHeader.KEY);
+        if (header == null) {
+            then.accept(
+                    remote.fingerprint()
+                            .<Credential>map(its -> new Credential.Certificate(remote.user(), its))
+                            .orElseGet(Credential.None::new));
+            return;
+        }
+        String secret = AuthorizationHeader.secret(header).orElse("");
+        Optional<Credential> ready =
+                secret.startsWith(Secrets.API_KEY_PREFIX)
+                        ? Optional.of(new Credential.ApiKey(Secrets.hashApiKey(secret)))
+                        : tokens.verified(secret);
+        if (ready.isPresent()) then.accept(ready.get());
+        else
+            tokens.parse(secret)
+                    .ifPresentOrElse(
+                            token -> verify(token, address, refused, then),
+                            () -> then.accept(new Credential.Invalid()));
+    }
+
+    private void verify(
+            Tokens.Signed token,
+            String address,
+            Consumer<StatusRuntimeException> refused,
+            Consumer<Credential> then) {
+        RightsSync.Listener verify =
+                isCurrent -> {
+                    if (tokens.hasKnownKey(token, known.first()))
+                        tokens.verify(token, address, refused, then);
+                    else if (isCurrent) then.accept(new Credential.Invalid());
+                    else refused.accept(AccessErrors.notConfirmed());
+                };
+        if (tokens.hasKnownKey(token, known.first())) verify.caughtUp(true);
+        else sync.catchUp(verify);
+    }
+
+    /**
+     * The caller that a credential proves now; empty if it proves none. Its generation is judged
+     * later.
+     */
+    Optional<Caller> caller(Credential credential) {
+        return switch (credential) {
+            case Credential.None() -> Optional.of(Caller.ANONYMOUS);
+            case Credential.Invalid() -> Optional.empty();
+            case Credential.Forwarded(Caller caller) -> Optional.of(caller);
+            case Credential.Token token ->
+                    token.epoch() == known.epoch() && !tokens.hasExpired(token)
+                            ? Optional.of(token.caller())
+                            : Optional.empty();
+            case Credential.ApiKey(Bytes sha256) -> {
+                index();
+                yield Optional.ofNullable(byApiKey.get(sha256)).map(User::caller);
+            }
+            case Credential.Certificate(Optional<String> user, String fingerprint) -> {
+                index();
+                yield indexed.revokedCertificates().contains(fingerprint)
+                        ? Optional.empty()
+                        : Optional.of(
+                                user.map(byName::get).map(User::caller).orElse(Caller.ANONYMOUS));
+            }
+        };
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Each change makes a new instance.
+    private void index() {
+        if (indexed == known.first()) return;
+        indexed = known.first();
+        byName.clear();
+        byApiKey.clear();
+        for (User user : indexed.users().values()) {
+            byName.put(user.name(), user);
+            user.apiKeys().values().forEach(key -> byApiKey.put(key, user));
+        }
+    }
+}

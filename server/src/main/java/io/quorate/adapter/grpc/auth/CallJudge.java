@@ -1,0 +1,209 @@
+package io.quorate.adapter.grpc.auth;
+
+import io.grpc.StatusRuntimeException;
+import io.quorate.adapter.grpc.call.AccessErrors;
+import io.quorate.adapter.grpc.transport.RemoteEnd;
+import io.quorate.core.access.Access;
+import io.quorate.core.access.Caller;
+import io.quorate.core.access.Privileges;
+import io.quorate.core.access.Right;
+import io.quorate.core.access.User;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Demands;
+import io.quorate.core.engine.GroupId;
+import io.quorate.v1.AccessPolicy;
+import io.quorate.v1.PipelineRequest;
+
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Decides on one call by its method's policy and the rights that this node knows now: when the call
+ * begins, at each request, and while it stays open. On the loop.
+ */
+final class CallJudge {
+
+    /** The decision. */
+    sealed interface Verdict {
+
+        record Allowed() implements Verdict {}
+
+        /** The refusal is final only when this node has caught up with the leader. */
+        record Refused(StatusRuntimeException why) implements Verdict {}
+
+        /**
+         * A right is missing, and something later refuses what needs it. A catch-up may bring it.
+         */
+        record Doubtful() implements Verdict {}
+
+        /** No change of the rights can allow the call. */
+        record Rejected(StatusRuntimeException why) implements Verdict {}
+    }
+
+    private static final Verdict ALLOWED = new Verdict.Allowed();
+
+    private final AccessControl node;
+    private final AccessControl.Port port;
+    private final AccessPolicy policy;
+    private final GroupId group;
+    private final RemoteEnd remote;
+    private final Permit permit;
+    private Credential credential = new Credential.None();
+
+    /** Whether a request was let in. From then on the caller stays who it is. */
+    private boolean isBound;
+
+    CallJudge(
+            AccessControl node,
+            AccessControl.Port port,
+            AccessPolicy policy,
+            GroupId group,
+            RemoteEnd remote,
+            String address) {
+        this.node = node;
+        this.port = port;
+        this.policy = policy;
+        this.group = group;
+        this.remote = remote;
+        this.permit =
+                new Permit(
+                        node.rights(),
+                        group,
+                        address,
+                        Optional.of(Caller.ANONYMOUS),
+                        Command.Purpose.DIRECT);
+    }
+
+    Permit permit() {
+        return permit;
+    }
+
+    void setCredential(Credential shown) {
+        credential = shown;
+    }
+
+    boolean hasExpired() {
+        return credential instanceof Credential.Token token && node.tokens().hasExpired(token);
+    }
+
+    /** A request was let in. */
+    void admitted() {
+        isBound = true;
+        if (areUsersOn()
+                && policy != AccessPolicy.ACCESS_OPEN
+                && permit.caller().filter(Caller::isAnonymous).isPresent())
+            node.calls().anonymousRequest();
+    }
+
+    boolean areUsersOn() {
+        return node.rights().newest(group).isEnabled();
+    }
+
+    /** Judges the call, and one of its requests if it has come. */
+    Verdict judge(Optional<Object> request) {
+        boolean isOfPeer = port == AccessControl.Port.PEERS;
+        boolean isForwarded = credential instanceof Credential.Forwarded;
+        boolean isAlwaysJudged =
+                policy == AccessPolicy.ACCESS_MEMBER || policy == AccessPolicy.ACCESS_FIRST_USER;
+        if (!isAlwaysJudged && !areUsersOn()) return ALLOWED;
+        if (isOfPeer && !node.isMember(remote)) return refused(Access.DENIED);
+        if (isOfPeer && !isForwarded) return ofNode();
+        return switch (policy) {
+            case ACCESS_OPEN -> group.isFirst() ? ALLOWED : rejected(Access.UNAUTHENTICATED);
+            case ACCESS_FIRST_USER ->
+                    group.isFirst() && (isForwarded || isLocalOrRoot())
+                            ? ALLOWED
+                            : rejected(Access.DENIED);
+            case ACCESS_SIGNED_IN_OR_NODE ->
+                    hasOnlyNodeCertificate() ? ofNode() : ofUser(Demands::isSignedIn);
+            case ACCESS_SIGNED_IN -> ofUser(Demands::isSignedIn);
+            case ACCESS_KEYS, ACCESS_ROOT_OR_SELF ->
+                    request.map(this::ofRequest).orElseGet(() -> ofUser(Demands::isSignedIn));
+            case ACCESS_LEASE -> ofUser(user -> user.has(Right.LEASE));
+            case ACCESS_OBSERVE -> ofUser(user -> user.has(Right.OBSERVE));
+            case ACCESS_OPERATE -> ofUser(user -> user.has(Right.OPERATE));
+            case ACCESS_BACKUP -> ofUser(user -> user.has(Right.BACKUP));
+            case ACCESS_ROOT -> ofUser(user -> user.has(Right.ROOT));
+            case ACCESS_MEMBER, ACCESS_POLICY_UNSPECIFIED, UNRECOGNIZED -> rejected(Access.DENIED);
+        };
+    }
+
+    /**
+     * Judges only the credential. The replica ends a watch that has lost its right, at the exact
+     * revision.
+     */
+    Verdict judgeCredential() {
+        return areUsersOn() ? identify().orElse(ALLOWED) : ALLOWED;
+    }
+
+    private boolean isLocalOrRoot() {
+        return remote.address().getAddress().isLoopbackAddress()
+                || remote.user().equals(Optional.of(User.ROOT));
+    }
+
+    private boolean hasOnlyNodeCertificate() {
+        return remote.node().isPresent() && credential instanceof Credential.Certificate;
+    }
+
+    /** A node is never a user. */
+    private Verdict ofNode() {
+        if (policy != AccessPolicy.ACCESS_MEMBER && policy != AccessPolicy.ACCESS_SIGNED_IN_OR_NODE)
+            return rejected(Access.DENIED);
+        permit.setCaller(Optional.empty());
+        return ALLOWED;
+    }
+
+    /** The operations of a pipeline are refused one by one, and numbered writes by the log. */
+    private Verdict ofRequest(Object request) {
+        Verdict verdict = ofUser(user -> demands(user).areMet(request));
+        if (verdict instanceof Verdict.Allowed) return verdict;
+        Verdict lenient =
+                ofUser(
+                        user ->
+                                request instanceof PipelineRequest
+                                        ? Demands.isSignedIn(user)
+                                        : demands(user).isLeftToTheLog(request));
+        return lenient instanceof Verdict.Allowed ? new Verdict.Doubtful() : verdict;
+    }
+
+    private RequestDemands demands(Privileges user) {
+        return new RequestDemands(user, node.rights(), group);
+    }
+
+    private Verdict ofUser(Predicate<Privileges> demands) {
+        Optional<Verdict> refusal = identify();
+        if (refusal.isPresent()) return refusal.get();
+        Access access =
+                node.rights()
+                        .newest(group)
+                        .judge(
+                                permit.caller().orElseThrow(),
+                                user -> node.rights().sees(user, group) && demands.test(user));
+        return access == Access.ALLOWED ? ALLOWED : refused(access);
+    }
+
+    /** Puts the caller into the permit, or says why the credential does not count. */
+    private Optional<Verdict> identify() {
+        if (node.sync().isTooStale() && !isOfDiagnosis())
+            return Optional.of(new Verdict.Rejected(AccessErrors.notConfirmed()));
+        Optional<Caller> caller = node.authenticator().caller(credential);
+        if (caller.isEmpty() || (isBound && !caller.equals(permit.caller())))
+            return Optional.of(refused(Access.UNAUTHENTICATED));
+        permit.setCaller(caller);
+        return Optional.empty();
+    }
+
+    /** An operator must be able to see why a member has no leader. */
+    private boolean isOfDiagnosis() {
+        return policy == AccessPolicy.ACCESS_SIGNED_IN_OR_NODE
+                || policy == AccessPolicy.ACCESS_OBSERVE;
+    }
+
+    private static Verdict refused(Access why) {
+        return new Verdict.Refused(AccessErrors.of(why));
+    }
+
+    private static Verdict rejected(Access why) {
+        return new Verdict.Rejected(AccessErrors.of(why));
+    }
+}

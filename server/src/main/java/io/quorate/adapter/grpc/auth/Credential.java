@@ -1,0 +1,33 @@
+package io.quorate.adapter.grpc.auth;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.access.Caller;
+
+import java.util.Optional;
+
+/** What a call shows to prove who it is. It is checked again as long as the call lasts. */
+sealed interface Credential {
+
+    /** Nothing, or nothing that matters while users are off. */
+    record None() implements Credential {}
+
+    /** Something that proves nothing. */
+    record Invalid() implements Credential {}
+
+    /**
+     * A verified certificate with a user's name. If there is no such user, the caller is anonymous.
+     */
+    record Certificate(Optional<String> user, String fingerprint) implements Credential {}
+
+    record ApiKey(Bytes sha256) implements Credential {}
+
+    /**
+     * What a token says, after its signature was verified.
+     *
+     * @param expiresMillis by the wall clock of the member that signed it
+     */
+    record Token(long epoch, Caller caller, long expiresMillis) implements Credential {}
+
+    /** The word of the member that has forwarded the call. */
+    record Forwarded(Caller caller) implements Credential {}
+}

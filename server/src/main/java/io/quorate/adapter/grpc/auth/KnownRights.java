@@ -1,0 +1,99 @@
+package io.quorate.adapter.grpc.auth;
+
+import io.quorate.core.access.Accounts;
+import io.quorate.core.access.Privileges;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.Keyspaces;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.state.KeyValueMachine;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** What this node knows of users and keyspaces, in all its groups. On the loop. */
+public final class KnownRights {
+
+    /** A number that no keyspace has, so only grants for all keyspaces cover it. */
+    private static final int NO_KEYSPACE = -1;
+
+    private final Map<GroupId, KeyValueMachine> states = new HashMap<>();
+    private final Supplier<Directory> directory;
+
+    /**
+     * @param directory the newest that this node has seen
+     */
+    KnownRights(Supplier<Directory> directory) {
+        this.directory = directory;
+    }
+
+    void add(GroupId group, KeyValueMachine state) {
+        states.put(group, state);
+    }
+
+    void remove(GroupId group) {
+        states.remove(group);
+    }
+
+    /** The accounts of group 1, which alone have the secrets. */
+    public Accounts first() {
+        return of(GroupId.FIRST);
+    }
+
+    /** The newer of group 1's accounts and a group's copy. Either replica may lag. */
+    Accounts newest(GroupId group) {
+        return group.isFirst() ? first() : first().orNewer(of(group));
+    }
+
+    private Accounts of(GroupId group) {
+        KeyValueMachine state = states.get(group);
+        return state == null ? Accounts.NONE : state.accounts();
+    }
+
+    long epoch() {
+        return states.get(GroupId.FIRST).epoch();
+    }
+
+    /** Whether a consensus group, and not a ring, has this number here. */
+    boolean hasLog(GroupId group) {
+        return states.containsKey(group);
+    }
+
+    /** The number of the keyspace that a name means in a call for a group. */
+    int keyspace(GroupId group, String name) {
+        if (name.isEmpty() || name.equals(Keyspaces.DEFAULT_NAME)) return Keyspaces.DEFAULT;
+        Optional<Keyspace> own = group.isFirst() ? Optional.empty() : keyspaceOf(group);
+        return own.filter(its -> its.name().equals(name))
+                .or(
+                        () ->
+                                Optional.ofNullable(states.get(GroupId.FIRST))
+                                        .flatMap(first -> first.keyspaces().named(name)))
+                .map(Keyspace::id)
+                .orElse(NO_KEYSPACE);
+    }
+
+    private Optional<Keyspace> keyspaceOf(GroupId group) {
+        return directory.get().find(group).map(KeyspaceLocation::keyspace);
+    }
+
+    /** Whether a user may learn that a group or ring exists. */
+    boolean sees(Privileges user, GroupId group) {
+        return group.isFirst()
+                || user.sees(keyspaceOf(group).map(Keyspace::id).orElse(NO_KEYSPACE));
+    }
+
+    /** The keyspaces whose groups have not applied a version of the accounts on this node. */
+    public List<String> laggingKeyspaces(long version) {
+        return directory.get().locations().stream()
+                .filter(
+                        location ->
+                                location.ring().isEmpty()
+                                        && of(location.group()).version() < version)
+                .map(location -> location.keyspace().name())
+                .toList();
+    }
+}

@@ -1,0 +1,152 @@
+package io.quorate.adapter.grpc.auth;
+
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.quorate.core.Bytes;
+import io.quorate.core.access.Access;
+import io.quorate.core.access.Accounts;
+import io.quorate.core.access.Caller;
+import io.quorate.core.access.Owner;
+import io.quorate.core.access.Privileges;
+import io.quorate.core.access.Right;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Demands;
+import io.quorate.core.command.Keys;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.v1.PipelineOperation;
+
+import java.util.Optional;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
+
+/**
+ * Whom a call is served for. A service takes it when the call begins, and keeps it: commands carry
+ * its user into the log, and reads are judged by it in the state that serves them. On the loop.
+ */
+public final class Permit {
+
+    private static final KnownRights NO_RIGHTS = new KnownRights(() -> Directory.EMPTY);
+
+    /**
+     * For calls that began while users were off. If they are on by the time of the read or the
+     * apply, the state judges the call as one of anonymous.
+     */
+    public static final Permit ANONYMOUS =
+            new Permit(
+                    NO_RIGHTS,
+                    GroupId.FIRST,
+                    "",
+                    Optional.of(Caller.ANONYMOUS),
+                    Command.Purpose.DIRECT);
+
+    /** For what a node asks of its own accord. */
+    public static final Permit NODE =
+            new Permit(NO_RIGHTS, GroupId.FIRST, "", Optional.empty(), Command.Purpose.DIRECT);
+
+    static final Context.Key<Permit> OF_CALL = Context.keyWithDefault("permit", ANONYMOUS);
+
+    private final KnownRights known;
+    private final GroupId group;
+    private final String address;
+    private final Command.Purpose purpose;
+
+    /** Empty for a node. */
+    private Optional<Caller> caller;
+
+    Permit(
+            KnownRights known,
+            GroupId group,
+            String address,
+            Optional<Caller> caller,
+            Command.Purpose purpose) {
+        this.known = known;
+        this.group = group;
+        this.address = address;
+        this.caller = caller;
+        this.purpose = purpose;
+    }
+
+    /** That of the call whose method or listener is running. Elsewhere, {@link #ANONYMOUS}. */
+    public static Permit ofCall() {
+        return OF_CALL.get();
+    }
+
+    /** The same, for the commands that a member makes for a lock or an election. */
+    public Permit forLock() {
+        return new Permit(known, group, address, caller, Command.Purpose.LOCK);
+    }
+
+    /** Empty for a node. */
+    public Optional<Caller> caller() {
+        return caller;
+    }
+
+    void setCaller(Optional<Caller> identified) {
+        caller = identified;
+    }
+
+    /** The client's IP address, also if another member has forwarded its call. */
+    public String address() {
+        return address;
+    }
+
+    /** The command as the log has to carry it. */
+    public Command bind(Command command) {
+        return caller.isPresent() && known.newest(group).isEnabled()
+                ? new Command.By(caller.get(), purpose, command)
+                : command;
+    }
+
+    /** Judges by the rights of the state that serves a read, unless this node knows newer ones. */
+    public Access judge(KeyValueMachine state, Predicate<Privileges> demands) {
+        return judge(state.accounts().orNewer(known.first()), demands);
+    }
+
+    private Access judge(Accounts accounts, Predicate<Privileges> demands) {
+        return caller.isPresent() ? accounts.judge(caller.get(), demands) : Access.ALLOWED;
+    }
+
+    /** The second judgement of a read of some keys, whose keyspace is yet to be found. */
+    public ReadGuard reading(IntFunction<Keys> keys) {
+        return (state, keyspace) ->
+                judge(state, user -> Demands.covers(Right.READ, keys.apply(keyspace), user));
+    }
+
+    /** The second judgement of a look at one's place in the queue of a lock. */
+    public ReadGuard locking(Bytes name) {
+        return (state, keyspace) -> judge(state, user -> user.covers(Right.LOCK, keyspace, name));
+    }
+
+    /** The first judgement of one operation of a pipeline. */
+    public Access judge(PipelineOperation operation) {
+        return judge(
+                known.newest(group),
+                user -> {
+                    var demands = new RequestDemands(user, known, group);
+                    Object request = RequestDemands.request(operation);
+                    return demands.areMet(request) || demands.isLeftToTheLog(request);
+                });
+    }
+
+    /** For whom the caller finds leases in a state. */
+    public Owner owner(KeyValueMachine state) {
+        return caller.map(state.accounts().orNewer(known.first())::owner).orElse(Owner.ANYONE);
+    }
+
+    /** Whether the caller may learn that a keyspace exists. */
+    public boolean sees(int keyspace) {
+        return judge(known.first(), user -> user.sees(keyspace)) == Access.ALLOWED;
+    }
+
+    /** Whether the caller may learn that a group or ring exists. */
+    public boolean sees(GroupId other) {
+        return judge(known.first(), user -> known.sees(user, other)) == Access.ALLOWED;
+    }
+
+    /** Names the caller in the headers of a call that is forwarded to another member. */
+    public void addTo(Metadata headers) {
+        caller.ifPresent(user -> new CallerHeader(user, address).addTo(headers));
+    }
+}

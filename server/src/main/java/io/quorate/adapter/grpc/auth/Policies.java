@@ -1,0 +1,52 @@
+package io.quorate.adapter.grpc.auth;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.ServiceDescriptor;
+import io.grpc.health.v1.HealthGrpc;
+import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
+import io.quorate.v1.AccessOptions;
+import io.quorate.v1.AccessPolicy;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The policy of each method, from the option {@code access} in its proto file. */
+public final class Policies {
+
+    private final Map<String, AccessPolicy> byMethod = new TreeMap<>();
+
+    /**
+     * @throws IllegalStateException if a method has no policy
+     */
+    public Policies(Collection<ServiceDescriptor> services) {
+        for (ServiceDescriptor service : services) {
+            for (MethodDescriptor<?, ?> method : service.getMethods()) {
+                byMethod.put(method.getFullMethodName(), declared(method));
+            }
+        }
+    }
+
+    private static AccessPolicy declared(MethodDescriptor<?, ?> method) {
+        // The proto file of the health service is gRPC's.
+        if (HealthGrpc.SERVICE_NAME.equals(method.getServiceName()))
+            return AccessPolicy.ACCESS_OPEN;
+        if (method.getSchemaDescriptor() instanceof ProtoMethodDescriptorSupplier schema) {
+            AccessPolicy policy =
+                    schema.getMethodDescriptor().getOptions().getExtension(AccessOptions.access);
+            if (policy != AccessPolicy.ACCESS_POLICY_UNSPECIFIED) return policy;
+        }
+        throw new IllegalStateException(method.getFullMethodName() + " has no option (access)");
+    }
+
+    AccessPolicy of(MethodDescriptor<?, ?> method) {
+        return byMethod.getOrDefault(
+                method.getFullMethodName(), AccessPolicy.ACCESS_POLICY_UNSPECIFIED);
+    }
+
+    /** The policies by the full names of their methods. */
+    public Map<String, AccessPolicy> all() {
+        return Collections.unmodifiableMap(byMethod);
+    }
+}

@@ -1,0 +1,19 @@
+package io.quorate.adapter.grpc.auth;
+
+import io.quorate.adapter.grpc.call.AccessErrors;
+import io.quorate.adapter.grpc.call.FailureCallback;
+import io.quorate.core.access.Access;
+import io.quorate.core.state.KeyValueMachine;
+
+/** Judges a read in the state that serves it. */
+public interface ReadGuard {
+
+    Access judge(KeyValueMachine state, int keyspace);
+
+    /** Whether the read may be served. If not, this has told its caller why. */
+    default boolean admits(KeyValueMachine state, int keyspace, FailureCallback caller) {
+        Access access = judge(state, keyspace);
+        if (access != Access.ALLOWED) caller.refused(AccessErrors.of(access));
+        return access == Access.ALLOWED;
+    }
+}

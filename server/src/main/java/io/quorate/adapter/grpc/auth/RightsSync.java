@@ -1,0 +1,106 @@
+package io.quorate.adapter.grpc.auth;
+
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReadCallback;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaPosition;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Knows how current this node's users and rights are, and catches up with the leader of group 1. On
+ * the loop.
+ */
+public final class RightsSync {
+
+    /** Learns the end of a catch-up. */
+    public interface Listener {
+        /**
+         * @param isCurrent whether this node now has all that was committed when it was asked
+         */
+        void caughtUp(boolean isCurrent);
+    }
+
+    private final Executor loop;
+    private final Consumer<ReplicaInput> firstGroup;
+    private final LongSupplier clock;
+    private final Optional<Duration> staleMax;
+    private List<Listener> waiting = new ArrayList<>();
+    private boolean isReading;
+    private long leaderSeenNanos;
+    private boolean isTooStale;
+
+    /**
+     * @param staleMax how long the node judges without a leader; empty for no limit
+     */
+    RightsSync(
+            Executor loop,
+            Consumer<ReplicaInput> firstGroup,
+            LongSupplier clock,
+            Optional<Duration> staleMax) {
+        this.loop = loop;
+        this.firstGroup = firstGroup;
+        this.clock = clock;
+        this.staleMax = staleMax;
+        this.leaderSeenNanos = clock.getAsLong();
+    }
+
+    /**
+     * All who ask while a read is in flight share the next, so refused calls cannot fill the
+     * mailbox.
+     */
+    public void catchUp(Listener listener) {
+        waiting.add(listener);
+        if (!isReading) read();
+    }
+
+    private void read() {
+        List<Listener> asked = waiting;
+        waiting = new ArrayList<>();
+        isReading = true;
+        var callback =
+                new ReadCallback() {
+                    @Override
+                    public void serve(KeyValueMachine state, ReplicaPosition position) {
+                        ended(asked, true);
+                    }
+
+                    @Override
+                    public void failed(Failure failure) {
+                        ended(asked, false);
+                    }
+                };
+        firstGroup.accept(new ReplicaInput.Read(ReplicaInput.ReadLevel.LINEARIZABLE, callback));
+    }
+
+    /** Goes on after this pass of the loop, at whose end the other groups learn the new rights. */
+    private void ended(List<Listener> asked, boolean isCurrent) {
+        loop.execute(
+                () -> {
+                    isReading = false;
+                    if (isCurrent) tick(true);
+                    if (!waiting.isEmpty()) read();
+                    asked.forEach(listener -> listener.caughtUp(isCurrent));
+                });
+    }
+
+    void tick(boolean hasLeader) {
+        long now = clock.getAsLong();
+        if (hasLeader) leaderSeenNanos = now;
+        isTooStale = staleMax.isPresent() && now - leaderSeenNanos > staleMax.get().toNanos();
+    }
+
+    /**
+     * Whether the node has been without a leader for too long to go on by the rights that it knows.
+     */
+    public boolean isTooStale() {
+        return isTooStale;
+    }
+}

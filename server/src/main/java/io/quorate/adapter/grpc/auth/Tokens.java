@@ -1,0 +1,190 @@
+package io.quorate.adapter.grpc.auth;
+
+import io.grpc.StatusRuntimeException;
+import io.quorate.core.Bytes;
+import io.quorate.core.access.Accounts;
+import io.quorate.core.access.Caller;
+import io.quorate.core.store.RowReader;
+import io.quorate.core.store.RowWriter;
+
+import java.security.GeneralSecurityException;
+import java.security.InvalidKeyException;
+import java.security.KeyFactory;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.Signature;
+import java.security.SignatureException;
+import java.security.spec.InvalidKeySpecException;
+import java.security.spec.X509EncodedKeySpec;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Signs and verifies tokens with Ed25519, off the loop. The signing key is drawn by each process
+ * and stays in its memory, so neither a disk nor a backup can forge a token. A token is the
+ * cluster's id, the public key, the epoch, the user, its generation and the expiry, and then the
+ * signature. On the loop.
+ */
+public final class Tokens {
+
+    public static final Duration LIFETIME = Duration.ofHours(1);
+
+    static final String PREFIX = "qt_";
+
+    private static final String ALGORITHM = "Ed25519";
+    private static final int CHARACTERS_MAX = 512;
+
+    /** Enough for the clients of a member that has just restarted; about a second of work. */
+    private static final int WAITING_MAX = 1_024;
+
+    /** Each takes about 400 bytes. */
+    private static final int VERIFIED_MAX = 16_384;
+
+    /** A token that is not verified yet. */
+    record Signed(
+            String text,
+            long clusterId,
+            Bytes publicKey,
+            Credential.Token claims,
+            Bytes signature) {}
+
+    private final long clusterId;
+    private final InstantSource clock;
+    private final CryptoWorker worker;
+    private final FailureThrottle throttle;
+    private final RecentlyUsed<String, Credential> verified = new RecentlyUsed<>(VERIFIED_MAX);
+
+    /** The worker draws it for the first token. */
+    private volatile Optional<KeyPair> key = Optional.empty();
+
+    Tokens(long clusterId, Executor loop, InstantSource clock, LongSupplier nanos) {
+        this.clusterId = clusterId;
+        this.clock = clock;
+        this.worker = new CryptoWorker("tokens", WAITING_MAX, loop);
+        this.throttle = new FailureThrottle(nanos);
+    }
+
+    /** The key that verifies this process's tokens, once it has signed one. */
+    public Optional<Bytes> publicKey() {
+        return key.map(pair -> Bytes.wrap(pair.getPublic().getEncoded()));
+    }
+
+    public void issue(
+            long epoch,
+            Caller caller,
+            Consumer<StatusRuntimeException> refused,
+            Consumer<String> then) {
+        var claims = new Credential.Token(epoch, caller, clock.millis() + LIFETIME.toMillis());
+        worker.run(
+                () -> Secrets.jdk(() -> sign(claims)),
+                refused,
+                token -> {
+                    verified.put(token, claims);
+                    then.accept(token);
+                });
+    }
+
+    private String sign(Credential.Token claims) throws GeneralSecurityException {
+        if (key.isEmpty())
+            key = Optional.of(KeyPairGenerator.getInstance(ALGORITHM).generateKeyPair());
+        RowWriter token = content(clusterId, publicKey().orElseThrow(), claims);
+        var signature = Signature.getInstance(ALGORITHM);
+        signature.initSign(key.orElseThrow().getPrivate());
+        signature.update(token.done().toArray());
+        return PREFIX + Secrets.base64(token.raw(Bytes.wrap(signature.sign())).done().toArray());
+    }
+
+    private static RowWriter content(long clusterId, Bytes publicKey, Credential.Token claims) {
+        return new RowWriter(160)
+                .fixedLong(clusterId)
+                .sized(publicKey)
+                .varint(claims.epoch())
+                .varint(claims.caller().user())
+                .varint(claims.caller().generation())
+                .varint(claims.expiresMillis());
+    }
+
+    /** What a token says, if it was verified before. */
+    Optional<Credential> verified(String text) {
+        return verified.get(text);
+    }
+
+    /** Empty unless the text has the form of a token of this cluster. */
+    Optional<Signed> parse(String text) {
+        if (!text.startsWith(PREFIX) || text.length() > CHARACTERS_MAX) return Optional.empty();
+        try {
+            Bytes bytes =
+                    Bytes.wrap(Base64.getUrlDecoder().decode(text.substring(PREFIX.length())));
+            return RowReader.untrusted(
+                            bytes,
+                            from ->
+                                    new Signed(
+                                            text,
+                                            from.fixedLong(),
+                                            from.sized(),
+                                            new Credential.Token(
+                                                    from.varint(),
+                                                    new Caller(from.varint(), from.varint()),
+                                                    from.varint()),
+                                            from.rest()))
+                    .filter(token -> token.clusterId() == clusterId);
+        } catch (IllegalArgumentException noBase64) {
+            return Optional.empty();
+        }
+    }
+
+    /** Whether a member has the key with which a token claims to be signed. */
+    boolean hasKnownKey(Signed token, Accounts accounts) {
+        return accounts.signingKeys().contains(token.publicKey())
+                || publicKey().equals(Optional.of(token.publicKey()));
+    }
+
+    /** Verifies the signature of a token whose key is known. */
+    void verify(
+            Signed token,
+            String address,
+            Consumer<StatusRuntimeException> refused,
+            Consumer<Credential> then) {
+        Consumer<Boolean> checked =
+                isGenuine -> {
+                    if (isGenuine) verified.put(token.text(), token.claims());
+                    else throttle.charge(address);
+                    then.accept(isGenuine ? token.claims() : new Credential.Invalid());
+                };
+        throttle.whyNot(address)
+                .ifPresentOrElse(
+                        refused,
+                        () ->
+                                worker.run(
+                                        () -> Secrets.jdk(() -> isGenuine(token)),
+                                        refused,
+                                        checked));
+    }
+
+    private static boolean isGenuine(Signed token) throws GeneralSecurityException {
+        var signature = Signature.getInstance(ALGORITHM);
+        try {
+            signature.initVerify(
+                    KeyFactory.getInstance(ALGORITHM)
+                            .generatePublic(new X509EncodedKeySpec(token.publicKey().toArray())));
+            signature.update(
+                    content(token.clusterId(), token.publicKey(), token.claims()).done().toArray());
+            return signature.verify(token.signature().toArray());
+        } catch (SignatureException | InvalidKeySpecException | InvalidKeyException malformed) {
+            return false;
+        }
+    }
+
+    boolean hasExpired(Credential.Token token) {
+        return clock.millis() >= token.expiresMillis();
+    }
+
+    void stop() {
+        worker.stop();
+    }
+}

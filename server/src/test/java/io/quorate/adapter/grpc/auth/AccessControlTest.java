@@ -1,0 +1,334 @@
+package io.quorate.adapter.grpc.auth;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.grpc.Attributes;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.quorate.adapter.grpc.access.FakeReplica;
+import io.quorate.adapter.grpc.call.CallListener;
+import io.quorate.core.access.AccountChange;
+import io.quorate.core.access.Caller;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.store.MemoryStore;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.v1.AuthGrpc;
+import io.quorate.v1.WatchGrpc;
+import io.quorate.wire.AuthorizationHeader;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** Credentials at the door of one node, from any address and at any time. */
+@Timeout(120)
+final class AccessControlTest {
+
+    private static final long CLUSTER = 7;
+    private static final String AFAR = "192.0.2.1";
+    private static final Caller ROOT = new Caller(1, 1);
+    private static final String HASH = Secrets.hashPassword("right");
+
+    private final BlockingQueue<Runnable> loop = new LinkedBlockingQueue<>();
+    private final KeyValueMachine state = new KeyValueMachine(new MemoryStore());
+    private final FakeReplica replica = new FakeReplica();
+    private Instant now = Instant.EPOCH;
+    private final List<AccessControl> nodes = new ArrayList<>();
+    private final AccessControl node = node(CLUSTER);
+
+    private AccessControl node(long cluster) {
+        replica.drive(state);
+        Consumer<ReplicaInput> mailbox =
+                input -> {
+                    replica.post(input);
+                    loop.add(replica::turn);
+                };
+        var access =
+                new AccessControl(
+                        loop::add,
+                        cluster,
+                        mailbox,
+                        () -> Directory.EMPTY,
+                        Optional.empty(),
+                        () -> now,
+                        CallListener.NO_OP);
+        access.add(GroupId.FIRST, state);
+        nodes.add(access);
+        return access;
+    }
+
+    @AfterEach
+    void stop() {
+        nodes.forEach(AccessControl::stop);
+    }
+
+    private void change(AccountChange change) {
+        assertEquals(
+                new Outcome.Nothing(),
+                replica.apply(CommandCodec.encode(new Command.ChangeAccounts(change))));
+    }
+
+    private <T> T await(Consumer<Consumer<T>> request) throws InterruptedException {
+        List<T> results = new ArrayList<>();
+        request.accept(results::add);
+        while (results.isEmpty()) loop.take().run();
+        return results.getFirst();
+    }
+
+    /** A token of another member, whose key is in the log. */
+    private String tokenOf(AccessControl issuer) throws InterruptedException {
+        String token =
+                await(then -> issuer.tokens().issue(state.epoch(), ROOT, Assertions::fail, then));
+        change(new AccountChange.AddSigningKey(issuer.tokens().publicKey().orElseThrow()));
+        return token;
+    }
+
+    /** OK if the call reaches its service. */
+    private <Q, A> Status.Code call(
+            AccessControl.Port port,
+            MethodDescriptor<Q, A> method,
+            String address,
+            Metadata headers,
+            Consumer<Status.Code> later)
+            throws InterruptedException {
+        return await(
+                then -> {
+                    var call = new RecordingCall<>(method, address, then.andThen(later));
+                    node.guard(
+                                    port,
+                                    new Policies(
+                                            List.of(
+                                                    AuthGrpc.getServiceDescriptor(),
+                                                    WatchGrpc.getServiceDescriptor())),
+                                    _ -> GroupId.FIRST)
+                            .interceptCall(
+                                    call,
+                                    headers,
+                                    (_, _) -> {
+                                        then.accept(Status.Code.OK);
+                                        return new ServerCall.Listener<>() {};
+                                    });
+                });
+    }
+
+    private Status.Code watch(String token, Consumer<Status.Code> later)
+            throws InterruptedException {
+        var headers = new Metadata();
+        headers.put(AuthorizationHeader.KEY, AuthorizationHeader.text(token));
+        return call(AccessControl.Port.CLIENTS, WatchGrpc.getWatchMethod(), AFAR, headers, later);
+    }
+
+    private Status.Code watch(String token) throws InterruptedException {
+        return watch(token, _ -> {});
+    }
+
+    private Status.Code enable(AccessControl.Port port, String address, Metadata headers)
+            throws InterruptedException {
+        return call(port, AuthGrpc.getEnableMethod(), address, headers, _ -> {});
+    }
+
+    @Test
+    void usersAreTurnedOnOnlyFromLoopbackWhateverAMemberForwards() throws InterruptedException {
+        var forwarded = new Metadata();
+        new CallerHeader(Caller.ANONYMOUS, "127.0.0.1").addTo(forwarded);
+
+        assertEquals(
+                Status.Code.OK, enable(AccessControl.Port.CLIENTS, "127.0.0.1", new Metadata()));
+        assertEquals(Status.Code.OK, enable(AccessControl.Port.PEERS, "127.0.0.1", forwarded));
+        assertEquals(
+                Status.Code.PERMISSION_DENIED,
+                enable(AccessControl.Port.CLIENTS, AFAR, new Metadata()));
+        assertEquals(
+                Status.Code.PERMISSION_DENIED, enable(AccessControl.Port.CLIENTS, AFAR, forwarded));
+        assertEquals(
+                Status.Code.PERMISSION_DENIED, enable(AccessControl.Port.PEERS, AFAR, forwarded));
+        assertEquals(
+                Status.Code.PERMISSION_DENIED,
+                enable(AccessControl.Port.PEERS, "127.0.0.1", new Metadata()));
+    }
+
+    @Test
+    void aTokenAndItsStreamEndAfterAnHour() throws InterruptedException {
+        change(new AccountChange.Enable(HASH));
+        String token = tokenOf(node(CLUSTER));
+        List<Status.Code> ends = new ArrayList<>();
+        assertEquals(Status.Code.OK, watch(token, ends::add));
+
+        now = now.plus(Tokens.LIFETIME).minusMillis(1);
+        for (int i = 0; i < 10; i++) node.tick();
+        assertEquals(List.of(), ends);
+        now = now.plusMillis(1);
+        for (int i = 0; i < 10; i++) node.tick();
+
+        assertEquals(List.of(Status.Code.UNAUTHENTICATED), ends);
+        assertEquals(Status.Code.UNAUTHENTICATED, watch(token));
+    }
+
+    @Test
+    void aRestoreEndsAllTokens() throws InterruptedException {
+        change(new AccountChange.Enable(HASH));
+        String verified = tokenOf(node(CLUSTER));
+        String unseen = tokenOf(node(CLUSTER));
+        assertEquals(Status.Code.OK, watch(verified));
+
+        assertTrue(state.beginEpoch(CLUSTER));
+
+        assertEquals(Status.Code.UNAUTHENTICATED, watch(verified));
+        assertEquals(Status.Code.UNAUTHENTICATED, watch(unseen));
+    }
+
+    @Test
+    void onlyAnUnchangedTokenOfAMemberOfThisClusterCounts() throws InterruptedException {
+        change(new AccountChange.Enable(HASH));
+        String token = tokenOf(node(CLUSTER));
+        String unpublished =
+                await(then -> node(CLUSTER).tokens().issue(0, ROOT, Assertions::fail, then));
+        byte[] prolonged = Base64.getUrlDecoder().decode(token.substring(Tokens.PREFIX.length()));
+        prolonged[prolonged.length - 65]++;
+
+        for (String wrong :
+                List.of(
+                        unpublished,
+                        tokenOf(node(CLUSTER + 1)),
+                        Tokens.PREFIX + Secrets.base64(prolonged),
+                        token.substring(0, token.length() - 4),
+                        token + "AAAA",
+                        Tokens.PREFIX,
+                        Tokens.PREFIX + "!",
+                        "")) {
+            assertEquals(Status.Code.UNAUTHENTICATED, watch(wrong), wrong);
+        }
+        assertEquals(Status.Code.OK, watch(token));
+    }
+
+    @Test
+    void aMemberThatCannotCatchUpDoesNotCallAnUnknownKeyWrong() throws InterruptedException {
+        change(new AccountChange.Enable(HASH));
+        replica.confirmsReads = false;
+
+        assertEquals(Status.Code.UNAVAILABLE, watch(Secrets.newApiKey()));
+    }
+
+    private Status.Code signIn(Passwords passwords, String user, String password, String address)
+            throws InterruptedException {
+        return await(
+                then ->
+                        passwords.check(
+                                state.accounts().named(user),
+                                user,
+                                password,
+                                address,
+                                why -> then.accept(why.getStatus().getCode()),
+                                _ -> then.accept(Status.Code.OK)));
+    }
+
+    @Test
+    void anUnknownUserCostsAHashLikeAWrongPasswordAndARightOneIsRemembered()
+            throws InterruptedException {
+        change(new AccountChange.Enable(HASH));
+        Passwords passwords = node.passwords();
+
+        assertEquals(Status.Code.UNAUTHENTICATED, signIn(passwords, "nobody", "right", AFAR));
+        assertEquals(1, passwords.hashes());
+        assertEquals(Status.Code.UNAUTHENTICATED, signIn(passwords, "root", "wrong", AFAR));
+        assertEquals(2, passwords.hashes());
+        for (int i = 0; i < 1_000; i++)
+            assertEquals(Status.Code.OK, signIn(passwords, "root", "right", AFAR));
+        assertEquals(3, passwords.hashes());
+    }
+
+    @Test
+    void wrongPasswordsSlowTheirAddressAndNotTheUser() throws InterruptedException {
+        change(new AccountChange.Enable(HASH));
+        // A hash of one round, which no password has.
+        change(new AccountChange.AddUser("quick", HASH.replace("600000", "1"), List.of()));
+        long[] nanos = {0};
+        var passwords = new Passwords(loop::add, () -> nanos[0]);
+        List<Status.Code> answers = new ArrayList<>();
+
+        for (int i = 0; i < 100; i++)
+            answers.add(signIn(passwords, "quick", "guess " + i, "2001:db8:0:0:0:0:0:" + i));
+
+        assertEquals(
+                FailureThrottle.ATTEMPTS_AT_ONCE, answers.indexOf(Status.Code.RESOURCE_EXHAUSTED));
+        assertEquals(
+                FailureThrottle.ATTEMPTS_AT_ONCE - 1,
+                answers.lastIndexOf(Status.Code.UNAUTHENTICATED));
+        assertEquals(Status.Code.OK, signIn(passwords, "root", "right", AFAR));
+        assertEquals(
+                Status.Code.RESOURCE_EXHAUSTED,
+                signIn(passwords, "root", "right", "2001:db8:0:0:0:0:0:1"));
+        nanos[0] += TimeUnit.SECONDS.toNanos(1);
+        assertEquals(Status.Code.OK, signIn(passwords, "root", "right", "2001:db8:0:0:0:0:0:1"));
+        passwords.stop();
+    }
+
+    /** A call without a socket, which claims an address. */
+    private static final class RecordingCall<Q, A> extends ServerCall<Q, A> {
+
+        private final MethodDescriptor<Q, A> method;
+        private final String address;
+        private final Consumer<Status.Code> closed;
+
+        RecordingCall(MethodDescriptor<Q, A> method, String address, Consumer<Status.Code> closed) {
+            this.method = method;
+            this.address = address;
+            this.closed = closed;
+        }
+
+        @Override
+        public Attributes getAttributes() {
+            return Attributes.newBuilder()
+                    .set(
+                            Grpc.TRANSPORT_ATTR_REMOTE_ADDR,
+                            new InetSocketAddress(InetAddress.ofLiteral(address), 1))
+                    .build();
+        }
+
+        @Override
+        public void close(Status status, Metadata trailers) {
+            closed.accept(status.getCode());
+        }
+
+        @Override
+        public MethodDescriptor<Q, A> getMethodDescriptor() {
+            return method;
+        }
+
+        @Override
+        public void request(int messages) {}
+
+        @Override
+        public void sendHeaders(Metadata headers) {}
+
+        @Override
+        public void sendMessage(A message) {}
+
+        @Override
+        public boolean isCancelled() {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,291 @@
+package io.quorate.boot;
+
+import static io.quorate.boot.UserCluster.assertDenied;
+import static io.quorate.boot.UserCluster.assertUnauthenticated;
+import static io.quorate.boot.UserCluster.detail;
+import static io.quorate.boot.UserCluster.put;
+import static io.quorate.boot.UserCluster.reason;
+import static io.quorate.boot.UserCluster.refusal;
+import static io.quorate.boot.UserCluster.with;
+import static io.quorate.v1.Right.RIGHT_BACKUP;
+import static io.quorate.v1.Right.RIGHT_LEASE;
+import static io.quorate.v1.Right.RIGHT_LOCK;
+import static io.quorate.v1.Right.RIGHT_OBSERVE;
+import static io.quorate.v1.Right.RIGHT_OPERATE;
+import static io.quorate.v1.Right.RIGHT_READ;
+import static io.quorate.v1.Right.RIGHT_ROOT;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.Message;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServiceDescriptor;
+import io.grpc.Status;
+import io.grpc.stub.ClientCalls;
+import io.quorate.adapter.grpc.GrpcServers;
+import io.quorate.adapter.grpc.auth.Policies;
+import io.quorate.adapter.grpc.call.GrpcErrors;
+import io.quorate.boot.UserCluster.Account;
+import io.quorate.v1.ErrorDetail;
+import io.quorate.v1.ErrorReason;
+import io.quorate.v1.KvGrpc;
+import io.quorate.v1.PipelineOperation;
+import io.quorate.v1.PipelineRequest;
+import io.quorate.v1.PipelineResponse;
+import io.quorate.v1.Right;
+import io.quorate.v1.RoleGrant;
+import io.quorate.v1.TransferLeadershipRequest;
+import io.quorate.v1.Txn;
+import io.quorate.v1.TxnOperation;
+import io.quorate.v1.TxnPut;
+import io.quorate.v1.TxnRequest;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Each call of each service, at both ports, with and without its right. */
+@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
+final class AccessPoliciesTest {
+
+    /**
+     * What a call with an empty request demands, where that differs from the rest of its service.
+     */
+    private static final Map<String, String> DEMANDS =
+            table(
+                    """
+            Health OPEN, Peer MEMBER, Clients SIGNED_IN, Leases LEASE, Digests OBSERVE, History OPERATE,
+            Maintenance BACKUP, Roles ROOT, Groups SIGNED_IN_OR_NODE, Watch READ, Locks LOCK,
+            Kv WRITE, Kv/Get READ, Kv/Range READ,
+            Elections LOCK, Elections/Leader READ, Elections/Observe READ,
+            Cluster OPERATE, Cluster/Status SIGNED_IN_OR_NODE,
+            Keyspaces OPERATE, Keyspaces/List SIGNED_IN, Keyspaces/Describe VISIBLE,
+            Users ROOT, Users/SetPassword ROOT_OR_SELF, Users/SignOut ROOT_OR_SELF,
+            Auth MEMBER, Auth/SignIn OPEN, Auth/Status SIGNED_IN, Auth/Enable FIRST_USER, Auth/Disable ROOT""");
+
+    private static final Set<ErrorReason> REFUSED =
+            EnumSet.of(ErrorReason.PERMISSION_DENIED, ErrorReason.UNAUTHENTICATED);
+
+    private static final Map<Set<Right>, Account> ACCOUNTS = new HashMap<>();
+
+    private static UserCluster cluster;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        cluster = new UserCluster(directory);
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    private static Map<String, String> table(String text) {
+        return Stream.of(text.split(",\\s+"))
+                .map(row -> row.split(" ", 2))
+                .collect(Collectors.toMap(row -> row[0], row -> row[1]));
+    }
+
+    private static String demand(String method) {
+        String name = method.substring(method.lastIndexOf('.') + 1);
+        return DEMANDS.getOrDefault(name, DEMANDS.get(name.substring(0, name.indexOf('/'))));
+    }
+
+    @Test
+    void theProtoFilesHaveThesePolicies() {
+        GrpcServers.POLICIES
+                .all()
+                .forEach(
+                        (method, policy) ->
+                                assertEquals(
+                                        "ACCESS_"
+                                                + demand(method)
+                                                        .replaceAll(
+                                                                "READ|WRITE|LOCK|VISIBLE", "KEYS"),
+                                        policy.name(),
+                                        method));
+    }
+
+    @Test
+    void aMethodWithoutAPolicyKeepsTheServerFromStarting() {
+        var bare = KvGrpc.getGetMethod().toBuilder().setSchemaDescriptor(new Object()).build();
+        var service = new ServiceDescriptor(KvGrpc.SERVICE_NAME, bare);
+
+        var failure =
+                assertThrows(IllegalStateException.class, () -> new Policies(List.of(service)));
+
+        assertEquals("quorate.v1.Kv/Get has no option (access)", failure.getMessage());
+    }
+
+    static Stream<String> methods() {
+        return GrpcServers.POLICIES.all().keySet().stream()
+                .filter(method -> method.startsWith("quorate.v1."));
+    }
+
+    @ParameterizedTest
+    @MethodSource("methods")
+    void aCallNeedsItsRightAndNoOther(String name) throws Exception {
+        MethodDescriptor<Message, Message> method = method(name);
+        String demand = demand(name);
+        int node = cluster.leader();
+        Channel member =
+                cluster.nodes.secure(
+                        cluster.nodes.config(node).addresses().peerListen(),
+                        cluster.nodes.ca.node("n2").keyManagers());
+
+        boolean isForNodes = demand.endsWith("NODE") || demand.equals("MEMBER");
+        // With an empty request these two would change the accounts.
+        if (!demand.equals("MEMBER"))
+            assertEquals(isForNodes, isLetIn(member, method), "a member of its own accord");
+        switch (demand) {
+            case "OPEN" ->
+                    assertEquals(
+                            "wrong user name or password; not done",
+                            refusal(() -> call(cluster.anonymous(node), method))
+                                    .getStatus()
+                                    .getDescription());
+            case "FIRST_USER" ->
+                    assertEquals(
+                            ErrorReason.ACCOUNT_EXISTS,
+                            reason(() -> call(cluster.anonymous(node), method)));
+            case "MEMBER" -> {
+                for (Channel channel : ways(account(Set.of(RIGHT_ROOT)), node, member))
+                    assertDenied(() -> call(channel, method));
+            }
+            default -> {
+                assertUnauthenticated(() -> call(cluster.anonymous(node), method));
+                assertUnauthenticated(() -> call(cluster.as(node, "qk_wrong"), method));
+                Set<Right> needed = needed(demand);
+                for (Right lacking : needed) {
+                    for (Channel channel : ways(account(allBut(lacking, demand)), node, member))
+                        assertDenied(() -> call(channel, method));
+                }
+                if (name.endsWith("Auth/Disable")) return;
+                for (Channel channel : ways(account(needed), node, member))
+                    assertTrue(isLetIn(channel, method), "with its right");
+            }
+        }
+    }
+
+    /**
+     * At the client port of the leader and of a follower, and as a member forwards it to the peer
+     * port.
+     */
+    private static List<Channel> ways(Account account, int leader, Channel member) {
+        return List.of(
+                cluster.as(leader, account),
+                cluster.as(leader % 3 + 1, account),
+                with(member, "quorate-caller", account.number() + ",0,192.0.2.1"));
+    }
+
+    private static Set<Right> needed(String demand) {
+        return switch (demand) {
+            case "SIGNED_IN", "SIGNED_IN_OR_NODE" -> Set.of();
+            case "VISIBLE" -> Set.of(RIGHT_READ);
+            case "LOCK" -> Set.of(RIGHT_LOCK, RIGHT_LEASE);
+            case "ROOT_OR_SELF" -> Set.of(RIGHT_ROOT);
+            default -> Set.of(Right.valueOf("RIGHT_" + demand));
+        };
+    }
+
+    /** All rights that do not include one. */
+    private static Set<Right> allBut(Right lacking, String demand) {
+        if (demand.equals("VISIBLE")) return Set.of(RIGHT_LEASE);
+        Set<Right> others = EnumSet.range(RIGHT_READ, RIGHT_BACKUP);
+        others.remove(lacking);
+        if (lacking == RIGHT_OBSERVE) others.removeAll(Set.of(RIGHT_OPERATE, RIGHT_BACKUP));
+        return others;
+    }
+
+    private static Account account(Set<Right> rights) throws Exception {
+        if (!ACCOUNTS.containsKey(rights))
+            ACCOUNTS.put(
+                    rights,
+                    cluster.add(rights.stream().map(UserCluster::right).toArray(RoleGrant[]::new)));
+        return ACCOUNTS.get(rights);
+    }
+
+    private static boolean isLetIn(Channel channel, MethodDescriptor<Message, Message> method)
+            throws Exception {
+        return !REFUSED.contains(reason(() -> call(channel, method)));
+    }
+
+    /** Waits for the first response. The failure of a pipeline's operation counts as the call's. */
+    private static Message call(Channel channel, MethodDescriptor<Message, Message> method)
+            throws Exception {
+        var asStream =
+                method.toBuilder().setType(MethodDescriptor.MethodType.BIDI_STREAMING).build();
+        var call = ClientCalls.blockingBidiStreamingCall(channel, asStream, CallOptions.DEFAULT);
+        try {
+            call.write(request(method));
+            call.halfClose();
+            Message response = call.read();
+            if (response instanceof PipelineResponse batch && batch.getResults(0).hasFailure()) {
+                ErrorDetail detail = batch.getResults(0).getFailure().getDetail();
+                var status =
+                        GrpcErrors.status(
+                                Status.Code.PERMISSION_DENIED,
+                                "of an operation",
+                                detail.toBuilder());
+                throw status.getStatus().asException(status.getTrailers());
+            }
+            return response;
+        } finally {
+            call.cancel("the test has its answer", null);
+        }
+    }
+
+    /** An empty request, unless that would demand nothing or move the leader. */
+    private static Message request(MethodDescriptor<Message, Message> method) {
+        Message empty =
+                ((MethodDescriptor.PrototypeMarshaller<Message>) method.getRequestMarshaller())
+                        .getMessagePrototype();
+        return switch (empty) {
+            case TxnRequest _ ->
+                    TxnRequest.newBuilder()
+                            .setTxn(
+                                    Txn.newBuilder()
+                                            .addSuccess(
+                                                    TxnOperation.newBuilder()
+                                                            .setPut(TxnPut.getDefaultInstance())))
+                            .build();
+            case PipelineRequest _ ->
+                    PipelineRequest.newBuilder()
+                            .addOperations(PipelineOperation.newBuilder().setPut(put("", "k")))
+                            .build();
+            case TransferLeadershipRequest _ ->
+                    TransferLeadershipRequest.newBuilder().setTo("nobody").build();
+            default -> empty;
+        };
+    }
+
+    @SuppressWarnings("unchecked") // All requests and responses are messages.
+    private static MethodDescriptor<Message, Message> method(String name)
+            throws ReflectiveOperationException {
+        String[] parts = name.split("/", 2);
+        return (MethodDescriptor<Message, Message>)
+                Class.forName("io." + parts[0] + "Grpc")
+                        .getMethod("get" + parts[1] + "Method")
+                        .invoke(null);
+    }
+}

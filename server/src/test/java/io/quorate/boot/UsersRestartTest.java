@@ -1,0 +1,81 @@
+package io.quorate.boot;
+
+import static io.quorate.boot.UserCluster.assertDenied;
+import static io.quorate.boot.UserCluster.detail;
+import static io.quorate.boot.UserCluster.done;
+import static io.quorate.boot.UserCluster.get;
+import static io.quorate.boot.UserCluster.in;
+import static io.quorate.boot.UserCluster.right;
+import static io.quorate.boot.UserCluster.signIn;
+import static io.quorate.boot.UserCluster.to;
+import static io.quorate.v1.Right.RIGHT_READ;
+
+import io.grpc.StatusException;
+import io.quorate.adapter.tls.Await;
+import io.quorate.boot.UserCluster.Account;
+import io.quorate.v1.ClusterGrpc;
+import io.quorate.v1.ConsistencyLevel;
+import io.quorate.v1.ErrorReason;
+import io.quorate.v1.GetResponse;
+import io.quorate.v1.KvGrpc;
+import io.quorate.v1.StatusRequest;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+
+/** Users at members that restart, or are cut off. */
+@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
+final class UsersRestartTest {
+
+    @Test
+    void aTokenOutlivesItsIssuerAndALoneMemberGoesOnUntilItsLimit(@TempDir Path directory)
+            throws Exception {
+        try (var cluster = new UserCluster(directory)) {
+            Account app = cluster.add(right(RIGHT_READ));
+            cluster.setPassword(app, "secret");
+            String token = done(() -> signIn(cluster.anonymous(3), app.name(), "secret"));
+            var read =
+                    get("carts", "k")
+                            .setContext(in("carts").setLevel(ConsistencyLevel.EVENTUAL))
+                            .build();
+            UserCluster.Call<GetResponse> atThird =
+                    () -> KvGrpc.newBlockingV2Stub(to("carts", cluster.as(3, token))).get(read);
+            cluster.start(3);
+            done(atThird);
+            cluster.awaitRights();
+
+            cluster.nodes.stop(3);
+            cluster.revoke(app, right(RIGHT_READ));
+            cluster.nodes.stop(1);
+            cluster.nodes.stop(2);
+            cluster.start(3);
+            done(atThird);
+
+            cluster.start(3, "--rights-stale-max=1s");
+            Await.until(
+                    "the limit is reached",
+                    () -> {
+                        try {
+                            atThird.make();
+                            return false;
+                        } catch (StatusException refused) {
+                            return detail(refused).getReason() == ErrorReason.NOT_CONFIRMED;
+                        }
+                    });
+            done(
+                    () ->
+                            ClusterGrpc.newBlockingV2Stub(cluster.as(3, token))
+                                    .status(StatusRequest.getDefaultInstance()));
+
+            cluster.start(1);
+            cluster.start(2);
+            cluster.awaitRights();
+            assertDenied(atThird);
+        }
+    }
+}
