@@ -4,7 +4,6 @@ import io.quorate.adapter.http.HttpLimits;
 import io.quorate.adapter.http.HttpServer;
 import io.quorate.adapter.metrics.NodeMetrics;
 import io.quorate.adapter.metrics.NodeSample;
-import io.quorate.adapter.tls.CertificateFileException;
 import io.quorate.adapter.tls.NodeTls;
 import io.quorate.adapter.tls.Port;
 import io.quorate.boot.config.AdvertisedAddresses;
@@ -22,6 +21,7 @@ import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.ReplicaMailbox;
 import io.quorate.replica.api.ReplicaStatus;
 import io.quorate.replica.journal.JournalCorruptException;
+import io.quorate.wire.CertificateFileException;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,5 +1,7 @@
 package io.quorate.adapter.tls;
 
+import io.quorate.wire.CertificateFileException;
+
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

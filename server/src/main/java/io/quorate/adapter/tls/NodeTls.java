@@ -4,6 +4,8 @@ import io.netty.util.concurrent.DefaultEventExecutor;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.quorate.core.NodeId;
+import io.quorate.wire.CertificateFileException;
+import io.quorate.wire.PemFile;
 
 import java.time.Duration;
 import java.time.Instant;

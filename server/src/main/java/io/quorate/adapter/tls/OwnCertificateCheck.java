@@ -1,6 +1,8 @@
 package io.quorate.adapter.tls;
 
 import io.quorate.core.NodeId;
+import io.quorate.wire.CertificateFileException;
+import io.quorate.wire.PemFile;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

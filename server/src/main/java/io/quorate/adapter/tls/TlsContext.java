@@ -1,5 +1,8 @@
 package io.quorate.adapter.tls;
 
+import io.quorate.wire.CertificateFileException;
+import io.quorate.wire.PemFile;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -63,8 +66,7 @@ record TlsContext(
     static TlsContext load(CertificateFiles files) throws CertificateFileException {
         PemFile file = files.certificate();
         List<X509Certificate> chain = file.certificates();
-        PrivateKey key =
-                PrivateKeys.read(files.key(), chain.getFirst().getPublicKey(), file.path());
+        PrivateKey key = files.key().privateKey(file);
         Optional<ChainVerifier> verifier = verifier(files);
         Map<Path, Instant> expiries = new TreeMap<>(Map.of(file.path(), TrustedCas.expiry(chain)));
         for (PemFile cas : Stream.concat(files.ca().stream(), files.clientCa().stream()).toList()) {

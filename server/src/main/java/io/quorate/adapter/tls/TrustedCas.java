@@ -1,5 +1,8 @@
 package io.quorate.adapter.tls;
 
+import io.quorate.wire.CertificateFileException;
+import io.quorate.wire.PemFile;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

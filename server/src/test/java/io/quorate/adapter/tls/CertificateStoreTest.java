@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.adapter.tls.TestCertificate.Request;
 import io.quorate.core.NodeId;
+import io.quorate.wire.CertificateFileException;
 
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.sec.ECPrivateKey;

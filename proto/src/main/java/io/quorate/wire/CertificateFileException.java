@@ -1,4 +1,4 @@
-package io.quorate.adapter.tls;
+package io.quorate.wire;
 
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package io.quorate.adapter.tls;
+package io.quorate.wire;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
@@ -50,7 +50,7 @@ final class PrivateKeys {
                     KeyFactory.getInstance(pair.getAlgorithm())
                             .generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
             if (fits(key, pair)) return key;
-        } catch (GeneralSecurityException | IllegalArgumentException _) {
+        } catch (GeneralSecurityException | IllegalArgumentException cause) {
             throw file.problem(misfit + ": it is no valid " + pair.getAlgorithm() + " key");
         }
         throw file.problem(misfit);

@@ -1,4 +1,4 @@
-package io.quorate.adapter.tls;
+package io.quorate.wire;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
@@ -22,7 +23,7 @@ import java.util.regex.Pattern;
  *
  * @param path the name by which the operator knows the file
  */
-record PemFile(Path path, String text) {
+public record PemFile(Path path, String text) {
 
     /** Several times a bundle of all public CAs. */
     private static final int BYTES_MAX = 1 << 20;
@@ -45,8 +46,12 @@ record PemFile(Path path, String text) {
         }
     }
 
+    public static PemFile read(Path path) throws CertificateFileException {
+        return read(path, path);
+    }
+
     /** Reads the file that the operator knows as {@code path} from {@code source}. */
-    static PemFile read(Path path, Path source) throws CertificateFileException {
+    public static PemFile read(Path path, Path source) throws CertificateFileException {
         String problem;
         try {
             var file = Files.readAttributes(source, BasicFileAttributes.class);
@@ -54,9 +59,9 @@ record PemFile(Path path, String text) {
                 return new PemFile(path, Files.readString(source, ISO_8859_1));
             }
             problem = file.isRegularFile() ? "is larger than 1 MiB" : "is not a regular file";
-        } catch (NoSuchFileException _) {
+        } catch (NoSuchFileException cause) {
             problem = "does not exist";
-        } catch (AccessDeniedException _) {
+        } catch (AccessDeniedException cause) {
             problem = "cannot be read: permission denied";
         } catch (IOException failed) {
             problem = "cannot be read: " + failed.getMessage();
@@ -78,7 +83,7 @@ record PemFile(Path path, String text) {
     }
 
     /** Its certificates in their order; at least one. */
-    List<X509Certificate> certificates() throws CertificateFileException {
+    public List<X509Certificate> certificates() throws CertificateFileException {
         List<X509Certificate> all = new ArrayList<>();
         for (Block block : blocks()) {
             if (!block.label().equals("CERTIFICATE")) continue;
@@ -97,7 +102,12 @@ record PemFile(Path path, String text) {
         return all;
     }
 
-    CertificateFileException problem(String cause) {
+    /** Its key, which must be that of the first certificate in another file. */
+    public PrivateKey privateKey(PemFile chain) throws CertificateFileException {
+        return PrivateKeys.read(this, chain.certificates().get(0).getPublicKey(), chain.path);
+    }
+
+    public CertificateFileException problem(String cause) {
         return new CertificateFileException(path, cause);
     }
 
