@@ -233,7 +233,8 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
         Input input =
                 status.isOk()
                         ? ended()
-                        : ErrorDecoder.read(status, trailers, sent(), this::follows);
+                        : ErrorDecoder.read(
+                                status, trailers, sent(), core.security(), this::follows);
         step(System.nanoTime(), input);
     }
 

@@ -8,6 +8,7 @@ import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorate.client.core.Endpoint;
 import io.quorate.client.core.LeaderHint;
 import io.quorate.client.core.Routing;
+import io.quorate.wire.Address;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -36,6 +37,8 @@ final class ClientContext {
     private final EventLoop loop;
     private final Transport transport;
     private final HostNames hostNames;
+    private final ChannelSecurity security;
+    private final NamedAddresses namedAddresses = new NamedAddresses();
 
     private final ClientMetrics metrics;
     private final List<ClientInterceptor> interceptors;
@@ -82,12 +85,14 @@ final class ClientContext {
             Batching batching,
             Optional<Executor> executor,
             HostNames hostNames,
+            ChannelSecurity security,
             ClientMetrics metrics,
             List<ClientInterceptor> interceptors) {
         this.interceptors = InterceptorGuard.around(interceptors, this::executeLater);
         this.metrics = metrics;
         this.batching = batching;
         this.hostNames = hostNames;
+        this.security = security;
         this.outstandingMax = outstandingMax;
         this.transport = transport;
         this.routing =
@@ -109,6 +114,10 @@ final class ClientContext {
 
     private static void leaderChanged(LeaderHint leader) {
         Log.info("The cluster has a new leader: {} at {}", leader.node(), leader.address());
+    }
+
+    ChannelSecurity security() {
+        return security;
     }
 
     ClientMetrics metrics() {
@@ -227,8 +236,7 @@ final class ClientContext {
             known.retire();
             unreachable.remove(known.address());
         }
-        var name =
-                new EndpointName(hostNames, all -> execute(() -> all.forEach(routing::alsoGiven)));
+        var name = new EndpointName(hostNames, (its, all) -> execute(() -> alsoGiven(its, all)));
         links[endpoint.index()] =
                 new EndpointLinks(
                         this,
@@ -237,8 +245,30 @@ final class ClientContext {
         return links[endpoint.index()];
     }
 
+    private void alsoGiven(Address name, List<String> addresses) {
+        for (String address : addresses) {
+            routing.alsoGiven(address);
+            boolean isConfigured =
+                    routing.configured().stream().anyMatch(its -> its.address().equals(address));
+            if (security.isEncrypted() && !isConfigured) {
+                namedAddresses.add(address, name.toString());
+            }
+        }
+    }
+
     private Link connected(Endpoint endpoint, EndpointName name, int windowBytes, long nowNanos) {
-        var link = new Link(endpoint, loop, transport, name, interceptors, windowBytes, nowNanos);
+        Optional<String> authority = namedAddresses.nameOf(endpoint.address());
+        var link =
+                new Link(
+                        endpoint,
+                        loop,
+                        transport,
+                        name,
+                        security,
+                        authority,
+                        interceptors,
+                        windowBytes,
+                        nowNanos);
         new ConnectionMonitor(link, endpoint.address(), unreachable, this).follow();
         return link;
     }

@@ -5,7 +5,7 @@ import io.quorate.wire.Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /**
@@ -15,13 +15,14 @@ import java.util.stream.Collectors;
 final class EndpointName implements GrpcNameResolver.Names {
 
     private final ClientContext.HostNames hostNames;
-    private final Consumer<List<String>> severalMembers;
+    private final BiConsumer<Address, List<String>> severalMembers;
     private volatile boolean bypassesCache;
 
     /**
-     * @param severalMembers gets the addresses of a name that stands for more than one member
+     * @param severalMembers gets a name that stands for more than one member, and its addresses
      */
-    EndpointName(ClientContext.HostNames hostNames, Consumer<List<String>> severalMembers) {
+    EndpointName(
+            ClientContext.HostNames hostNames, BiConsumer<Address, List<String>> severalMembers) {
         this.hostNames = hostNames;
         this.severalMembers = severalMembers;
     }
@@ -36,7 +37,7 @@ final class EndpointName implements GrpcNameResolver.Names {
                         .filter(each -> each.getClass() == found.get(0).getClass())
                         .map(each -> new Address(each.getHostAddress(), name.port()).toString())
                         .collect(Collectors.toUnmodifiableList());
-        if (members.size() > 1) severalMembers.accept(members);
+        if (members.size() > 1) severalMembers.accept(name, members);
         return found;
     }
 

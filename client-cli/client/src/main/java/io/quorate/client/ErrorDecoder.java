@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Exception;
 import io.grpc.protobuf.StatusProto;
 import io.quorate.client.core.Floors;
 import io.quorate.client.core.Input;
@@ -15,12 +16,16 @@ import io.quorate.client.core.Sent;
 import io.quorate.v1.ErrorDetail;
 import io.quorate.v1.KeyspaceRoute;
 import io.quorate.wire.Address;
+import io.quorate.wire.HandshakeErrors;
 
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
+import java.nio.channels.ClosedChannelException;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * Reads why a gRPC call failed. A status with the protocol's typed detail comes from the server.
@@ -35,6 +40,13 @@ final class ErrorDecoder {
      */
     static final String DETAIL_TYPE = "/quorate.v1.ErrorDetail";
 
+    private static final String CLOSED_ON_PLAIN =
+            "closed without an answer, as by a port that demands TLS";
+    private static final String CLOSED_ON_TLS =
+            HandshakeErrors.PREFIX + "closed during the handshake, as by a port without TLS";
+
+    private static final Pattern RESET = Pattern.compile("Connection reset|Broken pipe");
+
     private ErrorDecoder() {}
 
     /**
@@ -45,13 +57,23 @@ final class ErrorDecoder {
      *     says whether that is to be believed
      */
     static Input read(
-            Status status, Metadata trailers, Sent sent, Predicate<KeyspaceRoute> routes) {
+            Status status,
+            Metadata trailers,
+            Sent sent,
+            ChannelSecurity security,
+            Predicate<KeyspaceRoute> routes) {
         String message = Optional.ofNullable(status.getDescription()).orElse("");
         Optional<ErrorDetail> detail = detail(status, trailers);
         if (detail.isPresent()) return refused(detail.get(), message, routes);
         if (status.getCode() == Status.Code.UNIMPLEMENTED) {
             return new Input.Refused(
                     Outcome.NOT_DONE, Reason.UNSUPPORTED, LeaderHint.NONE, 0, message);
+        }
+        Optional<String> ofTls =
+                Optional.ofNullable(status.getCause()).flatMap(HandshakeErrors::describe);
+        if (ofTls.isPresent()) return new Input.Broken(sent, ofTls.get());
+        if (sent == Sent.NEVER && wasClosed(status, message)) {
+            return new Input.Broken(sent, security.isEncrypted() ? CLOSED_ON_TLS : CLOSED_ON_PLAIN);
         }
         return new Input.Broken(sent, transportWords(status, message));
     }
@@ -163,6 +185,15 @@ final class ErrorDecoder {
             case ERROR_REASON_UNSPECIFIED -> Reason.PROTOCOL_BROKEN;
             case UNRECOGNIZED -> Reason.OTHER;
         };
+    }
+
+    /** Whether the other end closed the connection, or answered what is not HTTP/2. */
+    private static boolean wasClosed(Status status, String message) {
+        Throwable cause = status.getCause();
+        return message.contains("Network closed")
+                || cause instanceof ClosedChannelException
+                || cause instanceof Http2Exception
+                || (cause instanceof IOException && RESET.matcher(cause.toString()).find());
     }
 
     private static String transportWords(Status status, String message) {

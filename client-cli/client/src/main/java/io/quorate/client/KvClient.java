@@ -591,6 +591,7 @@ public final class KvClient implements Kv, AutoCloseable {
         private Optional<Executor> executor = Optional.empty();
         private ClientMetrics metrics = new NoMetrics();
         private List<ClientInterceptor> interceptors = List.of();
+        private ChannelSecurity security = ChannelSecurity.NONE;
         private ClientContext.HostNames hostNames = new CacheBypassingResolver(System::nanoTime);
 
         private Builder() {}
@@ -604,6 +605,18 @@ public final class KvClient implements Kv, AutoCloseable {
          */
         public Builder endpoints(List<String> addresses) {
             endpoints = HostPort.checked(addresses);
+            return this;
+        }
+
+        /** Encrypts all connections; plain text if not set. */
+        public Builder tls(Tls tls) {
+            security = new ChannelSecurity(Optional.of(tls));
+            return this;
+        }
+
+        /** Secures the connections as another client does. */
+        public Builder securityOf(KvClient other) {
+            security = other.core.security();
             return this;
         }
 
@@ -680,6 +693,7 @@ public final class KvClient implements Kv, AutoCloseable {
                             batching,
                             executor,
                             hostNames,
+                            security,
                             metrics,
                             interceptors);
             return new KvClient(core, options, Optional.empty(), false);

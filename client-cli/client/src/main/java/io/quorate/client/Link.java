@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import io.grpc.CallOptions;
+import io.grpc.ChannelCredentials;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.ClientStreamTracer;
@@ -42,6 +43,9 @@ final class Link {
     /** The least time between two attempts to connect to an endpoint that refuses. */
     private static final long RECONNECT_INTERVAL_NANOS = 10_000_000L;
 
+    /** The same with TLS, where an attempt that is refused costs the member a handshake. */
+    private static final long HANDSHAKE_INTERVAL_NANOS = 100_000_000L;
+
     /** The least time between two DNS lookups of a name. */
     static final long RESOLVE_INTERVAL_NANOS = 250_000_000L;
 
@@ -58,12 +62,14 @@ final class Link {
     private final ManagedChannel channel;
     private final GrpcNameResolver.Names names;
     private final boolean hasName;
+    private final long reconnectIntervalNanos;
     private Optional<Reconnector> reconnector = Optional.empty();
     private long lastResetNanos;
     private long lastResolveNanos;
 
     /**
      * @param names looks up the endpoint's host name, if it has one
+     * @param authority the host:port that the server's certificate must name, if not the endpoint
      * @param interceptors called for each stream, the last one first
      * @param windowBytes how much the server may send on a stream before the client asks for it
      */
@@ -72,6 +78,8 @@ final class Link {
             EventLoop loop,
             Transport transport,
             GrpcNameResolver.Names names,
+            ChannelSecurity security,
+            Optional<String> authority,
             List<ClientInterceptor> interceptors,
             int windowBytes,
             long nowNanos) {
@@ -79,10 +87,12 @@ final class Link {
         this.names = names;
         this.hasName = !address.isLiteral();
         this.lastResolveNanos = nowNanos - RESOLVE_INTERVAL_NANOS;
+        this.reconnectIntervalNanos =
+                security.isEncrypted() ? HANDSHAKE_INTERVAL_NANOS : RECONNECT_INTERVAL_NANOS;
+        NettyChannelBuilder builder = builder(address, names, security.channelCredentials());
+        authority.ifPresent(builder::overrideAuthority);
         this.channel =
-                builder(address, names)
-                        .usePlaintext()
-                        .directExecutor()
+                builder.directExecutor()
                         .disableRetry()
                         .decompressorRegistry(UNCOMPRESSED)
                         .intercept(interceptors)
@@ -97,17 +107,19 @@ final class Link {
                         .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
                         .keepAliveTimeout(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
                         .build();
-        this.lastResetNanos = nowNanos - RECONNECT_INTERVAL_NANOS;
+        this.lastResetNanos = nowNanos - reconnectIntervalNanos;
     }
 
     /** Looks a host name up outside the event loop. An IP address needs no lookup. */
-    private static NettyChannelBuilder builder(Address address, GrpcNameResolver.Names names) {
+    private static NettyChannelBuilder builder(
+            Address address, GrpcNameResolver.Names names, ChannelCredentials credentials) {
         if (address.isLiteral()) {
             InetAddress host = IpLiteral.parse(address.host());
-            return NettyChannelBuilder.forAddress(new InetSocketAddress(host, address.port()));
+            return NettyChannelBuilder.forAddress(
+                    new InetSocketAddress(host, address.port()), credentials);
         }
-        if (address.isSix()) return NettyChannelBuilder.forTarget(address.target());
-        return NettyChannelBuilder.forTarget(GrpcNameResolver.target(address))
+        if (address.isSix()) return NettyChannelBuilder.forTarget(address.target(), credentials);
+        return NettyChannelBuilder.forTarget(GrpcNameResolver.target(address), credentials)
                 .setNameResolverArg(GrpcNameResolver.NAMES, new GrpcNameResolver.LastKnown(names));
     }
 
@@ -124,7 +136,7 @@ final class Link {
         if (state == ConnectivityState.READY) return true;
         reconnector.ifPresent(Reconnector::connecting);
         if (state == ConnectivityState.TRANSIENT_FAILURE
-                && nowNanos - lastResetNanos >= RECONNECT_INTERVAL_NANOS) {
+                && nowNanos - lastResetNanos >= reconnectIntervalNanos) {
             lastResetNanos = nowNanos;
             channel.resetConnectBackoff();
         }

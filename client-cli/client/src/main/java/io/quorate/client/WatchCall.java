@@ -290,7 +290,11 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
                             ? CUT_SHORT
                             : refusal(
                                     ErrorDecoder.read(
-                                            status, trailers, sent(), routeCheck::learns)));
+                                            status,
+                                            trailers,
+                                            sent(),
+                                            core.security(),
+                                            routeCheck::learns)));
             connection.link().failed(leg.group(), beganNanos, System.nanoTime());
         }
     }

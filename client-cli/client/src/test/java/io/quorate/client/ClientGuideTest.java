@@ -17,9 +17,12 @@ import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
 import io.quorate.fake.FakeCluster;
+import io.quorate.fake.FakeMember;
+import io.quorate.fake.OpensslCa;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -196,11 +199,26 @@ final class ClientGuideTest {
     }
 
     @Test
+    void aClientWithTlsReachesMembersThatDemandIt(@TempDir Path files) throws IOException {
+        Path directory = new OpensslCa(files).issue("both", "IP:127.0.0.1");
+        for (FakeMember member : cluster.members()) member.demandTls(directory);
+        List<String> endpoints = cluster.addresses();
+        // begin
+        Tls tls = Tls.fromDirectory(directory); // ca.crt, tls.crt and tls.key
+        var secured = KvClient.builder().endpoints(endpoints).tls(tls);
+        // end
+        var patient = RequestOptions.defaults().withTimeout(Duration.ofMinutes(1));
+        try (var client = secured.options(patient).build()) {
+            assertEquals(1, client.put(key(1), value(1)).header().revision());
+        }
+    }
+
+    @Test
     void theExamplesOfTheGuideAreThese() throws IOException {
         String source =
                 Files.readString(Path.of("src/test/java/io/quorate/client/ClientGuideTest.java"));
         List<String> compiled = between(source, "// begin\n", "// end\n");
-        assertEquals(7, compiled.size());
+        assertEquals(8, compiled.size());
         String guide = Files.readString(Path.of("../../docs/users/client-reference.md"));
         assertEquals(compiled, between(guide, "```java\n", "```\n"));
     }

@@ -37,7 +37,8 @@ class ErrorDecoderTest {
         Status changed = Status.INTERNAL.withDescription("bad gateway");
         assertEquals(
                 new Input.Broken(Sent.MAYBE, "bad gateway"),
-                ErrorDecoder.read(changed, trailers, Sent.MAYBE, route -> true));
+                ErrorDecoder.read(
+                        changed, trailers, Sent.MAYBE, ChannelSecurity.NONE, route -> true));
     }
 
     @Test

@@ -64,6 +64,7 @@ final class WaitingCallsTest extends ClientCases {
                 Batching.NEVER,
                 Optional.empty(),
                 new CacheBypassingResolver(System::nanoTime),
+                ChannelSecurity.NONE,
                 new NoMetrics(),
                 List.of());
     }

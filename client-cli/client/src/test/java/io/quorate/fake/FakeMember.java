@@ -1,13 +1,20 @@
 package io.quorate.fake;
 
+import io.grpc.InsecureServerCredentials;
 import io.grpc.Server;
+import io.grpc.ServerCredentials;
 import io.grpc.Status;
 import io.grpc.StatusException;
+import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.grpc.netty.NettySslContextServerCredentials;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
+import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
 import io.grpc.stub.StreamObserver;
 import io.quorate.v1.ConsistencyLevel;
 import io.quorate.v1.DeleteRequest;
@@ -34,6 +41,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -64,6 +72,7 @@ public final class FakeMember {
     private volatile boolean namesLeader = true;
     private volatile Optional<String> advertised = Optional.empty();
     private volatile RequestContext lastContext = RequestContext.getDefaultInstance();
+    private ServerCredentials credentials = InsecureServerCredentials.create();
     private Server server;
 
     FakeMember(FakeCluster cluster, String id) {
@@ -94,9 +103,24 @@ public final class FakeMember {
         start();
     }
 
+    /** Starts it again with the JDK's TLS, for clients with a certificate of its own CA. */
+    public void demandTls(Path directory) throws IOException {
+        var builder =
+                SslContextBuilder.forServer(
+                                directory.resolve("tls.crt").toFile(),
+                                directory.resolve("tls.key").toFile())
+                        .trustManager(directory.resolve("ca.crt").toFile())
+                        .clientAuth(ClientAuth.REQUIRE);
+        credentials =
+                NettySslContextServerCredentials.create(
+                        GrpcSslContexts.configure(builder, SslProvider.JDK).build());
+        kill();
+        start();
+    }
+
     private Server server() {
         return NettyServerBuilder.forAddress(
-                        new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), port), credentials)
                 .directExecutor()
                 .bossEventLoopGroup(loop)
                 .workerEventLoopGroup(loop)

@@ -1,0 +1,20 @@
+package io.quorate.client;
+
+import io.grpc.ChannelCredentials;
+import io.grpc.InsecureChannelCredentials;
+
+import java.util.Optional;
+
+/** What secures all channels of a client. */
+record ChannelSecurity(Optional<Tls> tls) {
+
+    static final ChannelSecurity NONE = new ChannelSecurity(Optional.empty());
+
+    boolean isEncrypted() {
+        return tls.isPresent();
+    }
+
+    ChannelCredentials channelCredentials() {
+        return tls.map(Tls::channelCredentials).orElseGet(InsecureChannelCredentials::create);
+    }
+}

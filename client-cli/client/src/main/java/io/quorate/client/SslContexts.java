@@ -1,0 +1,77 @@
+package io.quorate.client;
+
+import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.shaded.io.netty.handler.ssl.OpenSsl;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
+import io.grpc.util.AdvancedTlsX509KeyManager;
+
+import java.io.IOException;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.TrustManager;
+
+/** Builds Netty's contexts for TLS. gRPC turns the check of host names on for each connection. */
+final class SslContexts {
+
+    /** Whose TLS runs. */
+    enum Provider {
+        /** gRPC's BoringSSL where its native library loads, else the JDK's. */
+        FASTEST,
+        JDK
+    }
+
+    private SslContexts() {}
+
+    static SslContext ofFiles(TlsFiles.Content files, Provider provider) throws IOException {
+        var builder = SslContextBuilder.forClient().trustManager(files.ca().certificates());
+        boolean isNative = provider == Provider.FASTEST && OpenSsl.isAvailable();
+        if (files.identity().isPresent()) {
+            TlsFiles.IdentityContent own = files.identity().get();
+            List<X509Certificate> chain = own.certificate().certificates();
+            PrivateKey key = own.key().privateKey(own.certificate());
+            Instant end = chain.get(0).getNotAfter().toInstant();
+            if (end.isBefore(Instant.now())) {
+                throw own.certificate().problem("the certificate expired at " + end);
+            }
+            builder.keyManager(alwaysShowing(chain, key));
+            // Netty gives BoringSSL no such key.
+            isNative &= !key.getAlgorithm().equals("EdDSA");
+        }
+        return build(builder, isNative ? SslProvider.OPENSSL : SslProvider.JDK);
+    }
+
+    /**
+     * The JDK's key managers hide a certificate whose CA the server does not list. The client would
+     * then call as nobody, where it should hear that its certificate is refused.
+     */
+    private static KeyManager alwaysShowing(List<X509Certificate> chain, PrivateKey key) {
+        var keys = new AdvancedTlsX509KeyManager();
+        keys.updateIdentityCredentials(chain.toArray(X509Certificate[]::new), key);
+        return keys;
+    }
+
+    /** With the JDK's TLS, because a manager's key may lie in hardware that does not export it. */
+    static SslContext ofManagers(Optional<TrustManager> trust, Optional<KeyManager> keys) {
+        var builder = SslContextBuilder.forClient();
+        trust.ifPresent(builder::trustManager);
+        keys.ifPresent(builder::keyManager);
+        try {
+            return build(builder, SslProvider.JDK);
+        } catch (SSLException unfit) {
+            throw new IllegalArgumentException(unfit.getMessage(), unfit);
+        }
+    }
+
+    private static SslContext build(SslContextBuilder builder, SslProvider provider)
+            throws SSLException {
+        return GrpcSslContexts.configure(builder, provider).protocols("TLSv1.3", "TLSv1.2").build();
+    }
+}

@@ -1,0 +1,26 @@
+package io.quorate.client;
+
+import io.quorate.wire.PemFile;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** Where a client's CAs are, and its certificate if it has one. */
+record TlsFiles(Path ca, Optional<Identity> identity) {
+
+    record Identity(Path certificate, Path key) {}
+
+    /** What the files held at one time. */
+    record Content(PemFile ca, Optional<IdentityContent> identity) {}
+
+    record IdentityContent(PemFile certificate, PemFile key) {}
+
+    Content read() throws IOException {
+        PemFile trusted = PemFile.read(ca);
+        if (identity.isEmpty()) return new Content(trusted, Optional.empty());
+        PemFile certificate = PemFile.read(identity.get().certificate());
+        PemFile key = PemFile.read(identity.get().key());
+        return new Content(trusted, Optional.of(new IdentityContent(certificate, key)));
+    }
+}
