@@ -23,6 +23,10 @@
       <groupId>io.quorate</groupId>
       <artifactId>quorate-client-cli</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+    </dependency>
   </dependencies>
 
   <build>

@@ -39,6 +39,9 @@ final class Assemble {
     private static final List<String> WITH_NATIVE =
             List.of("rocksdbjni-", "netty-transport-native-epoll-", "grpc-netty-shaded-");
 
+    /** Bouncy Castle, which the launcher adds to the class path for {@code kvctl cert}. */
+    private static final String FOR_CERTIFICATES = "bc{pkix,prov,util}-*.jar";
+
     private final Platform platform = Platform.ofHost();
     private final Path module = Path.of("").toAbsolutePath();
     private final Path jars = module.resolve("target/jars");
@@ -87,7 +90,7 @@ final class Assemble {
         Files.writeString(stamp, wanted);
     }
 
-    /** Copies the jars that the manifests of the two programs name, and no others. */
+    /** Copies the jars that the manifests of the two programs name, and those for certificates. */
     private void libraries() throws IOException {
         Path lib = home.resolve("lib");
         deleteTree(lib);
@@ -95,6 +98,9 @@ final class Assemble {
         var needed = new TreeSet<String>();
         needed.addAll(program("quorate-server", "kvd"));
         needed.addAll(program("quorate-client-cli", "kvctl"));
+        try (var more = Files.newDirectoryStream(jars, FOR_CERTIFICATES)) {
+            for (Path jar : more) needed.add(jar.getFileName().toString());
+        }
         for (String name : needed) {
             if (Files.notExists(jars.resolve(name))) {
                 throw new IOException(

@@ -12,6 +12,7 @@ import io.quorate.cli.base.GlobalOptions;
 import io.quorate.cli.base.Interruption;
 import io.quorate.cli.base.SharedOption;
 import io.quorate.cli.bench.BenchCommand;
+import io.quorate.cli.cert.CertCommand;
 import io.quorate.cli.group.GroupCommand;
 import io.quorate.cli.group.TransferLeaderCommand;
 import io.quorate.cli.keyspace.KeyspaceCommand;
@@ -87,12 +88,13 @@ import java.util.stream.Stream;
             "",
             "These environment variables set the defaults of the options that commands share:",
             "KVCTL_ENDPOINTS, KVCTL_TIMEOUT, KVCTL_OUTPUT, KVCTL_KEYSPACE, KVCTL_CONSISTENCY,",
-            "KVCTL_REVISION, KVCTL_MAX_STALENESS, KVCTL_CONTEXT.",
+            "KVCTL_REVISION, KVCTL_MAX_STALENESS, KVCTL_CONTEXT, KVCTL_TLS_DIR.",
             "",
             "The file ~/.config/quorate/contexts names clusters, for --context. The context",
             "[default] applies if you name neither a context nor endpoints:",
             "  [prod]",
             "  endpoints = 10.0.0.1:7101,10.0.0.2:7101,10.0.0.3:7101",
+            "  tls-dir = /etc/quorate/alice",
             "",
             "Exit codes:",
             "    0  The command is done.",
@@ -213,6 +215,7 @@ public final class Kvctl implements Callable<Integer>, CommandContext {
         all.put("export", ExportCommand::new);
         all.put("import", ImportCommand::new);
         all.put("digest", DigestCommand::new);
+        all.put("cert", CertCommand::new);
         all.put("bench", BenchCommand::new);
         all.put("verify", VerifyCommand::new);
         all.put("shell", () -> new ShellCommand(Kvctl::run, Kvctl::whole));

@@ -45,7 +45,7 @@ final class JsonGuideTest {
     private static final Pattern WORD = Pattern.compile("'([^']*)'|(\\S+)");
 
     /** Names of files, which are made elsewhere. */
-    private static final Set<String> FILES = Set.of("mine", "theirs", "run.history");
+    private static final Set<String> FILES = Set.of("mine", "theirs", "certs", "run.history");
 
     private final FakeCluster cluster = new FakeCluster(3);
     @TempDir private Path directory;

@@ -87,6 +87,9 @@ final class UnusedOptionsTest {
                 "get --no-load --keys 1 --seconds 1 --clients 1",
                 "put --keys 1 --seconds 1 --clients 1");
         example("verify", "--seconds 1 --clients 1 --keys 1 --seed 1");
+        example("cert dev", "NEW n1=localhost");
+        example("cert node", "--force CA n1=localhost");
+        example("cert user", "--force CA app");
         example("shell", "");
         example("playground", "--status");
         example("completion", "bash");
@@ -103,6 +106,7 @@ final class UnusedOptionsTest {
             Map.of(
                     "--endpoints", List.of("noport", "not host:port"),
                     "--timeout", List.of("0s", "a timeout is from"),
+                    "--tls-dir", List.of("none", "none/ca.crt: does not exist"),
                     "--context", List.of("none", "there is no context"));
 
     private static void example(String command, String... arguments) {
@@ -110,6 +114,7 @@ final class UnusedOptionsTest {
     }
 
     @TempDir Path directory;
+    private int directories;
 
     private final RequestRecorder one = new RequestRecorder();
 
@@ -140,6 +145,8 @@ final class UnusedOptionsTest {
                     switch (word) {
                         case "TOKEN" -> TOKEN;
                         case "FILE" -> directory.resolve("none").toString();
+                        case "NEW" -> directory.resolve("new" + ++directories).toString();
+                        case "CA" -> directory.resolve("new1").toString();
                         default -> word.replace('#', ' ');
                     });
         }

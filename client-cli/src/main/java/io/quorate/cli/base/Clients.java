@@ -5,20 +5,40 @@ import io.quorate.client.KvClient;
 import io.quorate.client.RequestOptions;
 import io.quorate.client.Transport;
 
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Opens and closes the clients of commands. */
 public interface Clients {
 
+    /** How a client connects. Commands with equal settings can share their connections. */
+    record Settings(
+            List<String> endpoints,
+            Optional<Path> tlsDirectory,
+            Transport transport,
+            Batching batching) {
+
+        private KvClient build(RequestOptions options) {
+            var builder =
+                    KvClient.builder()
+                            .endpoints(endpoints)
+                            .options(options)
+                            .transport(transport)
+                            .batching(batching);
+            tlsDirectory.map(SecretFiles::tls).ifPresent(builder::tls);
+            return builder.build();
+        }
+    }
+
     /**
      * A client for one command.
      *
-     * @throws IllegalArgumentException if an endpoint is no address
+     * @throws IllegalArgumentException if an endpoint is no address, or a file of TLS is wrong
      */
-    KvClient open(
-            List<String> endpoints, RequestOptions options, Transport transport, Batching batching);
+    KvClient open(Settings settings, RequestOptions options);
 
     /** The client's command has finished. */
     void release(KvClient client);
@@ -26,29 +46,12 @@ public interface Clients {
     /** Aborts the client's command, and so its calls. May be called from any thread. */
     void abort(KvClient client);
 
-    private static KvClient build(
-            List<String> endpoints,
-            RequestOptions options,
-            Transport transport,
-            Batching batching) {
-        return KvClient.builder()
-                .endpoints(endpoints)
-                .options(options)
-                .transport(transport)
-                .batching(batching)
-                .build();
-    }
-
     /** Each command has a client of its own, because the process runs one command. */
     final class PerCommand implements Clients {
 
         @Override
-        public KvClient open(
-                List<String> endpoints,
-                RequestOptions options,
-                Transport transport,
-                Batching batching) {
-            return build(endpoints, options, transport, batching);
+        public KvClient open(Settings settings, RequestOptions options) {
+            return settings.build(options);
         }
 
         @Override
@@ -68,20 +71,12 @@ public interface Clients {
         /** With more, all are closed: few commands name other endpoints. */
         private static final int OPEN_MAX = 8;
 
-        private record Kind(List<String> endpoints, Transport transport, Batching batching) {}
-
-        private final Map<Kind, KvClient> open = new LinkedHashMap<>();
+        private final Map<Settings, KvClient> open = new LinkedHashMap<>();
 
         @Override
-        public synchronized KvClient open(
-                List<String> endpoints,
-                RequestOptions options,
-                Transport transport,
-                Batching batching) {
-            var kind = new Kind(List.copyOf(endpoints), transport, batching);
-            if (!open.containsKey(kind) && open.size() == OPEN_MAX) close();
-            return open.computeIfAbsent(kind, _ -> build(endpoints, options, transport, batching))
-                    .with(options);
+        public synchronized KvClient open(Settings settings, RequestOptions options) {
+            if (!open.containsKey(settings) && open.size() == OPEN_MAX) close();
+            return open.computeIfAbsent(settings, _ -> settings.build(options)).with(options);
         }
 
         @Override

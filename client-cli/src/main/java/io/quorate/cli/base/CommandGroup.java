@@ -15,7 +15,7 @@ public abstract class CommandGroup implements Callable<Integer> {
     @ParentCommand private CommandContext context;
 
     /** The context for the commands of this group. */
-    final CommandContext context() {
+    public final CommandContext context() {
         return context;
     }
 

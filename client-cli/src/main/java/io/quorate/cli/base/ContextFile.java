@@ -31,10 +31,15 @@ final class ContextFile {
     private static final String DEFAULT = "default";
 
     private static final int BYTES_MAX = 1 << 20;
-    private static final List<String> SETTINGS = List.of("endpoints", "keyspace", "timeout");
+    private static final List<String> SETTINGS =
+            List.of("endpoints", "keyspace", "timeout", "tls-dir");
 
     /** The values of the options of the same names. */
-    record Context(List<String> endpoints, Optional<String> keyspace, Optional<Duration> timeout) {}
+    record Context(
+            List<String> endpoints,
+            Optional<String> keyspace,
+            Optional<Duration> timeout,
+            Optional<Path> tlsDirectory) {}
 
     private final Path file;
     private final SequencedMap<String, Map<String, String>> sections = new LinkedHashMap<>();
@@ -108,6 +113,7 @@ final class ContextFile {
         require(SETTINGS.contains(setting), "'" + setting + "' is not one of " + SETTINGS);
         if (setting.equals("timeout")) new DurationConverter().convert(parts[1]);
         if (setting.equals("endpoints")) KvClient.builder().endpoints(List.of(parts[1]));
+        if (setting.equals("tls-dir")) path(parts[1]);
         Map<String, String> section = sections.lastEntry().getValue();
         require(section.put(setting, parts[1]) == null, "'" + setting + "' comes twice");
     }
@@ -119,7 +125,14 @@ final class ContextFile {
         return new Context(
                 List.of(section.get("endpoints").split("\\s*,\\s*")),
                 Optional.ofNullable(section.get("keyspace")),
-                Optional.ofNullable(section.get("timeout")).map(new DurationConverter()::convert));
+                Optional.ofNullable(section.get("timeout")).map(new DurationConverter()::convert),
+                Optional.ofNullable(section.get("tls-dir")).map(this::path));
+    }
+
+    /** A relative path begins at this file, so that it means the same in every directory. */
+    private Path path(String text) {
+        require(!text.isEmpty() && !text.startsWith("~"), "write a path, without ~");
+        return file.resolveSibling(text);
     }
 
     private static IllegalArgumentException unknown(String name, String why) {

@@ -17,6 +17,7 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.TypeConversionException;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -88,9 +89,18 @@ public final class GlobalOptions {
             scope = ScopeType.INHERIT,
             paramLabel = "NAME",
             description =
-                    "Take the endpoints, keyspace and timeout from the section [NAME] of"
+                    "Take the endpoints, keyspace, timeout and tls-dir from the section [NAME] of"
                             + " ~/.config/quorate/contexts.")
     private Optional<String> context;
+
+    @Option(
+            names = "--tls-dir",
+            scope = ScopeType.INHERIT,
+            paramLabel = "DIR",
+            description =
+                    "Connect with TLS, and trust the CAs in DIR/ca.crt. If DIR has tls.crt and"
+                            + " tls.key, show the members that certificate.")
+    private Optional<Path> tlsDirectory;
 
     @Option(
             names = "--timeout",
@@ -213,6 +223,7 @@ public final class GlobalOptions {
         if (isOpen.test("--endpoints")) endpoints = found.endpoints();
         if (isOpen.test("--keyspace")) keyspace = found.keyspace().orElse(keyspace);
         if (isOpen.test("--timeout")) timeout = found.timeout().orElse(timeout);
+        if (isOpen.test("--tls-dir")) tlsDirectory = found.tlsDirectory().or(() -> tlsDirectory);
     }
 
     /** The options as environment variables. They are the defaults of commands in the shell. */
@@ -223,6 +234,7 @@ public final class GlobalOptions {
         all.put("KVCTL_TIMEOUT", timeout.toMillis() + "ms");
         all.put("KVCTL_OUTPUT", format.name());
         all.put("KVCTL_KEYSPACE", keyspace);
+        tlsDirectory.ifPresent(path -> all.put("KVCTL_TLS_DIR", path.toString()));
         level.ifPresent(named -> all.put("KVCTL_CONSISTENCY", named.name()));
         revision.ifPresent(at -> all.put("KVCTL_REVISION", Long.toString(at)));
         maxStaleness.ifPresent(time -> all.put("KVCTL_MAX_STALENESS", time.toMillis() + "ms"));
@@ -289,7 +301,9 @@ public final class GlobalOptions {
         try {
             var plain = RequestOptions.defaults().withTimeout(timeout).withKeyspace(keyspace);
             var options = consistency(used).map(plain::withConsistency).orElse(plain);
-            return clients.open(endpoints, options, transport, batching);
+            var settings =
+                    new Clients.Settings(List.copyOf(endpoints), tlsDirectory, transport, batching);
+            return clients.open(settings, options);
         } catch (IllegalArgumentException wrong) {
             throw new ParameterException(spec.commandLine(), wrong.getMessage(), wrong);
         }

@@ -16,12 +16,14 @@ import java.util.TreeSet;
  * somebody who writes 'delete --revision 2 k' does not mean the key of today.
  *
  * <p>Environment variables and options before 'shell' are defaults for all commands that use them.
- * {@code --endpoints}, {@code --context} and {@code --timeout} are allowed everywhere, and {@code
- * -o} before the command's name, because scripts add them to every command and they mislead nobody.
+ * {@code --endpoints}, {@code --context}, {@code --tls-dir} and {@code --timeout} are allowed
+ * everywhere, and {@code -o} before the command's name, because scripts add them to every command
+ * and they mislead nobody.
  */
 public enum SharedOption {
     ENDPOINTS,
     CONTEXT,
+    TLS_DIR,
     TIMEOUT,
     OUTPUT,
     KEYSPACE,
@@ -41,7 +43,7 @@ public enum SharedOption {
 
     /** The options that every request to a member uses, and more. */
     public static Set<SharedOption> ofRequests(SharedOption... more) {
-        var all = EnumSet.of(ENDPOINTS, CONTEXT, TIMEOUT, OUTPUT);
+        var all = EnumSet.of(ENDPOINTS, CONTEXT, TLS_DIR, TIMEOUT, OUTPUT);
         all.addAll(List.of(more));
         return all;
     }
@@ -66,6 +68,7 @@ public enum SharedOption {
         }
         given.remove(ENDPOINTS.flag());
         given.remove(CONTEXT.flag());
+        given.remove(TLS_DIR.flag());
         given.remove(TIMEOUT.flag());
         CommandSpec command = last.commandSpec();
         if (last.isUsageHelpRequested() || !(command.userObject() instanceof User user)) return;

@@ -44,6 +44,8 @@ import java.util.Set;
             "  kvctl import --keyspace orders --checkpoint orders.state orders.jsonl.gz",
             "  kvctl import settings.csv",
             "  kvctl import --from-etcd 10.0.0.9:2379",
+            "  kvctl import --from-etcd etcd:2379 --etcd-cacert ca.pem --etcd-user me \\",
+            "      --etcd-password-file password.txt",
             "  etcdctl get --prefix '' -w json | kvctl import",
             "  consul kv export | kvctl import",
             "  redis-cli --json hgetall settings | kvctl import --format redis"
@@ -96,7 +98,7 @@ public final class ImportCommand extends MoveCommand {
                         (key, why) -> printToStderr(streams, refusal(key, why)),
                         this::wasInterrupted);
         List<String> warnings;
-        try (Source source = from.open(streams, globals().timeout());
+        try (Source source = from.open(streams, prefix(), globals().timeout());
                 var _ = ProgressLine.show(streams, "import", run::progress)) {
             long cluster = target.header().clusterId();
             warnings =

@@ -3,16 +3,16 @@ package io.quorate.cli.move;
 import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.move.source.DumpFile;
 import io.quorate.cli.move.source.DumpFormat;
+import io.quorate.cli.move.source.EtcdAccess;
 import io.quorate.cli.move.source.EtcdSource;
 import io.quorate.cli.move.source.Source;
 import io.quorate.cli.output.FileErrors;
 import io.quorate.cli.output.Streams;
-import io.quorate.client.HostPort;
+import io.quorate.client.Bytes;
 
-import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.TypeConversionException;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -39,30 +39,13 @@ final class ImportOptions {
                             + " all but Redis, and tables without a header.")
     private DumpFormat format;
 
-    @Option(
-            names = "--from-etcd",
-            paramLabel = "HOST:PORT",
-            converter = EtcdAddress.class,
-            description = "Copy a running etcd at one revision, with the times of its leases.")
-    private Optional<HostPort> etcd;
+    @Mixin private EtcdOptions etcdOptions;
 
-    /** Takes an address also as etcdctl does. */
-    static final class EtcdAddress implements ITypeConverter<HostPort> {
-        @Override
-        public HostPort convert(String address) {
-            if (address.startsWith("https://")) {
-                throw new TypeConversionException(
-                        "kvctl has no TLS: import etcdctl's dump instead");
-            }
-            try {
-                return HostPort.parse(address.replaceAll("^http://|/$", ""));
-            } catch (IllegalArgumentException wrong) {
-                throw new TypeConversionException(wrong.getMessage());
-            }
-        }
-    }
+    /** Known once the options are checked. */
+    private Optional<EtcdAccess> etcd = Optional.empty();
 
     void check(Subcommand command, Streams streams) {
+        etcd = etcdOptions.access(command);
         boolean isMissing = file.isEmpty() && etcd.isEmpty() && streams.inIsTerminal();
         if (isMissing || (file.isPresent() && etcd.isPresent())) {
             throw command.usageError("give either FILE or --from-etcd HOST:PORT");
@@ -70,8 +53,8 @@ final class ImportOptions {
         if (etcd.isPresent()) command.rejectOptions("with --from-etcd", "--format");
     }
 
-    Source open(Streams streams, Duration timeout) throws IOException {
-        if (etcd.isPresent()) return new EtcdSource(etcd.get(), timeout);
+    Source open(Streams streams, Bytes prefix, Duration timeout) throws IOException {
+        if (etcd.isPresent()) return new EtcdSource(etcd.get(), prefix, timeout);
         String named = streams.environment().getOrDefault("TMPDIR", "");
         Path temporary = Path.of(named.isEmpty() ? System.getProperty("java.io.tmpdir") : named);
         Path path = file.orElse(MoveCommand.STANDARD_STREAM);

@@ -2,6 +2,7 @@ package io.quorate.cli.output;
 
 import io.quorate.client.KvException;
 import io.quorate.client.core.Reason;
+import io.quorate.wire.HandshakeErrors;
 
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +18,11 @@ record SpecialErrorMessage(Reason reason, String marker, String description, Str
 
     private static final List<SpecialErrorMessage> ALL =
             List.of(
+                    new SpecialErrorMessage(
+                            Reason.UNREACHABLE,
+                            HandshakeErrors.PREFIX,
+                            "no member could be reached",
+                            "Check --tls-dir, and the members' settings of TLS"),
                     new SpecialErrorMessage(
                             Reason.UNSUPPORTED,
                             "quorum keyspace",

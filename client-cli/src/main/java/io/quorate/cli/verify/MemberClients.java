@@ -93,7 +93,7 @@ final class MemberClients implements AutoCloseable {
     /**
      * Opens the clients.
      *
-     * @param client the clients get its options, except for the timeout
+     * @param client the clients get its security and its options, except for the timeout
      */
     MemberClients(KvClient client, List<String> addresses, long nowNanos) {
         Duration whole = Duration.ofNanos(client.options().timeoutNanos());
@@ -101,6 +101,7 @@ final class MemberClients implements AutoCloseable {
         for (String address : addresses) {
             var one =
                     KvClient.builder()
+                            .securityOf(client)
                             .endpoints(List.of(address))
                             .options(client.options().withTimeout(timeout));
             members.add(new Member(one, nowNanos));

@@ -4,7 +4,6 @@ import io.quorate.client.Batching;
 import io.quorate.client.Bytes;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
-import io.quorate.client.RequestOptions;
 import io.quorate.client.Txn;
 
 import java.util.ArrayList;
@@ -28,10 +27,14 @@ final class OverloadGenerator implements AutoCloseable {
     private final List<KvClient> clients = new ArrayList<>();
     private volatile boolean isOver;
 
-    /** Begins to write. */
-    void start(List<String> addresses, RequestOptions options, OperationExecutor store) {
+    /** Begins to write, with the security and the options of a client. */
+    void start(List<String> addresses, KvClient model, OperationExecutor store) {
         var builder =
-                KvClient.builder().endpoints(addresses).options(options).batching(Batching.NEVER);
+                KvClient.builder()
+                        .endpoints(addresses)
+                        .securityOf(model)
+                        .options(model.options())
+                        .batching(Batching.NEVER);
         for (int i = 0; i < CONNECTIONS; i++) clients.add(builder.build());
         Txn nothing = padded(Txn.when(), store);
         for (int i = 0; i < WRITERS; i++) {

@@ -207,7 +207,7 @@ public final class WorkloadRun {
         }
         try (var flood = new OverloadGenerator()) {
             if (settings.load() == Load.OVERLOAD) {
-                flood.start(settings.addresses(), client.options(), executor);
+                flood.start(settings.addresses(), client, executor);
             }
             for (Thread thread : threads) thread.join();
         }

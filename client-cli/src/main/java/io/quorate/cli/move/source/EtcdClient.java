@@ -3,14 +3,23 @@ package io.quorate.cli.move.source;
 import com.google.protobuf.Empty;
 
 import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ChannelCredentials;
+import io.grpc.ClientInterceptors;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
 import io.quorate.client.Bytes;
 import io.quorate.client.HostPort;
 import io.quorate.client.KeyValue;
+import io.quorate.client.Tls;
 
 import java.time.Duration;
 import java.util.List;
@@ -44,18 +53,31 @@ final class EtcdClient implements TtlLookup, AutoCloseable {
     private static final int KV_LEASE = 6;
     private static final int LEASE_ID = 1;
     private static final int LEASE_SECONDS_LEFT = 3;
+    private static final int AUTHENTICATE_NAME = 1;
+    private static final int AUTHENTICATE_PASSWORD = 2;
+    private static final int AUTHENTICATE_TOKEN = 2;
+
+    private static final Metadata.Key<String> TOKEN =
+            Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
     /** Keys without their revisions, and the state of the cluster that sent them. */
     record Page(long cluster, long latestRevision, List<KeyValue> kvs, boolean more) {}
 
     private final ManagedChannel channel;
     private final Duration timeout;
+    private final Optional<EtcdAccess.User> user;
+    private Optional<String> token = Optional.empty();
 
-    EtcdClient(HostPort address, Duration timeout) {
+    EtcdClient(EtcdAccess access, Duration timeout) {
         this.timeout = timeout;
+        this.user = access.user();
+        HostPort address = access.address();
+        ChannelCredentials credentials =
+                access.tls()
+                        .map(Tls::channelCredentials)
+                        .orElseGet(InsecureChannelCredentials::create);
         channel =
-                NettyChannelBuilder.forAddress(address.host(), address.port())
-                        .usePlaintext()
+                NettyChannelBuilder.forAddress(address.host(), address.port(), credentials)
                         .maxInboundMessageSize(RESPONSE_BYTES_MAX)
                         .build();
     }
@@ -70,9 +92,9 @@ final class EtcdClient implements TtlLookup, AutoCloseable {
                         .with(RANGE_REVISION, revision));
     }
 
-    /** Asks for the state of the cluster. */
-    Page now() {
-        return readKey(UNBOUNDED);
+    /** Asks for the state of the cluster, by a key that need not exist. */
+    Page now(Bytes key) {
+        return readKey(key.isEmpty() ? UNBOUNDED : key);
     }
 
     @Override
@@ -108,7 +130,39 @@ final class EtcdClient implements TtlLookup, AutoCloseable {
         return new KeyValue(kv.bytes(KV_KEY), kv.bytes(KV_VALUE), 0, 0, 0, kv.number(KV_LEASE));
     }
 
+    /** A token expires, so a call that etcd refuses for it signs in again, once. */
     private EtcdMessage call(String name, EtcdMessage request) {
+        if (user.isEmpty()) return send(channel, name, request);
+        String first = token(Optional.empty());
+        try {
+            return send(with(first), name, request);
+        } catch (StatusRuntimeException failed) {
+            if (failed.getStatus().getCode() != Status.Code.UNAUTHENTICATED) throw failed;
+            return send(with(token(Optional.of(first))), name, request);
+        }
+    }
+
+    /** Calls at the same time share one sign-in, which costs etcd a hash of the password. */
+    private synchronized String token(Optional<String> refused) {
+        if (token.isEmpty() || token.equals(refused)) {
+            var request =
+                    EtcdMessage.EMPTY
+                            .with(AUTHENTICATE_NAME, Bytes.utf8(user.orElseThrow().name()))
+                            .with(AUTHENTICATE_PASSWORD, Bytes.utf8(user.orElseThrow().password()));
+            Bytes given = send(channel, "Auth/Authenticate", request).bytes(AUTHENTICATE_TOKEN);
+            token = Optional.of(given.text().orElse(""));
+        }
+        return token.orElseThrow();
+    }
+
+    private Channel with(String its) {
+        var headers = new Metadata();
+        headers.put(TOKEN, its);
+        return ClientInterceptors.intercept(
+                channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+    }
+
+    private EtcdMessage send(Channel over, String name, EtcdMessage request) {
         var anyMessage = ProtoUtils.marshaller(Empty.getDefaultInstance());
         var method =
                 MethodDescriptor.newBuilder(anyMessage, anyMessage)
@@ -118,7 +172,7 @@ final class EtcdClient implements TtlLookup, AutoCloseable {
         var options = CallOptions.DEFAULT.withDeadlineAfter(timeout);
         var sent = Empty.newBuilder().setUnknownFields(request.fields()).build();
         return new EtcdMessage(
-                ClientCalls.blockingUnaryCall(channel, method, options, sent).getUnknownFields());
+                ClientCalls.blockingUnaryCall(over, method, options, sent).getUnknownFields());
     }
 
     @Override

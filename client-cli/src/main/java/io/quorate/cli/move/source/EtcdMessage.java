@@ -9,7 +9,7 @@ import io.quorate.client.Bytes;
 
 import java.util.List;
 
-/** A protobuf message by the numbers of its fields. Two calls do not need etcd's whole schema. */
+/** A protobuf message by the numbers of its fields. Three calls do not need etcd's whole schema. */
 record EtcdMessage(UnknownFieldSet fields) {
 
     static final EtcdMessage EMPTY = new EtcdMessage(UnknownFieldSet.getDefaultInstance());

@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorate.client.Bytes;
 import io.quorate.client.HostPort;
+import io.quorate.wire.HandshakeErrors;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -24,22 +25,25 @@ public final class EtcdSource implements Source {
 
     private final HostPort address;
     private final EtcdClient etcd;
+    private final Bytes readableKey;
     private int pageKeys = PAGE_KEYS_FIRST;
 
     /**
      * Connects at the first request.
      *
+     * @param prefix of the keys to copy; etcd's user may have no right to others
      * @param timeout for each request
      */
-    public EtcdSource(HostPort address, Duration timeout) {
-        this.address = address;
-        this.etcd = new EtcdClient(address, timeout);
+    public EtcdSource(EtcdAccess access, Bytes prefix, Duration timeout) {
+        this.address = access.address();
+        this.readableKey = prefix;
+        this.etcd = new EtcdClient(access, timeout);
     }
 
     @Override
     public Checked check(BooleanSupplier isInterrupted) {
         try {
-            EtcdClient.Page now = etcd.now();
+            EtcdClient.Page now = etcd.now(readableKey);
             return new Checked("etcd " + Long.toHexString(now.cluster()), now.latestRevision());
         } catch (StatusRuntimeException failed) {
             throw stopped(failed.getStatus());
@@ -81,7 +85,7 @@ public final class EtcdSource implements Source {
     }
 
     private List<String> warnings(long copied) {
-        long latest = etcd.now().latestRevision();
+        long latest = etcd.now(readableKey).latestRevision();
         if (latest == copied) return List.of();
         return List.of(
                 "etcd has changed meanwhile: kvctl read revision "
@@ -98,12 +102,14 @@ public final class EtcdSource implements Source {
         String facts =
                 status.getCause() == null
                         ? status.getDescription()
-                        : status.getCause().getMessage();
+                        : HandshakeErrors.describe(status.getCause())
+                                .orElse(status.getCause().getMessage());
         String failed = "etcd at " + address + " could not be read (" + facts + "): ";
-        String plain = "check the address, or import etcdctl's dump if etcd needs TLS or a user";
         return switch (status.getCode()) {
             case UNAVAILABLE ->
-                    new MoveException(MoveException.Why.ETCD_UNREACHABLE, failed + plain);
+                    new MoveException(
+                            MoveException.Why.ETCD_UNREACHABLE,
+                            failed + "check the address, --etcd-cacert and --etcd-cert");
             case DEADLINE_EXCEEDED ->
                     new MoveException(
                             MoveException.Why.ETCD_UNREACHABLE,
@@ -112,7 +118,10 @@ public final class EtcdSource implements Source {
                     new MoveException(
                             MoveException.Why.CANNOT_RESUME,
                             failed + "delete the checkpoint, if there is one, and begin again");
-            default -> new MoveException(MoveException.Why.ETCD_REFUSED, failed + plain);
+            default ->
+                    new MoveException(
+                            MoveException.Why.ETCD_REFUSED,
+                            failed + "check the address, --etcd-user and its rights");
         };
     }
 

@@ -17,20 +17,50 @@ public final class EtcdProcess implements AutoCloseable {
 
     private final Path etcdctl = RequiredTools.find("etcdctl", "etcd-client");
     private final String address = "127.0.0.1:" + FreePorts.take();
+    private final String url;
+    private final List<String> ctlFlags;
     private final Process process;
 
     /** Returns at once. The first command waits until etcd serves. */
     public EtcdProcess(Path directory) throws IOException {
+        this(directory, "http", List.of(), List.of());
+    }
+
+    /** One that demands a client's certificate. Each side has a directory of {@code kvctl cert}. */
+    public static EtcdProcess withTls(Path directory, Path ofEtcd, Path ofEtcdctl)
+            throws IOException {
+        return new EtcdProcess(
+                directory,
+                "https",
+                List.of(
+                        "--cert-file=" + ofEtcd.resolve("tls.crt"),
+                        "--key-file=" + ofEtcd.resolve("tls.key"),
+                        "--trusted-ca-file=" + ofEtcd.resolve("ca.crt"),
+                        "--client-cert-auth"),
+                List.of(
+                        "--cert=" + ofEtcdctl.resolve("tls.crt"),
+                        "--key=" + ofEtcdctl.resolve("tls.key"),
+                        "--cacert=" + ofEtcdctl.resolve("ca.crt")));
+    }
+
+    private EtcdProcess(Path directory, String scheme, List<String> flags, List<String> ctlFlags)
+            throws IOException {
+        this.ctlFlags = ctlFlags;
+        url = scheme + "://" + address;
         String peer = "http://127.0.0.1:" + FreePorts.take();
-        process =
-                new ProcessBuilder(
+        var command =
+                new ArrayList<>(
+                        List.of(
                                 RequiredTools.find("etcd", "etcd-server").toString(),
-                                "--data-dir=" + directory.resolve("etcd"),
-                                "--listen-client-urls=http://" + address,
-                                "--advertise-client-urls=http://" + address,
+                                "--data-dir=" + directory.resolve("etcd-data"),
+                                "--listen-client-urls=" + url,
+                                "--advertise-client-urls=" + url,
                                 "--listen-peer-urls=" + peer,
                                 "--initial-advertise-peer-urls=" + peer,
-                                "--initial-cluster=default=" + peer)
+                                "--initial-cluster=default=" + peer));
+        command.addAll(flags);
+        process =
+                new ProcessBuilder(command)
                         .redirectErrorStream(true)
                         .redirectOutput(directory.resolve("etcd.log").toFile())
                         .start();
@@ -43,7 +73,8 @@ public final class EtcdProcess implements AutoCloseable {
 
     /** Runs etcdctl with these words and this standard input, and returns what it prints. */
     public String ctl(String words, String input) throws IOException {
-        var command = new ArrayList<>(List.of(etcdctl.toString(), "--endpoints=" + address));
+        var command = new ArrayList<>(List.of(etcdctl.toString(), "--endpoints=" + url));
+        command.addAll(ctlFlags);
         command.addAll(List.of(("--dial-timeout=60s --command-timeout=60s " + words).split(" ")));
         Process ctl =
                 new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();

@@ -1,0 +1,80 @@
+package io.quorate.cli.base;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorate.cli.output.FileErrors;
+import io.quorate.client.Tls;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+
+/**
+ * Reads files with keys and passwords, unless every user of the machine can read them too. Each
+ * method throws an {@link IllegalArgumentException} that names the file and the cause.
+ */
+public final class SecretFiles {
+
+    private static final int PASSWORD_BYTES_MAX = 4096;
+
+    /** Kubernetes keeps this link in each directory where it has mounted a secret. */
+    private static final String KUBERNETES_LINK = "..data";
+
+    private SecretFiles() {}
+
+    /** The TLS of a directory. */
+    static Tls tls(Path directory) {
+        Tls tls = Tls.fromDirectory(directory);
+        Path key = directory.resolve("tls.key");
+        if (Files.exists(key)) checkIsPrivate(key);
+        return tls;
+    }
+
+    /** The password in a file, without the line end that editors and {@code echo} add. */
+    public static String password(Path file) {
+        checkIsPrivate(file);
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] bytes = in.readNBytes(PASSWORD_BYTES_MAX + 1);
+            String password = new String(bytes, UTF_8).replaceFirst("\r?\n\\z", "");
+            if (password.isEmpty() || bytes.length > PASSWORD_BYTES_MAX) {
+                throw new IllegalArgumentException(
+                        file + ": a password has 1 to " + PASSWORD_BYTES_MAX + " bytes");
+            }
+            return password;
+        } catch (IOException failed) {
+            throw unreadable(file, failed);
+        }
+    }
+
+    /**
+     * The file's group may read it. So may everybody if it is a secret that is mounted into a
+     * container: that has mode 0644 or 0444 by default, and the user cannot change it.
+     */
+    public static void checkIsPrivate(Path file) {
+        try {
+            boolean isPublic =
+                    Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ);
+            if (!isPublic || isMounted(file)) return;
+        } catch (IOException failed) {
+            throw unreadable(file, failed);
+        }
+        throw new IllegalArgumentException(
+                file + ": every user of this machine can read it; run 'chmod 600' on it");
+    }
+
+    private static boolean isMounted(Path file) throws IOException {
+        return Files.isSymbolicLink(file.resolveSibling(KUBERNETES_LINK))
+                || Files.getFileStore(file).isReadOnly();
+    }
+
+    private static IllegalArgumentException unreadable(Path file, IOException failed) {
+        String why =
+                failed instanceof NoSuchFileException
+                        ? "there is no such file"
+                        : FileErrors.reason(failed);
+        return new IllegalArgumentException(file + ": " + why, failed);
+    }
+}

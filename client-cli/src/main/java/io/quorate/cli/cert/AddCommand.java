@@ -1,0 +1,19 @@
+package io.quorate.cli.cert;
+
+import picocli.CommandLine.Option;
+
+import java.io.IOException;
+import java.util.List;
+
+/** A command that signs with a CA that exists. */
+abstract class AddCommand extends IssueCommand {
+
+    @Option(names = "--force", description = "Replace a certificate and its key, to renew them.")
+    private boolean replaces;
+
+    @Override
+    final void prepare(CertificateDirectory directory, List<Subject> subjects) throws IOException {
+        if (replaces) return;
+        for (Subject subject : subjects) directory.checkLacks(subject, "--force replaces it");
+    }
+}

@@ -1,0 +1,129 @@
+package io.quorate.cli.cert;
+
+import io.quorate.cli.base.CommandContext;
+import io.quorate.cli.base.CommandGroup;
+import io.quorate.cli.base.SharedOption;
+import io.quorate.cli.output.ExitCode;
+import io.quorate.cli.output.Json;
+
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+
+/** A command that issues certificates. It writes nothing before it has checked all names. */
+abstract class IssueCommand implements Callable<Integer>, SharedOption.User {
+
+    /** The default of kvd. */
+    static final String CLUSTER = "quorate";
+
+    static final String NODES =
+            "A node's id, and the host names and addresses by which clients reach it, with commas"
+                    + " between them. Also name a load balancer.";
+
+    private static final int DAYS_MAX = 3650;
+
+    @Spec private CommandSpec spec;
+
+    @ParentCommand private CommandGroup parent;
+
+    @Parameters(index = "0", paramLabel = "DIR", description = "The directory of the CA.")
+    private Path path;
+
+    @Option(
+            names = "--cluster-name",
+            paramLabel = "NAME",
+            description = "As kvd's --cluster-name. Default: that of the CA, or " + CLUSTER)
+    private Optional<String> cluster;
+
+    @Option(
+            names = "--days",
+            paramLabel = "N",
+            defaultValue = "365",
+            description = "How long the certificates are valid. Default: ${DEFAULT-VALUE}")
+    private int days;
+
+    /**
+     * Who gets a certificate.
+     *
+     * @throws IllegalArgumentException if a name is wrong
+     */
+    abstract List<Subject> subjects();
+
+    /** Checks that no file is replaced by mistake, and sees to it that there is a CA. */
+    abstract void prepare(CertificateDirectory directory, List<Subject> subjects)
+            throws IOException, GeneralSecurityException;
+
+    final Optional<String> cluster() {
+        return cluster;
+    }
+
+    @Override
+    public final Set<SharedOption> uses() {
+        return EnumSet.of(SharedOption.OUTPUT);
+    }
+
+    @Override
+    public final Integer call() throws IOException {
+        List<String> written;
+        try {
+            written = issue(checkedSubjects());
+        } catch (GeneralSecurityException failed) {
+            throw new IOException(path + ": " + failed.getMessage(), failed);
+        }
+        CommandContext context = parent.context();
+        if (context.globals().json()) {
+            var json = new Json().object().field("directories", written);
+            context.streams().line(json.end().toString());
+        } else {
+            for (String directory : written) context.streams().line("wrote " + directory);
+        }
+        return ExitCode.DONE;
+    }
+
+    private List<Subject> checkedSubjects() {
+        try {
+            if (days < 1 || days > DAYS_MAX) {
+                throw new IllegalArgumentException("--days is from 1 to " + DAYS_MAX);
+            }
+            cluster.ifPresent(Subject::checked);
+            List<Subject> subjects = subjects();
+            Set<String> taken = new HashSet<>(CertificateDirectory.OWN_FILES);
+            for (Subject subject : subjects) {
+                if (taken.add(subject.name())) continue;
+                throw new IllegalArgumentException("the name '" + subject.name() + "' is taken");
+            }
+            return subjects;
+        } catch (IllegalArgumentException wrong) {
+            throw new ParameterException(spec.commandLine(), wrong.getMessage(), wrong);
+        }
+    }
+
+    private List<String> issue(List<Subject> subjects)
+            throws IOException, GeneralSecurityException {
+        var directory = new CertificateDirectory(path);
+        prepare(directory, subjects);
+        var authority = new CertificateAuthority(directory.readAuthority());
+        String name = cluster.or(authority::cluster).orElse(CLUSTER);
+        List<String> written = new ArrayList<>();
+        for (Subject subject : subjects) {
+            var credential = authority.issue(subject, name, Duration.ofDays(days));
+            written.add(directory.write(subject, credential).toString());
+        }
+        return written;
+    }
+}

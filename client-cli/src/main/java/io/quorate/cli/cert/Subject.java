@@ -1,0 +1,68 @@
+package io.quorate.cli.cert;
+
+import io.quorate.wire.IpLiteral;
+
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Whom a certificate names. A wrong name is an {@link IllegalArgumentException}. */
+sealed interface Subject {
+
+    /** As kvd takes the names of nodes and clusters. Dots alone would name another directory. */
+    Pattern NAME = Pattern.compile("(?!\\.+$)[a-zA-Z0-9._-]{1,64}");
+
+    String name();
+
+    /**
+     * A member of the cluster.
+     *
+     * @param hosts the names and addresses by which clients reach it
+     */
+    record Node(String name, List<String> hosts) implements Subject {
+
+        private static final Pattern ADDRESS = Pattern.compile("[0-9.]+|.*:.*");
+
+        private static final Pattern HOST_NAME =
+                Pattern.compile("(?=.{1,253}$)(\\*\\.)?[\\w-]{1,63}(\\.[\\w-]{1,63})*");
+
+        /** Reads {@code ID=HOST,HOST}. An IPv6 address may stand in brackets. */
+        static Node parse(String text) {
+            String[] parts = text.split("=", 2);
+            if (parts.length < 2) {
+                throw new IllegalArgumentException("write ID=HOST, as in n1=localhost");
+            }
+            return new Node(
+                    checked(parts[0]), Stream.of(parts[1].split(",", -1)).map(Node::host).toList());
+        }
+
+        static boolean isAddress(String host) {
+            return ADDRESS.matcher(host).matches();
+        }
+
+        private static String host(String text) {
+            if (text.matches("([^:]*|\\[.*]):\\d+")) {
+                throw new IllegalArgumentException("write '" + text + "' without its port");
+            }
+            if (isAddress(text)) {
+                return IpLiteral.parse(text.replaceAll("^\\[|]$", "")).getHostAddress();
+            }
+            if (HOST_NAME.matcher(text).matches()) return text;
+            throw new IllegalArgumentException("'" + text + "' is not a host name");
+        }
+    }
+
+    /** A person or a program that calls the cluster. */
+    record User(String name) implements Subject {
+
+        static User parse(String name) {
+            return new User(checked(name));
+        }
+    }
+
+    static String checked(String name) {
+        if (NAME.matcher(name).matches()) return name;
+        throw new IllegalArgumentException(
+                "'" + name + "' is not a name of 1 to 64 characters of a-z A-Z 0-9 . _ -");
+    }
+}
