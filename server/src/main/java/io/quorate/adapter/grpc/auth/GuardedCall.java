@@ -34,6 +34,7 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
     private Optional<Object> standingRequest = Optional.empty();
 
     private boolean isWaiting;
+    private boolean isDraining;
     private boolean isHalfClosed;
     private boolean missedReady;
 
@@ -117,7 +118,7 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
     }
 
     private void inOrder(Runnable event) {
-        if (isWaiting) held.add(event);
+        if (isWaiting || !held.isEmpty()) held.add(event);
         else if (!isOver) event.run();
     }
 
@@ -138,7 +139,8 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
     }
 
     private void conclude(CallJudge.Verdict verdict, boolean isCurrent, Runnable then) {
-        isWaiting = false;
+        // A service that asks for a request may get it at once, before it has returned.
+        isWaiting = true;
         switch (verdict) {
             case CallJudge.Verdict.Allowed() -> then.run();
             case CallJudge.Verdict.Rejected(StatusRuntimeException why) -> refuse(why);
@@ -149,7 +151,16 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
                 else refuse(AccessErrors.notConfirmed());
             }
         }
+        isWaiting = false;
+        drain();
+    }
+
+    /** Not by recursion, because a client may have sent very many small requests ahead. */
+    private void drain() {
+        if (isDraining) return;
+        isDraining = true;
         while (!isWaiting && !held.isEmpty()) held.remove().run();
+        isDraining = false;
     }
 
     boolean hasExpired() {

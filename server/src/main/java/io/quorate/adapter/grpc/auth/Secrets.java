@@ -46,8 +46,12 @@ public final class Secrets {
 
     /** Slow on purpose. */
     static String hashPassword(String password) {
+        return hashPassword(password, ROUNDS);
+    }
+
+    static String hashPassword(String password, int rounds) {
         byte[] salt = random(SALT_BYTES);
-        return text(ROUNDS, salt, pbkdf2(password, salt, ROUNDS));
+        return text(rounds, salt, pbkdf2(password, salt, rounds));
     }
 
     /** Slow on purpose. */

@@ -49,7 +49,7 @@ final class AccessControlTest {
     private static final long CLUSTER = 7;
     private static final String AFAR = "192.0.2.1";
     private static final Caller ROOT = new Caller(1, 1);
-    private static final String HASH = Secrets.hashPassword("right");
+    private static final String HASH = Secrets.hashPassword("right", 1);
 
     private final BlockingQueue<Runnable> loop = new LinkedBlockingQueue<>();
     private final KeyValueMachine state = new KeyValueMachine(new MemoryStore());
@@ -262,14 +262,13 @@ final class AccessControlTest {
     @Test
     void wrongPasswordsSlowTheirAddressAndNotTheUser() throws InterruptedException {
         change(new AccountChange.Enable(HASH));
-        // A hash of one round, which no password has.
-        change(new AccountChange.AddUser("quick", HASH.replace("600000", "1"), List.of()));
+
         long[] nanos = {0};
         var passwords = new Passwords(loop::add, () -> nanos[0]);
         List<Status.Code> answers = new ArrayList<>();
 
         for (int i = 0; i < 100; i++)
-            answers.add(signIn(passwords, "quick", "guess " + i, "2001:db8:0:0:0:0:0:" + i));
+            answers.add(signIn(passwords, "root", "guess " + i, "2001:db8:0:0:0:0:0:" + i));
 
         assertEquals(
                 FailureThrottle.ATTEMPTS_AT_ONCE, answers.indexOf(Status.Code.RESOURCE_EXHAUSTED));
