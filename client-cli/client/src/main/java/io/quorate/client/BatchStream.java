@@ -177,15 +177,20 @@ final class BatchStream implements TimerWheel.Task, GroupContext.LeaderWaiter {
 
     private void open(long nowNanos, Endpoint to) {
         stopWaiting();
+        Optional<Authenticator.Bearer> bearer = core.authenticator().bearer(nowNanos);
+        if (bearer.isEmpty()) {
+            step(nowNanos, new PipelineInput.NotSignedIn<>(core.authenticator().whyNone()));
+            return;
+        }
         isElsewhere = hasWritten;
         Link link = core.links(to).forPipes(nowNanos);
         link.isReady(nowNanos);
         // The stream outlasts the call that happens to open it.
-        Context.ROOT.run(() -> open(nowNanos, link));
+        Context.ROOT.run(() -> open(nowNanos, link, bearer.get()));
     }
 
-    private void open(long nowNanos, Link link) {
-        var opened = new Stream(link);
+    private void open(long nowNanos, Link link, Authenticator.Bearer bearer) {
+        var opened = new Stream(link, bearer);
         stream = Optional.of(opened);
         opened.begin(nowNanos);
     }
@@ -194,12 +199,14 @@ final class BatchStream implements TimerWheel.Task, GroupContext.LeaderWaiter {
     private final class Stream extends ClientCall.Listener<PipelineResponse> {
 
         private final Link link;
+        private final Authenticator.Bearer bearer;
         private final ClientCall<PipelineRequest, PipelineResponse> call;
         private long beganNanos;
 
-        Stream(Link link) {
+        Stream(Link link, Authenticator.Bearer bearer) {
             var method = KvGrpc.getPipelineMethod();
             this.link = link;
+            this.bearer = bearer;
             this.call = link.channel().newCall(method, CallOptions.DEFAULT);
         }
 
@@ -209,7 +216,7 @@ final class BatchStream implements TimerWheel.Task, GroupContext.LeaderWaiter {
 
         void begin(long nowNanos) {
             beganNanos = nowNanos;
-            call.start(this, group.leadersHeaders(nowNanos));
+            call.start(this, bearer.addTo(group.leadersHeaders(nowNanos)));
             call.request(1);
         }
 
@@ -228,6 +235,16 @@ final class BatchStream implements TimerWheel.Task, GroupContext.LeaderWaiter {
             call.cancel("given up by the caller", null);
         }
 
+        /** Reports a refusal, which may concern the stream's credential. */
+        private <O> PipelineInput<O> noted(PipelineInput<O> input) {
+            if (input instanceof PipelineInput.Refused<O> result) {
+                core.authenticator().refused(bearer, result.refusal().reason());
+            } else if (input instanceof PipelineInput.Ended<O> end) {
+                core.authenticator().refused(bearer, end.why().reason());
+            }
+            return input;
+        }
+
         private boolean isOld() {
             return stream.isEmpty() || stream.get() != this;
         }
@@ -242,7 +259,7 @@ final class BatchStream implements TimerWheel.Task, GroupContext.LeaderWaiter {
             if (isOld()) return;
             long now = System.nanoTime();
             for (PipelineResult result : response.getResultsList()) {
-                var effects = machine.step(now, input(result));
+                var effects = machine.step(now, noted(input(result)));
                 if (result.hasFailure()) failed(now);
                 carryOut(now, effects, result);
             }
@@ -263,7 +280,7 @@ final class BatchStream implements TimerWheel.Task, GroupContext.LeaderWaiter {
             if (isOld()) return;
             stream = Optional.empty();
             long now = System.nanoTime();
-            var effects = machine.step(now, ending(status, trailers));
+            var effects = machine.step(now, noted(ending(status, trailers)));
             failed(now);
             carryOut(now, effects, PipelineResult.getDefaultInstance());
         }

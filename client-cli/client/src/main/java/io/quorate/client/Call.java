@@ -59,7 +59,9 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
     private Link link;
     private Link.StreamWatch watch;
     private RouteCheck routeCheck;
+    private Authenticator.Bearer bearer = Authenticator.Bearer.NONE;
     private long sentNanos;
+    private boolean needsCredential = true;
     private boolean isBackground;
     private boolean admitted;
     private boolean sentImmediately;
@@ -92,6 +94,11 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
         return group.leadersHeaders(nowNanos);
     }
 
+    /** Whether the attempt that begins now asks for a response at once. */
+    boolean wantsResponse() {
+        return true;
+    }
+
     /** The attempt ended without an error. The input says whether there is a response. */
     abstract Input ended();
 
@@ -107,6 +114,12 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
      */
     final Call<Q, R> asBackground() {
         isBackground = true;
+        return this;
+    }
+
+    /** Marks the call that signs in. */
+    final Call<Q, R> withoutCredential() {
+        needsCredential = false;
         return this;
     }
 
@@ -189,12 +202,20 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
 
     private void send(long nowNanos, Endpoint to) {
         stopWaiting();
+        if (needsCredential) {
+            Optional<Authenticator.Bearer> current = core.authenticator().bearer(nowNanos);
+            if (current.isEmpty()) {
+                step(nowNanos, new Input.NotSignedIn(core.authenticator().whyNone()));
+                return;
+            }
+            bearer = current.get();
+        }
         sentNanos = nowNanos;
         link = link(to, nowNanos);
         sentImmediately = link.isReady(nowNanos);
         watch = sentImmediately ? null : new Link.StreamWatch();
         CallOptions options = sentImmediately ? CallOptions.DEFAULT : watch.watching();
-        Metadata headers = headers(nowNanos);
+        Metadata headers = bearer.addTo(headers(nowNanos));
         if (callerContext.equals(Context.current())) send(options, headers);
         else callerContext.run(() -> send(options, headers));
     }
@@ -204,7 +225,7 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
         attempt = made;
         begun(made);
         made.start(this, headers);
-        made.request(1);
+        if (wantsResponse()) made.request(1);
         made.sendMessage(request());
         made.halfClose();
     }
@@ -235,6 +256,7 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
                         ? ended()
                         : ErrorDecoder.read(
                                 status, trailers, sent(), core.security(), this::follows);
+        if (input instanceof Input.Refused why) core.authenticator().refused(bearer, why.reason());
         step(System.nanoTime(), input);
     }
 

@@ -12,6 +12,7 @@ import io.quorate.wire.Address;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -38,6 +39,9 @@ final class ClientContext {
     private final Transport transport;
     private final HostNames hostNames;
     private final ChannelSecurity security;
+    private final Optional<Credentials> credentials;
+    private final Authenticator authenticator;
+    private final Optional<String> exposedEndpoint;
     private final NamedAddresses namedAddresses = new NamedAddresses();
 
     private final ClientMetrics metrics;
@@ -86,8 +90,18 @@ final class ClientContext {
             Optional<Executor> executor,
             HostNames hostNames,
             ChannelSecurity security,
+            Optional<Credentials> credentials,
             ClientMetrics metrics,
             List<ClientInterceptor> interceptors) {
+        this.exposedEndpoint =
+                security.isEncrypted()
+                        ? Optional.empty()
+                        : addresses.stream().filter(PlainTextGuard::isExposed).findFirst();
+        if (credentials.isPresent() && exposedEndpoint.isPresent()) {
+            throw new IllegalArgumentException(exposedEndpoint.get() + ": " + PlainTextGuard.RULE);
+        }
+        this.credentials = credentials;
+        this.authenticator = new Authenticator(this, credentials);
         this.interceptors = InterceptorGuard.around(interceptors, this::executeLater);
         this.metrics = metrics;
         this.batching = batching;
@@ -118,6 +132,19 @@ final class ClientContext {
 
     ChannelSecurity security() {
         return security;
+    }
+
+    Optional<Credentials> credentials() {
+        return credentials;
+    }
+
+    Authenticator authenticator() {
+        return authenticator;
+    }
+
+    /** A configured endpoint to which no secret may be sent. May be called from any thread. */
+    Optional<String> exposedEndpoint() {
+        return exposedEndpoint;
     }
 
     ClientMetrics metrics() {
@@ -266,11 +293,19 @@ final class ClientContext {
                         name,
                         security,
                         authority,
-                        interceptors,
+                        interceptorsTo(endpoint),
                         windowBytes,
                         nowNanos);
         new ConnectionMonitor(link, endpoint.address(), unreachable, this).follow();
         return link;
+    }
+
+    private List<ClientInterceptor> interceptorsTo(Endpoint endpoint) {
+        if (security.isEncrypted() || !PlainTextGuard.isExposed(endpoint.address()))
+            return interceptors;
+        List<ClientInterceptor> guarded = new ArrayList<>(interceptors);
+        guarded.add(new PlainTextGuard(credentials.isPresent(), this::executeLater));
+        return guarded;
     }
 
     /** Whether the next call should go on a stream. */

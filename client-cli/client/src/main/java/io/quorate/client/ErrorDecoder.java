@@ -181,15 +181,14 @@ final class ErrorDecoder {
             case TOO_FEW_REPLICAS -> Reason.TOO_FEW_REPLICAS;
             case SIBLINGS_FULL -> Reason.SIBLINGS_FULL;
             case WRONG_CLUSTER -> Reason.WRONG_CLUSTER;
+            case UNAUTHENTICATED -> Reason.UNAUTHENTICATED;
+            case PERMISSION_DENIED -> Reason.PERMISSION_DENIED;
+            case USERS_OFF -> Reason.USERS_OFF;
+            case ACCOUNT_NOT_FOUND -> Reason.ACCOUNT_NOT_FOUND;
+            case ACCOUNT_EXISTS -> Reason.ACCOUNT_EXISTS;
             case MEMBER_UNREACHABLE -> Reason.UNREACHABLE;
             case ERROR_REASON_UNSPECIFIED -> Reason.PROTOCOL_BROKEN;
-            case UNAUTHENTICATED,
-                    PERMISSION_DENIED,
-                    USERS_OFF,
-                    ACCOUNT_NOT_FOUND,
-                    ACCOUNT_EXISTS,
-                    UNRECOGNIZED ->
-                    Reason.OTHER;
+            case UNRECOGNIZED -> Reason.OTHER;
         };
     }
 

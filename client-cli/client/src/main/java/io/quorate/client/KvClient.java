@@ -413,6 +413,21 @@ public final class KvClient implements Kv, AutoCloseable {
         return new Keyspaces(this);
     }
 
+    /** Turns users on and off, and says who this client's user is. */
+    public Auth auth() {
+        return new Auth(this);
+    }
+
+    /** Manages users, their passwords and their API keys. */
+    public Users users() {
+        return new Users(this);
+    }
+
+    /** Manages roles, which hold the rights. */
+    public Roles roles() {
+        return new Roles(this);
+    }
+
     /** Grants, keeps and revokes leases, to which keys can be attached. */
     public Leases leases() {
         return new Leases(this);
@@ -591,6 +606,7 @@ public final class KvClient implements Kv, AutoCloseable {
         private Optional<Executor> executor = Optional.empty();
         private ClientMetrics metrics = new NoMetrics();
         private List<ClientInterceptor> interceptors = List.of();
+        private Optional<Credentials> credentials = Optional.empty();
         private ChannelSecurity security = ChannelSecurity.NONE;
         private ClientContext.HostNames hostNames = new CacheBypassingResolver(System::nanoTime);
 
@@ -614,9 +630,19 @@ public final class KvClient implements Kv, AutoCloseable {
             return this;
         }
 
-        /** Secures the connections as another client does. */
+        /**
+         * The password or API key of the client's user. If not set, the user is that of the
+         * client's certificate, or else {@code anonymous}.
+         */
+        public Builder credentials(Credentials ofUser) {
+            credentials = Optional.of(ofUser);
+            return this;
+        }
+
+        /** Takes the TLS and the credentials of another client. */
         public Builder securityOf(KvClient other) {
             security = other.core.security();
+            credentials = other.core.credentials();
             return this;
         }
 
@@ -683,7 +709,12 @@ public final class KvClient implements Kv, AutoCloseable {
             return this;
         }
 
-        /** The client. It connects at its first call. */
+        /**
+         * The client. It connects at its first call.
+         *
+         * @throws IllegalArgumentException if it has credentials but no TLS, and an endpoint is not
+         *     on loopback
+         */
         public KvClient build() {
             var core =
                     new ClientContext(
@@ -694,6 +725,7 @@ public final class KvClient implements Kv, AutoCloseable {
                             executor,
                             hostNames,
                             security,
+                            credentials,
                             metrics,
                             interceptors);
             return new KvClient(core, options, Optional.empty(), false);

@@ -14,6 +14,9 @@ final class LockKeyWatcher implements WatchCall.Sink {
     /** The pause after a watch that ended for another reason. */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /** The pause while the user may take the lock, but not read its key. */
+    private static final long DENIED_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private final KvClient client;
     private final Fence fence;
     private final LeaseKeepAlive lease;
@@ -70,11 +73,15 @@ final class LockKeyWatcher implements WatchCall.Sink {
      */
     @Override
     public void ended(KvException why) {
-        if (!isGone && !client.isClosed()) scheduleCheck();
+        if (!isGone && !client.isClosed()) scheduleCheck(why);
     }
 
-    private void scheduleCheck() {
-        client.schedule(PAUSE_NANOS, this::checkKey);
+    private void scheduleCheck(Throwable failure) {
+        boolean isDenied =
+                failure instanceof KvException why
+                        && (why.reason() == Reason.PERMISSION_DENIED
+                                || why.reason() == Reason.UNAUTHENTICATED);
+        client.schedule(isDenied ? DENIED_PAUSE_NANOS : PAUSE_NANOS, this::checkKey);
     }
 
     private void checkKey() {
@@ -84,7 +91,7 @@ final class LockKeyWatcher implements WatchCall.Sink {
                 (found, failure) -> {
                     if (failure == null) found(found);
                     else if (isKeyspaceGone(failure)) gone();
-                    else if (lease.isValid()) scheduleCheck();
+                    else if (lease.isValid()) scheduleCheck(failure);
                 });
     }
 

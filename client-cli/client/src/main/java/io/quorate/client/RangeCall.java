@@ -8,8 +8,11 @@ import io.quorate.v1.KvGrpc;
 import io.quorate.v1.RangeRequest;
 import io.quorate.v1.RangeResponse;
 
+import java.util.Optional;
+
 /**
  * A call whose response comes in pages. It asks for a page when the caller has taken the last one.
+ * If its stream ends with its credential, another one continues it.
  */
 final class RangeCall extends Call<RangeRequest, RangeResponse> {
 
@@ -37,14 +40,27 @@ final class RangeCall extends Call<RangeRequest, RangeResponse> {
 
     private final GroupLeg leg;
     private final Sink sink;
+    private final RangeProgress progress;
     private ClientCall<RangeRequest, RangeResponse> attempt;
     private RangePage newest;
     private boolean isAbandoned;
+    private boolean isPageWanted = true;
 
     RangeCall(GroupLeg leg, RangeRequest request, CallKind kind, Sink sink) {
         super(leg.group(), KvGrpc.getRangeMethod(), request, leg.machine(kind));
         this.leg = leg;
         this.sink = sink;
+        this.progress = new RangeProgress(request);
+    }
+
+    @Override
+    RangeRequest request() {
+        return progress.nextRequest();
+    }
+
+    @Override
+    boolean wantsResponse() {
+        return isPageWanted;
     }
 
     @Override
@@ -52,7 +68,7 @@ final class RangeCall extends Call<RangeRequest, RangeResponse> {
         attempt = newAttempt;
         newest = null;
         isAbandoned = false;
-        sink.begun();
+        if (!progress.hasBegun()) sink.begun();
     }
 
     @Override
@@ -65,7 +81,11 @@ final class RangeCall extends Call<RangeRequest, RangeResponse> {
     public void onMessage(RangeResponse message) {
         if (isAbandoned) return;
         newest = Wire.page(message);
-        boolean isWithCaller = sink.page(newest);
+        Optional<RangePage> unseen = progress.unseen(newest);
+        isPageWanted = false;
+        boolean isWithCaller = unseen.isPresent() && sink.page(unseen.get());
+        if (isWithCaller) progress.delivered(unseen.get());
+        else isPageWanted = true;
         step(System.nanoTime(), isWithCaller ? PAGE_ARRIVED : PART_ARRIVED);
         if (!isWithCaller) attempt.request(1);
     }
@@ -74,8 +94,9 @@ final class RangeCall extends Call<RangeRequest, RangeResponse> {
     void wantPage(long timeoutNanos) {
         if (core().isClosed()) return; // which ends the range, and the event loop
         long now = System.nanoTime();
+        isPageWanted = true;
         step(now, new Input.PageWanted(now + timeoutNanos));
-        attempt.request(1);
+        if (attempt != null) attempt.request(1);
     }
 
     @Override
@@ -92,6 +113,6 @@ final class RangeCall extends Call<RangeRequest, RangeResponse> {
 
     @Override
     void failed(KvException why) {
-        if (newest != null || !leg.reroutes(why)) sink.failed(why);
+        if (newest != null || progress.hasBegun() || !leg.reroutes(why)) sink.failed(why);
     }
 }

@@ -186,14 +186,20 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
     }
 
     private void open(long now, Endpoint to, long from) {
+        Optional<Authenticator.Bearer> bearer = core.authenticator().bearer(now);
+        if (bearer.isEmpty()) {
+            step(new WatchInput.NotSignedIn<>(core.authenticator().whyNone()));
+            return;
+        }
         WatchConnection connection = core.links(to).forWatch(now);
-        var opened = new Stream(connection, connection.link().isReady(now), now);
+        var opened = new Stream(connection, bearer.get(), connection.link().isReady(now), now);
         stream = Optional.of(opened);
         opened.begin(request.toBuilder().setFromRevision(from).build());
     }
 
-    private static WatchInput<KeyChange> refusal(Input input) {
+    private WatchInput<KeyChange> refusal(Authenticator.Bearer used, Input input) {
         if (input instanceof Input.Refused why) {
+            core.authenticator().refused(used, why.reason());
             return new WatchInput.Refused<>(why.reason(), why.message(), why.clusterId());
         }
         if (input instanceof Input.Broken broken) return new WatchInput.Broken<>(broken.message());
@@ -204,6 +210,7 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
     private final class Stream extends ClientCall.Listener<WatchResponse> {
 
         private final WatchConnection connection;
+        private final Authenticator.Bearer bearer;
         private final boolean sentImmediately;
         private final long beganNanos;
         private final Link.StreamWatch watch = new Link.StreamWatch();
@@ -211,7 +218,12 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
         private boolean isRequesting;
         private boolean hasResponded;
 
-        Stream(WatchConnection connection, boolean sentImmediately, long beganNanos) {
+        Stream(
+                WatchConnection connection,
+                Authenticator.Bearer bearer,
+                boolean sentImmediately,
+                long beganNanos) {
+            this.bearer = bearer;
             this.beganNanos = beganNanos;
             this.connection = connection;
             this.sentImmediately = sentImmediately;
@@ -228,7 +240,7 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
 
         void begin(WatchRequest asked) {
             connection.began();
-            call.start(this, leg.group().headers(machine.clusterId()));
+            call.start(this, bearer.addTo(leg.group().headers(machine.clusterId())));
             requestNext();
             call.sendMessage(asked);
             call.halfClose();
@@ -289,6 +301,7 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
                     status.isOk()
                             ? CUT_SHORT
                             : refusal(
+                                    bearer,
                                     ErrorDecoder.read(
                                             status,
                                             trailers,

@@ -65,6 +65,7 @@ final class WaitingCallsTest extends ClientCases {
                 Optional.empty(),
                 new CacheBypassingResolver(System::nanoTime),
                 ChannelSecurity.NONE,
+                Optional.empty(),
                 new NoMetrics(),
                 List.of());
     }

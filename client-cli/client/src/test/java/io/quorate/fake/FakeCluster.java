@@ -87,6 +87,8 @@ public final class FakeCluster implements AutoCloseable {
     /** How many revisions the followers lack, by their status. */
     public volatile long followersLag;
 
+    public final FakeUsers users = new FakeUsers(this);
+
     final long id;
     private final List<FakeMember> members = new ArrayList<>();
     private volatile Optional<FakeMember> leader = Optional.empty();

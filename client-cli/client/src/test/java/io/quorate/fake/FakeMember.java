@@ -132,6 +132,8 @@ public final class FakeMember {
                 .intercept(
                         new FakeClusterIdCheck(
                                 () -> clusterId, () -> FakeRefusal.wrongCluster(clusterId)))
+                .intercept(cluster.users)
+                .addService(cluster.users.service(this))
                 .addService(new Kv())
                 .addService(new FakeClusterService(this, cluster))
                 .addService(new FakeLeases(this, cluster))

@@ -13,6 +13,11 @@ public final class ErrorMessages {
 
     private ErrorMessages() {}
 
+    /** Whether a member has refused the caller, and not the request. */
+    public static boolean isDenial(KvException why) {
+        return why.reason() == Reason.UNAUTHENTICATED || why.reason() == Reason.PERMISSION_DENIED;
+    }
+
     /** The exit code of a failure. */
     public static int exitCode(KvException why) {
         return switch (why.outcome()) {
@@ -46,6 +51,11 @@ public final class ErrorMessages {
                                 KEYSPACE_EXISTS,
                                 SIBLINGS_FULL,
                                 KEYSPACE_FULL,
+                                UNAUTHENTICATED,
+                                PERMISSION_DENIED,
+                                USERS_OFF,
+                                ACCOUNT_NOT_FOUND,
+                                ACCOUNT_EXISTS,
                                 PROTOCOL_BROKEN,
                                 OTHER ->
                                 ExitCode.NOT_FOUND_OR_REFUSED;
@@ -162,6 +172,11 @@ public final class ErrorMessages {
             case TOO_FEW_REPLICAS -> "too few replicas answered";
             case SIBLINGS_FULL -> "the key has as many values as it may";
             case CONFLICT -> "writes are in conflict";
+            case UNAUTHENTICATED -> "the cluster wants a valid credential";
+            case PERMISSION_DENIED -> "permission denied";
+            case USERS_OFF -> "users are off";
+            case ACCOUNT_NOT_FOUND -> "the user, role, key or grant does not exist";
+            case ACCOUNT_EXISTS -> "that exists already";
             case UNREACHABLE -> "no member could be reached";
             case CONNECTION_LOST -> "the connection broke";
             case DEADLINE_PASSED -> "no answer came in time";
@@ -198,6 +213,9 @@ public final class ErrorMessages {
             case "group" -> "See 'kvctl group list'" + again;
             case "lease" -> "See 'kvctl lease list'" + again;
             case "keyspace" -> "See 'kvctl keyspace list'" + again;
+            case "auth" -> "See 'kvctl auth status'" + again;
+            case "user" -> "See 'kvctl user list'" + again;
+            case "role" -> "See 'kvctl role list'" + again;
             case "compact" -> "See 'kvctl status -o json'" + again;
             default -> "A read cannot rule that out. Repeat it only if doing it twice does no harm";
         };
@@ -248,6 +266,12 @@ public final class ErrorMessages {
             case TOO_FEW_REPLICAS -> "See 'kvctl member list', or ask for fewer with --r or --w";
             case SIBLINGS_FULL, CONFLICT ->
                     "Merge the values with 'kvctl resolve --keyspace NAME KEY VALUE'";
+            case UNAUTHENTICATED ->
+                    "Check --user and the password, --key-file, or the certificate in --tls-dir";
+            case PERMISSION_DENIED ->
+                    "See your roles with 'kvctl auth status'; root grants rights with 'kvctl role grant'";
+            case USERS_OFF -> "Turn them on with 'kvctl auth enable'";
+            case ACCOUNT_NOT_FOUND, ACCOUNT_EXISTS -> "See 'kvctl user list' and 'kvctl role list'";
             case CANCELLED -> "Run the command again if you still want it";
         };
     }

@@ -68,6 +68,7 @@ public final class CallMachine {
     private boolean cancelled;
     private boolean serverResponded;
     private boolean mayBeDone;
+    private boolean wasUnauthenticated;
     private Reason lastReason = Reason.DEADLINE_PASSED;
     private final EndpointErrors errors = new EndpointErrors();
 
@@ -88,6 +89,19 @@ public final class CallMachine {
         var call = new CallMachine(routing, CallKind.ASK_ONE, deadlineNanos);
         call.target = endpoint;
         return call;
+    }
+
+    /** A sign-in. Any member checks a password, and a wrong one is not tried again. */
+    public static CallMachine signIn(Routing routing, long deadlineNanos) {
+        var call = new CallMachine(routing, CallKind.SLOW_LOCAL_READ, deadlineNanos);
+        call.wasUnauthenticated = true;
+        return call;
+    }
+
+    /** How the call would fail if its time ended now. */
+    public Failure failureSoFar() {
+        Reason reason = cancelled ? Reason.CANCELLED : lastReason;
+        return new Failure(undone(), reason, errors.toString(), routing.leader());
     }
 
     /** When the driver has to report {@link Input.Elapsed}, by the same clock as the steps. */
@@ -114,6 +128,7 @@ public final class CallMachine {
         if (input instanceof Input.PageWanted wanted) return pageWanted(wanted.deadlineNanos());
         if (input instanceof Input.Refused refused) return refused(nowNanos, refused);
         if (input instanceof Input.Broken end) return broken(nowNanos, end.sent(), end.message());
+        if (input instanceof Input.NotSignedIn none) return notSignedIn(nowNanos, none.why());
         if (input instanceof Input.Elapsed time) return elapsed(nowNanos, time.sent());
         if (input instanceof Input.LeaderFound) return leaderFound(nowNanos);
         if (input instanceof Input.Cancelled) return cancelled();
@@ -172,7 +187,7 @@ public final class CallMachine {
         routing.pauseEnded();
         if (!roundGoesOn) tried = 0;
         roundGoesOn = false;
-        return sendToNext(now);
+        return kind == CallKind.ASK_ONE || pagesArrived ? send(now, target) : sendToNext(now);
     }
 
     private List<Effect> answered(String node) {
@@ -199,13 +214,13 @@ public final class CallMachine {
 
     private List<Effect> pageArrived(long now) {
         pagesArrived = true;
+        wasUnauthenticated = false;
         return pageWanted(now + NO_DEADLINE_NANOS);
     }
 
     private List<Effect> pageWanted(long deadline) {
-        if (state != State.ASKING) return NOTHING;
         deadlineNanos = deadline;
-        dueNanos = deadline;
+        if (state == State.ASKING) dueNanos = deadline;
         return NOTHING;
     }
 
@@ -235,8 +250,28 @@ public final class CallMachine {
                         case TIME -> overloaded(now, refused.retryAfterNanos());
                         case NAMED_MEMBER -> follow(now, refused);
                         case ANOTHER_MEMBER -> tryAnother(now);
+                        case SIGN_IN -> unauthenticated(now, refused);
                     };
         };
+    }
+
+    /**
+     * Asks the same member once more, with the credential that the driver has then. The driver
+     * continues a range after the pages that the caller has.
+     */
+    private List<Effect> unauthenticated(long now, Input.Refused refused) {
+        if (wasUnauthenticated || cancelled || now >= waitsUntil()) {
+            return fail(undone(), refused.reason(), refused.message());
+        }
+        wasUnauthenticated = true;
+        return send(now, target);
+    }
+
+    private List<Effect> notSignedIn(long now, Failure why) {
+        if (!why.reason().mayPass()) return fail(undone(), why.reason(), why.message());
+        lastReason = why.reason();
+        errors.notSignedIn(why.message());
+        return pause(now, 0);
     }
 
     private List<Effect> follow(long now, Input.Refused refused) {
@@ -345,8 +380,7 @@ public final class CallMachine {
     }
 
     private List<Effect> failUndone() {
-        Reason reason = cancelled ? Reason.CANCELLED : lastReason;
-        return fail(undone(), reason, errors.toString());
+        return fail(failureSoFar());
     }
 
     /** The call's outcome if the last attempt was refused: an earlier one may have taken effect. */

@@ -4,7 +4,8 @@ package io.quorate.client.core;
 public sealed interface Effect {
 
     /**
-     * Send the request to this endpoint. Exactly one of Answered, Refused and Broken must follow.
+     * Send the request to this endpoint. Exactly one of Answered, Refused, Broken and NotSignedIn
+     * must follow.
      */
     record Send(Endpoint to) implements Effect {}
 

@@ -8,6 +8,7 @@ final class EndpointErrors {
 
     private Map<String, String> last = Map.of();
     private Map<String, String> refusals = Map.of();
+    private String ofSignIn = "";
 
     /** A member has refused the call. */
     void refused(Endpoint endpoint, String message) {
@@ -22,7 +23,13 @@ final class EndpointErrors {
         note(endpoint, said.isEmpty() ? what : said + ", then " + what);
     }
 
+    /** The call waits for a sign-in, whose problems count until an endpoint has another. */
+    void notSignedIn(String problems) {
+        ofSignIn = problems;
+    }
+
     private void note(Endpoint endpoint, String problem) {
+        ofSignIn = "";
         if (last.isEmpty()) last = new LinkedHashMap<>();
         last.put(endpoint.address(), problem);
     }
@@ -31,11 +38,13 @@ final class EndpointErrors {
     void clear() {
         last = Map.of();
         refusals = Map.of();
+        ofSignIn = "";
     }
 
     /** The last problem of each endpoint. */
     @Override
     public String toString() {
+        if (!ofSignIn.isEmpty()) return ofSignIn;
         var facts = new StringBuilder();
         last.forEach(
                 (address, problem) -> {

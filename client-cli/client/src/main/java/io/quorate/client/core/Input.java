@@ -55,6 +55,13 @@ public sealed interface Input {
         }
     }
 
+    /**
+     * The driver has not begun the attempt, because the client is not signed in.
+     *
+     * @param why how the sign-in has fared so far
+     */
+    record NotSignedIn(Failure why) implements Input {}
+
     /** The attempt has ended without a response, perhaps because of {@link Effect.Abandon}. */
     record Broken(Sent sent, String message) implements Input {}
 

@@ -16,6 +16,7 @@ public final class Piped<O> {
     private boolean isCompleted;
     private boolean mayBeDone;
     private boolean wasRejected;
+    private boolean wasUnauthenticated;
     private long batch;
 
     /**
@@ -83,6 +84,13 @@ public final class Piped<O> {
     /** A member refused it as not done. */
     void markRejected() {
         wasRejected = true;
+    }
+
+    /** A member refused its credential. Returns whether that is the first time. */
+    boolean markUnauthenticated() {
+        boolean isFirst = !wasUnauthenticated;
+        wasUnauthenticated = true;
+        return isFirst;
     }
 
     /**

@@ -29,6 +29,13 @@ public sealed interface PipelineInput<O> {
     /** The server ended the stream. Operations without a result were not done. */
     record Ended<O>(Input.Refused why) implements PipelineInput<O> {}
 
+    /**
+     * The driver has not begun the stream, because the client is not signed in.
+     *
+     * @param why how the sign-in has fared so far
+     */
+    record NotSignedIn<O>(Failure why) implements PipelineInput<O> {}
+
     /** The stream is broken, perhaps because of {@link PipelineEffect.Abandon}. */
     record Broken<O>(String message) implements PipelineInput<O> {}
 

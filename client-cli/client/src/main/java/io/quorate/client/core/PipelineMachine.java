@@ -55,6 +55,10 @@ public final class PipelineMachine<O> {
     private boolean isForwarded;
     private boolean isStuck;
     private boolean isClosed;
+
+    /** Whether the last stream ended for its credential, and no result has come since. */
+    private boolean wasUnauthenticated;
+
     private Reason lastReason = Reason.DEADLINE_PASSED;
 
     /**
@@ -123,6 +127,7 @@ public final class PipelineMachine<O> {
         if (input instanceof PipelineInput.Refused<O> result) return refused(now, result.refusal());
         if (input instanceof PipelineInput.Ended<O> end) return ended(now, end.why());
         if (input instanceof PipelineInput.Broken<O> end) return broken(now, end.message());
+        if (input instanceof PipelineInput.NotSignedIn<O> none) return notSignedIn(now, none.why());
         throw new IllegalStateException("no rule for " + input);
     }
 
@@ -181,6 +186,7 @@ public final class PipelineMachine<O> {
         progressNanos = now;
         isStuck = false;
         silences = 0;
+        wasUnauthenticated = false;
         routing.responded(target);
         return pending.answered();
     }
@@ -232,7 +238,11 @@ public final class PipelineMachine<O> {
                 yield retry(failed);
             }
             case NOT_DONE -> {
-                if (why.remedy() != RetryAction.NONE) yield retry(failed);
+                boolean isRetried =
+                        why.remedy() == RetryAction.SIGN_IN
+                                ? failed.markUnauthenticated()
+                                : why.remedy() != RetryAction.NONE;
+                if (isRetried) yield retry(failed);
                 yield List.of(fail(failed, failed.undone(), why, refusal.message()));
             }
         };
@@ -261,7 +271,9 @@ public final class PipelineMachine<O> {
         note(why.reason(), why.message());
         pending.streamEnded(Piped::markRejected);
         RetryAction remedy = why.reason().remedy();
-        if (isClosed || remedy == RetryAction.NONE) {
+        boolean isRefusedAgain = remedy == RetryAction.SIGN_IN && wasUnauthenticated;
+        wasUnauthenticated = remedy == RetryAction.SIGN_IN && !isRefusedAgain && pending.anyWaits();
+        if (isClosed || remedy == RetryAction.NONE || isRefusedAgain) {
             state = State.IDLE;
             Reason reason = isClosed ? Reason.CANCELLED : why.reason();
             return failAll(each -> fail(each, each.undone(), reason, why.message()));
@@ -271,7 +283,18 @@ public final class PipelineMachine<O> {
             case NONE, ANOTHER_MEMBER -> tryAnother(now);
             case TIME -> pause(now, why.retryAfterNanos());
             case NAMED_MEMBER -> follow(now, why);
+            case SIGN_IN -> open(now, target);
         };
+    }
+
+    private List<PipelineEffect<O>> notSignedIn(long now, Failure why) {
+        lastReason = why.reason();
+        errors.notSignedIn(why.message());
+        if (why.reason().mayPass()) return pause(now, 0);
+        state = State.IDLE;
+        tried = 0;
+        wasUnauthenticated = false;
+        return failAll(this::failUndone);
     }
 
     private List<PipelineEffect<O>> failAll(Function<Piped<O>, PipelineEffect<O>> how) {

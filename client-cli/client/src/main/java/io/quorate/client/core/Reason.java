@@ -96,7 +96,20 @@ public enum Reason {
     /** The key has as many siblings as it may. Read it, and write with the context of that read. */
     SIBLINGS_FULL(RetryAction.NONE),
     /** A get found several values of the key. */
-    CONFLICT(RetryAction.NONE);
+    CONFLICT(RetryAction.NONE),
+    /**
+     * The password, API key or certificate is wrong or has ended. Or the client has none, and the
+     * user {@code anonymous} lacks a right. The client has already tried once more.
+     */
+    UNAUTHENTICATED(RetryAction.SIGN_IN),
+    /** The user lacks a right, or has none in a keyspace of this name, which may not exist. */
+    PERMISSION_DENIED(RetryAction.NONE),
+    /** The request needs users, and they are off. */
+    USERS_OFF(RetryAction.NONE),
+    /** The user, role, API key or grant does not exist. */
+    ACCOUNT_NOT_FOUND(RetryAction.NONE),
+    /** A user, role or API key with this name already exists, or users are already on. */
+    ACCOUNT_EXISTS(RetryAction.NONE);
 
     private final RetryAction remedy;
 
@@ -112,6 +125,7 @@ public enum Reason {
     public boolean mayPass() {
         // Waiting neither takes a cancellation back, nor brings a write that the client has given
         // up.
-        return remedy != RetryAction.NONE && this != CANCELLED && this != SEQUENCE_SKIPPED;
+        boolean isFinal = remedy == RetryAction.NONE || remedy == RetryAction.SIGN_IN;
+        return !isFinal && this != CANCELLED && this != SEQUENCE_SKIPPED;
     }
 }

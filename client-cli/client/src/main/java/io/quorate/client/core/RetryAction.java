@@ -9,5 +9,7 @@ enum RetryAction {
     /** The member that the refusal names or, if it names none, another member. */
     NAMED_MEMBER,
     /** Another member. */
-    ANOTHER_MEMBER
+    ANOTHER_MEMBER,
+    /** A fresh credential, once. */
+    SIGN_IN
 }

@@ -35,6 +35,13 @@ public sealed interface WatchInput<E> {
         }
     }
 
+    /**
+     * The driver has not begun the stream, because the client is not signed in.
+     *
+     * @param why how the sign-in has fared so far
+     */
+    record NotSignedIn<E>(Failure why) implements WatchInput<E> {}
+
     /** The stream has ended in another way, perhaps because of {@link WatchEffect.Abandon}. */
     record Broken<E>(String message) implements WatchInput<E> {}
 

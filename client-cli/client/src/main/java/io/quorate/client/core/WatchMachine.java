@@ -14,7 +14,8 @@ import java.util.Optional;
  * breaks. A member that has not applied that revision yet waits for it.
  *
  * <p>A watch ends only for a reason that every endpoint would give: a bad request, compacted
- * changes, or a revision that does not exist. It also ends if it could not begin in time.
+ * changes, a revision that does not exist, a missing right, or a credential that is refused twice
+ * in a row. It also ends if it could not begin in time.
  *
  * @param <E> an event
  */
@@ -34,6 +35,9 @@ public final class WatchMachine<E> {
 
     /** The longest pause. It is long because many watches may look for the cluster at once. */
     private static final long PAUSE_MAX_NANOS = 2_000_000_000L;
+
+    /** The longest pause while the client signs in, before jitter. */
+    private static final long SIGN_IN_PAUSE_NANOS = 400_000_000L;
 
     private static final int DOUBLINGS_MAX = 16;
 
@@ -61,6 +65,7 @@ public final class WatchMachine<E> {
     private boolean hasBegun;
     private long clusterId;
     private boolean isCancelled;
+    private boolean wasUnauthenticated;
     private Reason lastReason = Reason.UNREACHABLE;
 
     /**
@@ -108,6 +113,8 @@ public final class WatchMachine<E> {
         if (input instanceof WatchInput.Arrived<E> response) return arrived(nowNanos, response);
         if (input instanceof WatchInput.Refused<E> refusal) return refused(nowNanos, refusal);
         if (input instanceof WatchInput.Broken<E> end) return broken(nowNanos, end.message());
+        if (input instanceof WatchInput.NotSignedIn<E> none)
+            return notSignedIn(nowNanos, none.why());
         if (input instanceof WatchInput.Listening) return listening(nowNanos);
         if (input instanceof WatchInput.Elapsed<E> time) return elapsed(nowNanos, time.sent());
         if (input instanceof WatchInput.Cancelled) return cancelled();
@@ -128,12 +135,16 @@ public final class WatchMachine<E> {
     }
 
     private List<WatchEffect<E>> pause(long now) {
+        return pause(now, PAUSE_MAX_NANOS);
+    }
+
+    private List<WatchEffect<E>> pause(long now, long atMostNanos) {
         if (!hasBegun && now >= beginByNanos) return failUnbegun();
         tried = 0;
         state = State.PAUSING;
         long pause = PAUSE_FIRST_NANOS << Math.min(rounds, DOUBLINGS_MAX);
         rounds++;
-        dueNanos = beforeBegin(now + routing.jittered(Math.min(pause, PAUSE_MAX_NANOS)));
+        dueNanos = beforeBegin(now + routing.jittered(Math.min(pause, atMostNanos)));
         return List.of();
     }
 
@@ -167,6 +178,7 @@ public final class WatchMachine<E> {
         state = State.WATCHING;
         if (!hasBegun) clusterId = routing.clusterId();
         hasBegun = true;
+        wasUnauthenticated = false;
         rounds = 0;
         tried = 1L << target.index();
         errors.clear();
@@ -214,9 +226,20 @@ public final class WatchMachine<E> {
         note(message);
         boolean isClusterReplaced =
                 reason == Reason.WRONG_CLUSTER && hasBegun && routing.clusterId() != clusterId;
-        if (isClusterReplaced || reason.remedy() == RetryAction.NONE)
+        boolean isRefusedAgain = reason.remedy() == RetryAction.SIGN_IN && wasUnauthenticated;
+        if (isClusterReplaced || isRefusedAgain || reason.remedy() == RetryAction.NONE)
             return fail(now, reason, message);
+        if (reason.remedy() == RetryAction.SIGN_IN) {
+            wasUnauthenticated = true;
+            tried = 0;
+        }
         return openNext(now);
+    }
+
+    private List<WatchEffect<E>> notSignedIn(long now, Failure why) {
+        boolean isTooLate = !hasBegun && now >= beginByNanos;
+        if (isTooLate || !why.reason().mayPass()) return fail(why.reason(), why.message());
+        return pause(now, SIGN_IN_PAUSE_NANOS);
     }
 
     private List<WatchEffect<E>> broken(long now, String message) {

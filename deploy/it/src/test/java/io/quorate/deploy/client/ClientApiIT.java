@@ -54,13 +54,15 @@ class ClientApiIT {
     /** The client and the simulator need these, and are in other packages. */
     private static final String FOR_DRIVERS =
             """
-            CallKind.SLOW_LOCAL_READ Failure.new Failure.receipt Input$PartArrived
+            CallKind.SLOW_LOCAL_READ CallMachine.failureSoFar CallMachine.signIn Failure.new
+            Failure.receipt Input$NotSignedIn Input$PartArrived
             Input$Refused.clusterId Input$Refused.new Input$Refused.receipt PipelineEffect$Finish
+            PipelineInput$NotSignedIn
             PipelineMachine.isStuck Routing.UNUSED_NANOS_MAX Routing.alsoGiven Routing.clusterId
             Routing.forAnotherGroup Routing.isHandedOn Routing.isSilent Routing.isTroubled
             Routing.learnMembers Routing.markAsRing Routing.mayBeBalanced Routing.met
-            Routing.missesMember Routing.new Tenure.againNanos WatchInput$Refused.clusterId
-            WatchInput$Refused.new WatchMachine.clusterId
+            Routing.missesMember Routing.new Tenure.againNanos WatchInput$NotSignedIn
+            WatchInput$Refused.clusterId WatchInput$Refused.new WatchMachine.clusterId
             """;
 
     private static List<JApiClass> classes;

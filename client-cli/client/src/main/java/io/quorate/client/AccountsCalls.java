@@ -1,0 +1,47 @@
+package io.quorate.client;
+
+import com.google.protobuf.MessageLite;
+
+import io.grpc.MethodDescriptor;
+import io.quorate.client.core.CallKind;
+import io.quorate.v1.AccountsResponse;
+
+import java.util.List;
+import java.util.function.Function;
+
+/** The calls about users and roles, which group 1 serves. */
+record AccountsCalls(KvClient client) {
+
+    <Q extends MessageLite, R, T extends CallResult> T read(
+            MethodDescriptor<Q, R> method, Q request, Function<R, T> reader) {
+        return call(CallKind.LINEARIZABLE_READ, method, request, reader);
+    }
+
+    <Q extends MessageLite> AccountsResult change(
+            MethodDescriptor<Q, AccountsResponse> method, Q request) {
+        return change(method, request, AccountsCalls::result);
+    }
+
+    /** No change is repeated once it may have left: a late copy could undo a later change. */
+    <Q extends MessageLite, T extends CallResult> T change(
+            MethodDescriptor<Q, AccountsResponse> method,
+            Q request,
+            Function<AccountsResponse, T> reader) {
+        if (PlainTextGuard.hasSecret(method) && client.core.exposedEndpoint().isPresent()) {
+            throw KvException.invalid(
+                    client.core.exposedEndpoint().get() + ": " + PlainTextGuard.RULE);
+        }
+        return call(CallKind.WRITE, method, request, reader);
+    }
+
+    private <Q extends MessageLite, R, T extends CallResult> T call(
+            CallKind kind, MethodDescriptor<Q, R> method, Q request, Function<R, T> reader) {
+        KvClient first = client.inGroup(Groups.FIRST);
+        return client.await(() -> first.request(kind, method, request, reader));
+    }
+
+    static AccountsResult result(AccountsResponse response) {
+        return new AccountsResult(
+                Wire.header(response.getHeader()), List.copyOf(response.getLaggingKeyspacesList()));
+    }
+}

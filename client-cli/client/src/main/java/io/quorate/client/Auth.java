@@ -1,0 +1,64 @@
+package io.quorate.client;
+
+import io.quorate.v1.AuthGrpc;
+import io.quorate.v1.AuthStatusRequest;
+import io.quorate.v1.DisableAuthRequest;
+import io.quorate.v1.EnableAuthRequest;
+
+import java.util.List;
+
+/**
+ * Turns users on and off. Each method throws a {@link KvException} if the operation failed or its
+ * outcome is unknown. Thread-safe. Made by {@link KvClient#auth}.
+ */
+public final class Auth {
+
+    /**
+     * Whether users are on, and who the caller is.
+     *
+     * @param user empty while users are off
+     * @param roles the user's
+     */
+    public record Status(Header header, boolean enabled, String user, List<String> roles)
+            implements CallResult {}
+
+    private final KvClient client;
+    private final AccountsCalls calls;
+
+    Auth(KvClient client) {
+        this.client = client;
+        this.calls = new AccountsCalls(client);
+    }
+
+    /**
+     * Turns users on, with the users {@code root} and {@code anonymous}. The latter makes all calls
+     * that have no credential, and gets the role {@code unrestricted}. Call this from a member's
+     * loopback, or with the certificate of {@code root}.
+     *
+     * @param rootPassword if it is empty, root keeps its password, or has only its certificate
+     */
+    public AccountsResult enable(String rootPassword) {
+        var request = EnableAuthRequest.newBuilder().setRootPassword(rootPassword).build();
+        AccountsResult enabled = calls.change(AuthGrpc.getEnableMethod(), request);
+        client.execute(client.core.authenticator()::forgetToken);
+        return enabled;
+    }
+
+    /** Turns users off, so that everybody may do everything. The cluster keeps users and roles. */
+    public AccountsResult disable() {
+        return calls.change(AuthGrpc.getDisableMethod(), DisableAuthRequest.getDefaultInstance());
+    }
+
+    /** Asks whether users are on, and who this client's user is. */
+    public Status status() {
+        return calls.read(
+                AuthGrpc.getStatusMethod(),
+                AuthStatusRequest.getDefaultInstance(),
+                response ->
+                        new Status(
+                                Wire.header(response.getHeader()),
+                                response.getEnabled(),
+                                response.getUser(),
+                                List.copyOf(response.getRolesList())));
+    }
+}

@@ -1,0 +1,183 @@
+package io.quorate.client;
+
+import io.grpc.Metadata;
+import io.quorate.client.core.CallMachine;
+import io.quorate.client.core.Failure;
+import io.quorate.client.core.Outcome;
+import io.quorate.client.core.Reason;
+import io.quorate.v1.AuthGrpc;
+import io.quorate.v1.SignInRequest;
+import io.quorate.v1.SignInResponse;
+import io.quorate.wire.AuthorizationHeader;
+
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Holds the credential that all calls of a client carry, to every member. With a password it signs
+ * in when a call needs a token, one request at a time. A call that finds no token pauses and asks
+ * again, as it does when it finds no leader. Owned by the event loop.
+ */
+final class Authenticator {
+
+    /** How long one sign-in tries. It outlasts a short call, so that the next one has a token. */
+    private static final long SIGN_IN_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /**
+     * How long a failed sign-in answers for all calls. This is longer than their pauses, and keeps
+     * a wrong password from being tried for each of them.
+     */
+    private static final long FAILURE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /**
+     * How often a client in use asks whether users are still off. It must not stay anonymous, or an
+     * operator could never see that it is safe to take the rights of anonymous away.
+     */
+    private static final long USERS_OFF_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** The client leaves the last part of a token's life unused, for clocks that differ. */
+    private static final int UNUSED_FRACTION = 20;
+
+    private static final long NEVER_NANOS = Long.MAX_VALUE;
+
+    /** What an attempt carries: a token, an API key or nothing. */
+    static final class Bearer {
+
+        static final Bearer NONE = new Bearer(Optional.empty(), 0, NEVER_NANOS, NEVER_NANOS);
+
+        private final Optional<String> header;
+        private final long sinceNanos;
+        private final long renewAfterNanos;
+        private final long lifeNanos;
+
+        private Bearer(
+                Optional<String> secret, long sinceNanos, long renewAfterNanos, long lifeNanos) {
+            this.header = secret.map(AuthorizationHeader::text);
+            this.sinceNanos = sinceNanos;
+            this.renewAfterNanos = renewAfterNanos;
+            this.lifeNanos = lifeNanos;
+        }
+
+        Metadata addTo(Metadata headers) {
+            if (header.isPresent()) headers.put(AuthorizationHeader.KEY, header.get());
+            return headers;
+        }
+    }
+
+    private record SignedIn(Header header, Bearer token) implements CallResult {}
+
+    private final ClientContext core;
+    private final Optional<Credentials> password;
+    private Optional<Bearer> bearer;
+    private Optional<CallMachine> signIn = Optional.empty();
+    private Optional<Failure> failure = Optional.empty();
+    private long failedNanos;
+
+    Authenticator(ClientContext core, Optional<Credentials> credentials) {
+        this.core = core;
+        this.password = credentials.filter(given -> given.user().isPresent());
+        Optional<String> key = credentials.map(Credentials::secret);
+        this.bearer =
+                password.isPresent()
+                        ? Optional.empty()
+                        : Optional.of(new Bearer(key, 0, NEVER_NANOS, NEVER_NANOS));
+    }
+
+    /** For an attempt that begins now. If there is none, {@link #whyNone} says why. */
+    Optional<Bearer> bearer(long nowNanos) {
+        if (password.isEmpty()) return bearer;
+        bearer = bearer.filter(token -> nowNanos - token.sinceNanos < token.lifeNanos);
+        boolean isFresh =
+                bearer.isPresent()
+                        && nowNanos - bearer.get().sinceNanos < bearer.get().renewAfterNanos;
+        boolean hasJustFailed = failure.isPresent() && nowNanos - failedNanos < FAILURE_NANOS;
+        if (!isFresh && !hasJustFailed && signIn.isEmpty()) signIn(password.get(), nowNanos);
+        return bearer;
+    }
+
+    /** How the sign-in has fared so far. A reason that cannot pass is final. */
+    Failure whyNone() {
+        Failure why = signIn.map(CallMachine::failureSoFar).orElseGet(failure::orElseThrow);
+        String facts = why.message().isEmpty() ? "no answer in time" : why.message();
+        return new Failure(Outcome.NOT_DONE, why.reason(), "signing in: " + facts, why.leader());
+    }
+
+    /** A member has refused an attempt. Many calls may report one token, which is replaced once. */
+    void refused(Bearer used, Reason reason) {
+        if (reason == Reason.UNAUTHENTICATED && bearer.equals(Optional.of(used))) forgetToken();
+    }
+
+    /** The next call signs in, if the client has a password. */
+    void forgetToken() {
+        if (password.isPresent()) bearer = Optional.empty();
+    }
+
+    private void signIn(Credentials with, long nowNanos) {
+        var request =
+                SignInRequest.newBuilder()
+                        .setUser(with.user().orElseThrow())
+                        .setPassword(with.secret())
+                        .build();
+        var machine = CallMachine.signIn(core.routing(), nowNanos + SIGN_IN_NANOS);
+        signIn = Optional.of(machine);
+        Completion<SignedIn> ending =
+                new Completion<>() {
+                    @Override
+                    public void succeeded(SignedIn result) {
+                        signedIn(result.token());
+                    }
+
+                    @Override
+                    public void failed(KvException why) {
+                        signInFailed(why);
+                    }
+                };
+        var method = AuthGrpc.getSignInMethod();
+        var call =
+                new UnaryCall<>(
+                        core.routes().first(),
+                        method,
+                        request,
+                        machine,
+                        Authenticator::token,
+                        core.metrics().counting(method, ending));
+        // The call that asks is in the middle of a step, and the end of this one wakes it.
+        core.executeLater(call.asBackground().withoutCredential());
+    }
+
+    private static SignedIn token(SignInResponse response) {
+        long ttlNanos = TimeUnit.MILLISECONDS.toNanos(response.getTtlMs());
+        long lifeNanos = ttlNanos - ttlNanos / UNUSED_FRACTION;
+        var secret = Optional.of(response.getToken());
+        return new SignedIn(
+                Wire.header(response.getHeader()),
+                new Bearer(secret, System.nanoTime(), ttlNanos / 2, lifeNanos));
+    }
+
+    private void signedIn(Bearer token) {
+        signIn = Optional.empty();
+        failure = Optional.empty();
+        bearer = Optional.of(token);
+        core.routes().first().wakeWaiting();
+    }
+
+    /**
+     * Members of a release without users do not know the request. A client that ran while users
+     * were off goes on until a member refuses it, because its user can only be added afterwards.
+     */
+    private void signInFailed(KvException why) {
+        long nowNanos = System.nanoTime();
+        boolean areUsersOff =
+                why.reason() == Reason.USERS_OFF || why.reason() == Reason.UNSUPPORTED;
+        if (areUsersOff || bearer.filter(last -> last.header.isEmpty()).isPresent()) {
+            if (!areUsersOff && !core.isClosed())
+                Log.warn(
+                        "The client cannot sign in, and goes on as anonymous: " + why.getMessage());
+            signedIn(new Bearer(Optional.empty(), nowNanos, USERS_OFF_NANOS, NEVER_NANOS));
+            return;
+        }
+        signIn = Optional.empty();
+        failure = Optional.of(new Failure(why.outcome(), why.reason(), why.facts(), why.leader()));
+        failedNanos = nowNanos;
+    }
+}

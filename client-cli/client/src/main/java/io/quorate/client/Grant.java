@@ -1,0 +1,36 @@
+package io.quorate.client;
+
+/**
+ * One right of a role. Make it with {@link #of}.
+ *
+ * @param keyspace a name, or {@link #ALL_KEYSPACES}; empty unless the right is one of keys
+ * @param keys {@link #ALL_KEYS} unless the right is one of keys
+ */
+public record Grant(Right right, String keyspace, Keys keys) {
+
+    /** Stands for every keyspace, also for those that are created later. */
+    public static final String ALL_KEYSPACES = "*";
+
+    /** The whole of a keyspace. */
+    public static final Keys ALL_KEYS = Keys.between(Bytes.EMPTY, Bytes.EMPTY);
+
+    /**
+     * A right for the whole cluster, such as {@link Right#LEASE}.
+     *
+     * @throws IllegalArgumentException if it is a right of keys
+     */
+    public static Grant of(Right right) {
+        if (right.isOfKeys()) throw new IllegalArgumentException(right + " needs keys");
+        return new Grant(right, "", ALL_KEYS);
+    }
+
+    /**
+     * A right for keys. It ends with its keyspace, and does not pass to a new one of that name.
+     *
+     * @throws IllegalArgumentException if it is not a right of keys
+     */
+    public static Grant of(Right right, String keyspace, Keys keys) {
+        if (!right.isOfKeys()) throw new IllegalArgumentException(right + " takes no keys");
+        return new Grant(right, keyspace.isEmpty() ? "default" : keyspace, keys);
+    }
+}

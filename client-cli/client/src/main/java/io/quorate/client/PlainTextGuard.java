@@ -1,0 +1,72 @@
+package io.quorate.client;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+
+import java.util.Set;
+import java.util.concurrent.Executor;
+
+/**
+ * Keeps secrets off a connection in plain text that leaves this machine. An attempt with one fails
+ * as if the address could not be reached. Such an address may come from a member, which then
+ * forwards the call.
+ *
+ * @param hasCredentials whether every call of the client has a secret
+ * @param loop runs a task on the event loop, after the current one
+ */
+record PlainTextGuard(boolean hasCredentials, Executor loop) implements ClientInterceptor {
+
+    static final String RULE =
+            "passwords and API keys are sent in plain text only to loopback; use TLS";
+
+    private static final Set<String> METHODS_WITH_SECRETS =
+            Set.of(
+                    "quorate.v1.Auth/Enable",
+                    "quorate.v1.Users/Add",
+                    "quorate.v1.Users/SetPassword",
+                    "quorate.v1.Users/CreateKey");
+
+    /** Whether plain text to this address, host:port, may leave the machine. */
+    static boolean isExposed(String address) {
+        return !HostPort.dialled(address).isLoopback();
+    }
+
+    static boolean hasSecret(MethodDescriptor<?, ?> method) {
+        return METHODS_WITH_SECRETS.contains(method.getFullMethodName());
+    }
+
+    @Override
+    public <Q, R> ClientCall<Q, R> interceptCall(
+            MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+        if (!hasCredentials && !hasSecret(method)) return next.newCall(method, options);
+        return new ClientCall<>() {
+            @Override
+            public void start(Listener<R> listener, Metadata headers) {
+                Status refused = Status.UNAVAILABLE.withDescription(RULE);
+                loop.execute(() -> listener.onClose(refused, new Metadata()));
+            }
+
+            @Override
+            public boolean isReady() {
+                return false;
+            }
+
+            @Override
+            public void request(int messages) {}
+
+            @Override
+            public void sendMessage(Q message) {}
+
+            @Override
+            public void halfClose() {}
+
+            @Override
+            public void cancel(String message, Throwable cause) {}
+        };
+    }
+}

@@ -1,0 +1,162 @@
+package io.quorate.client;
+
+import io.quorate.v1.AddUserRequest;
+import io.quorate.v1.ApiKeyRequest;
+import io.quorate.v1.ListUsersRequest;
+import io.quorate.v1.RevokeCertificateRequest;
+import io.quorate.v1.SetPasswordRequest;
+import io.quorate.v1.UserDescription;
+import io.quorate.v1.UserRequest;
+import io.quorate.v1.UserRoleRequest;
+import io.quorate.v1.UsersGrpc;
+
+import java.util.List;
+
+/**
+ * Manages users. This needs {@link Right#ROOT}, except to change one's own password and to sign
+ * oneself out. The name of a user or API key is 1 to 64 ASCII letters, digits, '.', '_', '-' and
+ * '@', and begins with a letter or a digit. Each method throws a {@link KvException} if the
+ * operation failed or its outcome is unknown. Thread-safe. Made by {@link KvClient#users}.
+ */
+public final class Users {
+
+    /**
+     * One user.
+     *
+     * @param keyNames the names of its API keys
+     */
+    public record User(
+            String name, List<String> roles, boolean hasPassword, List<String> keyNames) {}
+
+    /**
+     * All users, ascending by name.
+     *
+     * @param revokedCertificates their fingerprints
+     */
+    public record Listing(Header header, List<User> users, List<String> revokedCertificates)
+            implements CallResult {}
+
+    /**
+     * A new API key.
+     *
+     * @param secret for {@link Credentials#apiKey}. The cluster never shows it again
+     */
+    public record NewKey(AccountsResult change, String secret) implements CallResult {
+
+        @Override
+        public Header header() {
+            return change.header();
+        }
+
+        @Override
+        public String toString() {
+            return "NewKey[change=" + change + "]";
+        }
+    }
+
+    private final AccountsCalls calls;
+
+    Users(KvClient client) {
+        this.calls = new AccountsCalls(client);
+    }
+
+    /**
+     * Adds a user. Fails with {@code ACCOUNT_EXISTS} if the name is taken.
+     *
+     * @param password empty for a user that has only API keys or certificates
+     */
+    public AccountsResult add(String name, String password, List<String> roles) {
+        var request = AddUserRequest.newBuilder().setName(name).setPassword(password);
+        return calls.change(UsersGrpc.getAddMethod(), request.addAllRoles(roles).build());
+    }
+
+    /** Deletes a user with its API keys, and ends its tokens and streams. */
+    public AccountsResult delete(String name) {
+        return calls.change(UsersGrpc.getDeleteMethod(), user(name));
+    }
+
+    /** Lists all users. */
+    public Listing list() {
+        return calls.read(
+                UsersGrpc.getListMethod(),
+                ListUsersRequest.getDefaultInstance(),
+                response ->
+                        new Listing(
+                                Wire.header(response.getHeader()),
+                                response.getUsersList().stream().map(Users::user).toList(),
+                                List.copyOf(response.getRevokedCertificatesList())));
+    }
+
+    /**
+     * Replaces a password. Clients that have the old one, perhaps this one too, stop working.
+     *
+     * @param password empty to remove it
+     */
+    public AccountsResult setPassword(String name, String password) {
+        var request = SetPasswordRequest.newBuilder().setName(name).setPassword(password);
+        return calls.change(UsersGrpc.getSetPasswordMethod(), request.build());
+    }
+
+    /** Ends a user's tokens and streams. Clients that have the password sign in again. */
+    public AccountsResult signOut(String name) {
+        return calls.change(UsersGrpc.getSignOutMethod(), user(name));
+    }
+
+    /** Gives a user a role. */
+    public AccountsResult grantRole(String name, String role) {
+        return calls.change(UsersGrpc.getGrantRoleMethod(), role(name, role));
+    }
+
+    /** Takes a role from a user. */
+    public AccountsResult revokeRole(String name, String role) {
+        return calls.change(UsersGrpc.getRevokeRoleMethod(), role(name, role));
+    }
+
+    /**
+     * Makes an API key for a user. If the outcome is unknown, the key may exist and its secret is
+     * lost: delete the key, and make it again.
+     *
+     * @param keyName unique among the user's keys
+     */
+    public NewKey createKey(String name, String keyName) {
+        return calls.change(
+                UsersGrpc.getCreateKeyMethod(),
+                key(name, keyName),
+                response -> new NewKey(AccountsCalls.result(response), response.getApiKey()));
+    }
+
+    /** Deletes an API key, and ends the user's tokens and streams. */
+    public AccountsResult deleteKey(String name, String keyName) {
+        return calls.change(UsersGrpc.getDeleteKeyMethod(), key(name, keyName));
+    }
+
+    /**
+     * Makes the members refuse a client certificate.
+     *
+     * @param fingerprint the SHA-256 of the certificate in DER, as 64 lower-case hexadecimal digits
+     */
+    public AccountsResult revokeCertificate(String fingerprint) {
+        var request = RevokeCertificateRequest.newBuilder().setFingerprint(fingerprint);
+        return calls.change(UsersGrpc.getRevokeCertificateMethod(), request.build());
+    }
+
+    private static UserRequest user(String name) {
+        return UserRequest.newBuilder().setName(name).build();
+    }
+
+    private static User user(UserDescription user) {
+        return new User(
+                user.getName(),
+                List.copyOf(user.getRolesList()),
+                user.getHasPassword(),
+                List.copyOf(user.getKeyNamesList()));
+    }
+
+    private static UserRoleRequest role(String name, String role) {
+        return UserRoleRequest.newBuilder().setName(name).setRole(role).build();
+    }
+
+    private static ApiKeyRequest key(String name, String keyName) {
+        return ApiKeyRequest.newBuilder().setName(name).setKeyName(keyName).build();
+    }
+}

@@ -1,0 +1,269 @@
+package io.quorate.client;
+
+import static io.quorate.fake.FakeUsers.API_KEY;
+import static io.quorate.fake.FakeUsers.PASSWORD;
+import static io.quorate.fake.FakeUsers.USER;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorate.client.core.Reason;
+import io.quorate.fake.Behaviour;
+import io.quorate.fake.FakeMember;
+import io.quorate.fake.FakeUsers;
+import io.quorate.v1.ErrorReason;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+
+/** How a client gets, shares and replaces its token, and what its streams do when that ends. */
+final class SignInTest extends ClientCases {
+
+    private static final Behaviour UNAUTHENTICATED = Behaviour.refuse(ErrorReason.UNAUTHENTICATED);
+
+    private final FakeUsers users = cluster.users;
+
+    @BeforeEach
+    void turnUsersOn() {
+        users.areOn = true;
+    }
+
+    private KvClient.Builder builder(Credentials credentials) {
+        return KvClient.builder()
+                .endpoints(List.of(cluster.member(1).address()))
+                .options(RequestOptions.defaults().withTimeout(Duration.ofSeconds(20)))
+                .credentials(credentials);
+    }
+
+    private KvClient open(KvClient.Builder builder) {
+        opened.add(builder.build());
+        return opened.getLast();
+    }
+
+    private KvClient alice() {
+        return open(builder(Credentials.password(USER, PASSWORD)));
+    }
+
+    private static KvException assertNotDone(Reason reason, Executable call) {
+        var failed = assertThrows(NotDoneException.class, call);
+        assertEquals(reason, failed.reason(), failed.getMessage());
+        return failed;
+    }
+
+    @Test
+    void allCallsMembersAndConnectionsShareOneToken() {
+        KvClient client = alice();
+        assertEquals(0, users.signIns.get());
+        IntStream.range(0, 200)
+                .mapToObj(_ -> client.putAsync(KEY, VALUE))
+                .toList()
+                .forEach(CompletableFuture::join);
+        for (FakeMember member : cluster.members()) client.statusAsync(member.address()).join();
+        cluster.member(1).script(new Behaviour.Cut());
+        client.get(KEY);
+        assertEquals(1, users.signIns.get());
+        assertEquals(0, users.refusals.get());
+    }
+
+    @Test
+    void callsThatFindTheirTokenEndedSignInOnceForAll() {
+        KvClient client =
+                open(builder(Credentials.password(USER, PASSWORD)).batching(Batching.NEVER));
+        client.get(KEY);
+        users.signOut();
+        IntStream.range(0, 50)
+                .mapToObj(_ -> client.putAsync(KEY, VALUE))
+                .toList()
+                .forEach(CompletableFuture::join);
+        assertEquals(2, users.signIns.get());
+        assertEquals(50, cluster.revision.get());
+    }
+
+    @Test
+    void aTokenIsReplacedWithoutARefusal() {
+        users.ttl = Duration.ofMillis(100);
+        KvClient client = alice();
+        await(() -> client.get(KEY).kv().isEmpty() && !users.lastSecret.equals("token-1"));
+        assertEquals(0, users.refusals.get());
+    }
+
+    @Test
+    void aWrongPasswordFailsEveryKindOfCallAndNeverGoesOnAsAnonymous() {
+        users.servesAnonymous = true;
+        KvClient client = open(builder(Credentials.password(USER, "wrong horse")));
+        KvException refused = assertNotDone(Reason.UNAUTHENTICATED, () -> client.put(KEY, VALUE));
+        assertEquals(1, users.signIns.get());
+        assertFalse(refused.isRetryable() || refused.getMessage().contains("horse"));
+        assertNotDone(Reason.UNAUTHENTICATED, () -> client.watch(WatchQuery.key(KEY)).next());
+        assertNotDone(
+                Reason.UNAUTHENTICATED,
+                () -> {
+                    try (Pipeline pipeline = client.pipeline()) {
+                        var unused = pipeline.put(KEY, VALUE);
+                    }
+                });
+        assertEquals(0, cluster.member(1).requests());
+    }
+
+    @Test
+    void aSignInIsRepeatedWhileItsFailureMayPass() {
+        users.signInFailures.addAll(List.of(ErrorReason.OVERLOADED, ErrorReason.NOT_CONFIRMED));
+        assertEquals(1, alice().put(KEY, VALUE).header().revision());
+        assertEquals(3, users.signIns.get());
+    }
+
+    @Test
+    void aWriteThatEndsWhileTheClientSignsInIsNotDone() {
+        users.isSignInSilent = true;
+        KvClient client = withTimeout(alice(), Duration.ofMillis(50));
+        var failed = assertThrows(NotDoneException.class, () -> client.put(KEY, VALUE));
+        assertTrue(
+                failed.isRetryable() && failed.facts().startsWith("signing in: "), failed.facts());
+    }
+
+    @Test
+    void aClientThatWaitsForItsTokenNeedsNoMorePlacesAndCanBeClosed() {
+        KvClient one = open(builder(Credentials.password(USER, PASSWORD)).outstandingMax(1));
+        one.put(KEY, VALUE);
+        users.isSignInSilent = true;
+        users.signOut();
+        var waiting = one.getAsync(KEY);
+        await(() -> users.signIns.get() == 2);
+        one.close();
+        await(waiting::isCompletedExceptionally);
+    }
+
+    @Test
+    void aClientGoesOnWhileUsersAreOffAndSignsInWhenTheyAreOn() {
+        users.areOn = false;
+        KvClient client = alice();
+        client.put(KEY, VALUE);
+        users.areOn = true;
+        assertEquals(2, client.put(KEY, VALUE).header().revision());
+        assertTrue(users.lastSecret.startsWith("token-"));
+    }
+
+    @Test
+    void anApiKeyIsTriedOnceMore() {
+        KvClient client = open(builder(Credentials.apiKey(API_KEY)));
+        cluster.member(1).script(UNAUTHENTICATED);
+        assertEquals(1, client.put(KEY, VALUE).header().revision());
+        KvClient stranger = open(builder(Credentials.apiKey("another")));
+        assertNotDone(Reason.UNAUTHENTICATED, () -> stranger.put(KEY, VALUE));
+        assertEquals(0, users.signIns.get());
+    }
+
+    @Test
+    void anAttemptOfUnknownOutcomeStaysUnknownAndHoldsUpNoLaterWrite() {
+        KvClient once = alice().exactlyOnce();
+        var denied = Behaviour.refuse(ErrorReason.PERMISSION_DENIED);
+        cluster.member(1).script(Behaviour.loseTrack(), UNAUTHENTICATED, denied);
+        var failed = assertThrows(OutcomeUnknownException.class, () -> once.put(KEY, VALUE));
+        assertEquals(Reason.PERMISSION_DENIED, failed.reason());
+        once.put(KEY, VALUE);
+        assertEquals(2, cluster.member(1).lastContext().getLowestUnanswered());
+    }
+
+    @Test
+    void aWatchGoesOnWithANewTokenUntilThePasswordIsAnother() {
+        KvClient writer = open(builder(Credentials.apiKey(API_KEY)));
+        try (Watch watch = alice().watch(WatchQuery.prefix(Bytes.EMPTY))) {
+            for (long revision = 1; revision <= 3; revision++) {
+                users.signOut();
+                writer.put(Bytes.utf8("k" + revision), VALUE);
+                assertEquals(revision, nextChange(watch).revision());
+            }
+            users.password = "another";
+            users.signOut();
+            assertNotDone(Reason.UNAUTHENTICATED, () -> nextChange(watch));
+        }
+    }
+
+    private static WatchUpdate nextChange(Watch watch) {
+        WatchUpdate next = watch.next();
+        return next.isMark() ? nextChange(watch) : next;
+    }
+
+    @Test
+    void aPipelineKeepsItsOrderAcrossTokens() {
+        List<CompletableFuture<PutResult>> puts = new ArrayList<>();
+        try (Pipeline pipeline = alice().pipeline()) {
+            for (int round = 0; round < 3; round++) {
+                for (int i = 0; i < 100; i++) puts.add(pipeline.put(KEY, VALUE));
+                puts.get(round * 100).join();
+                users.signOut();
+            }
+        }
+        assertEquals(
+                LongStream.rangeClosed(1, 300).boxed().toList(),
+                puts.stream().map(put -> put.join().header().revision()).toList());
+    }
+
+    @Test
+    void anOperationThatIsRefusedTwiceFailsAlone() {
+        KvClient client = alice();
+        cluster.member(1).script(UNAUTHENTICATED, UNAUTHENTICATED);
+        try (Pipeline pipeline = client.pipeline()) {
+            var first = pipeline.put(KEY, VALUE).handle((_, why) -> why);
+            var second = pipeline.put(KEY, VALUE);
+            assertTrue(first.join().toString().contains("not done, UNAUTHENTICATED"));
+            assertEquals(1, second.join().header().revision());
+        }
+    }
+
+    @Test
+    void aRangeGoesOnAfterThePagesThatTheCallerHas() {
+        KvClient client = alice();
+        for (int i = 0; i < 9; i++) client.put(Bytes.utf8("k" + i), VALUE);
+        RangeQuery all = RangeQuery.prefix(Bytes.utf8("k"));
+        for (RangeQuery query : List.of(all, all.limitedTo(7), all.reversed())) {
+            RangeResult whole = client.range(query);
+            cluster.member(1).script(UNAUTHENTICATED);
+            List<RangePage> read = new ArrayList<>();
+            client.pages(query).forEachRemaining(read::add);
+            assertEquals(whole.kvs(), read.stream().flatMap(page -> page.kvs().stream()).toList());
+            assertEquals(whole.more(), read.getLast().more());
+            assertEquals(whole.header(), read.getLast().header());
+        }
+    }
+
+    /** The name cannot exist, and the client refuses it before any lookup. */
+    @Test
+    void noSecretGoesInPlainTextBeyondLoopback() {
+        List<String> afar = List.of("member.invalid:7101");
+        var builder = builder(Credentials.apiKey(API_KEY)).endpoints(afar);
+        var wrong = assertThrows(IllegalArgumentException.class, builder::build);
+        assertEquals("member.invalid:7101: " + PlainTextGuard.RULE, wrong.getMessage());
+        KvClient plain = open(KvClient.builder().endpoints(afar).hostNames(_ -> List.of()));
+        assertNotDone(Reason.INVALID, () -> plain.auth().enable(PASSWORD));
+    }
+
+    /** The name leads to a member of this test, but the client cannot know that it is loopback. */
+    @Test
+    void norToAnAddressThatAMemberNames() {
+        FakeMember leader = cluster.member(2);
+        cluster.elect(leader);
+        leader.advertise(leader.address().replace("127.0.0.1", "member.invalid"));
+        var loopback = List.of(InetAddress.getLoopbackAddress());
+        KvClient client = open(builder(Credentials.apiKey(API_KEY)).hostNames(_ -> loopback));
+        client.get(KEY);
+        KvClient hasty = withTimeout(client, Duration.ofMillis(100));
+        await(
+                () ->
+                        assertThrows(KvException.class, () -> hasty.put(KEY, VALUE))
+                                .facts()
+                                .contains(PlainTextGuard.RULE));
+        assertEquals(0, leader.accepted());
+    }
+}
