@@ -39,12 +39,25 @@ final class CommandHint {
                     entry("members", "member list"),
                     entry("move-leader", "transfer-leader"),
                     entry("compaction", "compact"),
+                    entry("grant-permission", "grant"),
+                    entry("revoke-permission", "revoke"),
                     entry("save", "snapshot save"),
                     entry("backup", "snapshot save"));
 
     /** Commands that remove or move something are never suggested for a similar spelling alone. */
     private static final Set<String> NEVER_GUESSED =
-            Set.of("delete", "compact", "transfer-leader", "remove", "replace", "revoke", "import");
+            Set.of(
+                    "delete",
+                    "compact",
+                    "transfer-leader",
+                    "remove",
+                    "replace",
+                    "revoke",
+                    "import",
+                    "disable",
+                    "revoke-role",
+                    "delete-key",
+                    "revoke-cert");
 
     private CommandHint() {}
 

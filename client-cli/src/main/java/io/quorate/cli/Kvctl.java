@@ -3,6 +3,9 @@ package io.quorate.cli;
 import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_OPTION_LIST;
 import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_OPTION_LIST_HEADING;
 
+import io.quorate.cli.auth.AuthCommand;
+import io.quorate.cli.auth.RoleCommand;
+import io.quorate.cli.auth.UserCommand;
 import io.quorate.cli.backup.SnapshotCommand;
 import io.quorate.cli.base.Arguments;
 import io.quorate.cli.base.Clients;
@@ -88,7 +91,8 @@ import java.util.stream.Stream;
             "",
             "These environment variables set the defaults of the options that commands share:",
             "KVCTL_ENDPOINTS, KVCTL_TIMEOUT, KVCTL_OUTPUT, KVCTL_KEYSPACE, KVCTL_CONSISTENCY,",
-            "KVCTL_REVISION, KVCTL_MAX_STALENESS, KVCTL_CONTEXT, KVCTL_TLS_DIR.",
+            "KVCTL_REVISION, KVCTL_MAX_STALENESS, KVCTL_CONTEXT, KVCTL_TLS_DIR, KVCTL_USER,",
+            "KVCTL_PASSWORD_FILE, KVCTL_KEY_FILE.",
             "",
             "The file ~/.config/quorate/contexts names clusters, for --context. The context",
             "[default] applies if you name neither a context nor endpoints:",
@@ -215,6 +219,9 @@ public final class Kvctl implements Callable<Integer>, CommandContext {
         all.put("export", ExportCommand::new);
         all.put("import", ImportCommand::new);
         all.put("digest", DigestCommand::new);
+        all.put("auth", AuthCommand::new);
+        all.put("user", UserCommand::new);
+        all.put("role", RoleCommand::new);
         all.put("cert", CertCommand::new);
         all.put("bench", BenchCommand::new);
         all.put("verify", VerifyCommand::new);

@@ -193,6 +193,8 @@ final class OptionEffectsTest {
                 Map.of(
                         "SESSION",
                         saved(token.toString()),
+                        "PASSWORD",
+                        saved("password"),
                         "FENCE",
                         fence.toString(),
                         "FILE",

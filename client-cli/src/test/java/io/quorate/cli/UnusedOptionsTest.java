@@ -90,6 +90,24 @@ final class UnusedOptionsTest {
         example("cert dev", "NEW n1=localhost");
         example("cert node", "--force CA n1=localhost");
         example("cert user", "--force CA app");
+        example("auth enable", "--no-password");
+        example("auth disable", "");
+        example("auth status", "");
+        example("user add", "a --no-password");
+        example("user delete", "a");
+        example("user list", "");
+        example("user passwd", "a --no-password");
+        example("user sign-out", "a");
+        example("user grant-role", "a r");
+        example("user revoke-role", "a r");
+        example("user create-key", "a k");
+        example("user delete-key", "a k");
+        example("user revoke-cert", "FINGERPRINT");
+        example("role add", "r");
+        example("role delete", "r");
+        example("role list", "");
+        example("role grant", "r read k");
+        example("role revoke", "r read k");
         example("shell", "");
         example("playground", "--status");
         example("completion", "bash");
@@ -107,6 +125,9 @@ final class UnusedOptionsTest {
                     "--endpoints", List.of("noport", "not host:port"),
                     "--timeout", List.of("0s", "a timeout is from"),
                     "--tls-dir", List.of("none", "none/ca.crt: does not exist"),
+                    "--user", List.of("a:b", "--user takes only a name"),
+                    "--password-file", List.of("none", "--password-file needs --user"),
+                    "--key-file", List.of("none", "none: there is no such file"),
                     "--context", List.of("none", "there is no context"));
 
     private static void example(String command, String... arguments) {
@@ -144,6 +165,7 @@ final class UnusedOptionsTest {
             all.add(
                     switch (word) {
                         case "TOKEN" -> TOKEN;
+                        case "FINGERPRINT" -> "0".repeat(64);
                         case "FILE" -> directory.resolve("none").toString();
                         case "NEW" -> directory.resolve("new" + ++directories).toString();
                         case "CA" -> directory.resolve("new1").toString();

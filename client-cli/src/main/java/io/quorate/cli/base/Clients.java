@@ -1,5 +1,6 @@
 package io.quorate.cli.base;
 
+import io.quorate.cli.output.Streams;
 import io.quorate.client.Batching;
 import io.quorate.client.KvClient;
 import io.quorate.client.RequestOptions;
@@ -18,10 +19,11 @@ public interface Clients {
     record Settings(
             List<String> endpoints,
             Optional<Path> tlsDirectory,
+            Login login,
             Transport transport,
             Batching batching) {
 
-        private KvClient build(RequestOptions options) {
+        private KvClient build(RequestOptions options, Streams streams) {
             var builder =
                     KvClient.builder()
                             .endpoints(endpoints)
@@ -29,6 +31,7 @@ public interface Clients {
                             .transport(transport)
                             .batching(batching);
             tlsDirectory.map(SecretFiles::tls).ifPresent(builder::tls);
+            login.credentials(streams).ifPresent(builder::credentials);
             return builder.build();
         }
     }
@@ -36,9 +39,11 @@ public interface Clients {
     /**
      * A client for one command.
      *
-     * @throws IllegalArgumentException if an endpoint is no address, or a file of TLS is wrong
+     * @param streams where to ask for a password
+     * @throws IllegalArgumentException if an endpoint is no address, or a file or the login is
+     *     wrong
      */
-    KvClient open(Settings settings, RequestOptions options);
+    KvClient open(Settings settings, RequestOptions options, Streams streams);
 
     /** The client's command has finished. */
     void release(KvClient client);
@@ -50,8 +55,8 @@ public interface Clients {
     final class PerCommand implements Clients {
 
         @Override
-        public KvClient open(Settings settings, RequestOptions options) {
-            return settings.build(options);
+        public KvClient open(Settings settings, RequestOptions options, Streams streams) {
+            return settings.build(options, streams);
         }
 
         @Override
@@ -74,9 +79,11 @@ public interface Clients {
         private final Map<Settings, KvClient> open = new LinkedHashMap<>();
 
         @Override
-        public synchronized KvClient open(Settings settings, RequestOptions options) {
+        public synchronized KvClient open(
+                Settings settings, RequestOptions options, Streams streams) {
             if (!open.containsKey(settings) && open.size() == OPEN_MAX) close();
-            return open.computeIfAbsent(settings, _ -> settings.build(options)).with(options);
+            return open.computeIfAbsent(settings, _ -> settings.build(options, streams))
+                    .with(options);
         }
 
         @Override

@@ -32,14 +32,22 @@ final class ContextFile {
 
     private static final int BYTES_MAX = 1 << 20;
     private static final List<String> SETTINGS =
-            List.of("endpoints", "keyspace", "timeout", "tls-dir");
+            List.of(
+                    "endpoints",
+                    "keyspace",
+                    "timeout",
+                    "tls-dir",
+                    "user",
+                    "password-file",
+                    "key-file");
 
     /** The values of the options of the same names. */
     record Context(
             List<String> endpoints,
             Optional<String> keyspace,
             Optional<Duration> timeout,
-            Optional<Path> tlsDirectory) {}
+            Optional<Path> tlsDirectory,
+            Login login) {}
 
     private final Path file;
     private final SequencedMap<String, Map<String, String>> sections = new LinkedHashMap<>();
@@ -113,7 +121,7 @@ final class ContextFile {
         require(SETTINGS.contains(setting), "'" + setting + "' is not one of " + SETTINGS);
         if (setting.equals("timeout")) new DurationConverter().convert(parts[1]);
         if (setting.equals("endpoints")) KvClient.builder().endpoints(List.of(parts[1]));
-        if (setting.equals("tls-dir")) path(parts[1]);
+        if (setting.equals("tls-dir") || setting.endsWith("-file")) path(parts[1]);
         Map<String, String> section = sections.lastEntry().getValue();
         require(section.put(setting, parts[1]) == null, "'" + setting + "' comes twice");
     }
@@ -126,7 +134,11 @@ final class ContextFile {
                 List.of(section.get("endpoints").split("\\s*,\\s*")),
                 Optional.ofNullable(section.get("keyspace")),
                 Optional.ofNullable(section.get("timeout")).map(new DurationConverter()::convert),
-                Optional.ofNullable(section.get("tls-dir")).map(this::path));
+                Optional.ofNullable(section.get("tls-dir")).map(this::path),
+                new Login(
+                        Optional.ofNullable(section.get("user")),
+                        Optional.ofNullable(section.get("password-file")).map(this::path),
+                        Optional.ofNullable(section.get("key-file")).map(this::path)));
     }
 
     /** A relative path begins at this file, so that it means the same in every directory. */

@@ -89,8 +89,7 @@ public final class GlobalOptions {
             scope = ScopeType.INHERIT,
             paramLabel = "NAME",
             description =
-                    "Take the endpoints, keyspace, timeout and tls-dir from the section [NAME] of"
-                            + " ~/.config/quorate/contexts.")
+                    "Take the endpoints and other settings from the section [NAME] of ~/.config/quorate/contexts.")
     private Optional<String> context;
 
     @Option(
@@ -101,6 +100,30 @@ public final class GlobalOptions {
                     "Connect with TLS, and trust the CAs in DIR/ca.crt. If DIR has tls.crt and"
                             + " tls.key, show the members that certificate.")
     private Optional<Path> tlsDirectory;
+
+    @Option(
+            names = "--user",
+            scope = ScopeType.INHERIT,
+            paramLabel = "NAME",
+            description = "Sign in as this user. Without --password-file, ask for the password.")
+    private Optional<String> user;
+
+    @Option(
+            names = "--password-file",
+            scope = ScopeType.INHERIT,
+            paramLabel = "FILE",
+            description = "Read the password of --user from this file.")
+    private Optional<Path> passwordFile;
+
+    @Option(
+            names = "--key-file",
+            scope = ScopeType.INHERIT,
+            paramLabel = "FILE",
+            description = "Be the user whose API key is in this file.")
+    private Optional<Path> keyFile;
+
+    /** Those three, each from the strongest source that fits the others. */
+    private Login login = Login.of(Map.of());
 
     @Option(
             names = "--timeout",
@@ -182,9 +205,16 @@ public final class GlobalOptions {
         List<CommandLine> commands = parsed.asCommandLineList();
         CommandLine last = commands.getLast();
         boolean needsCluster =
-                last.getCommand() instanceof SharedOption.User user
-                        && user.uses().contains(SharedOption.ENDPOINTS);
+                last.getCommand() instanceof SharedOption.User command
+                        && command.uses().contains(SharedOption.ENDPOINTS);
         if (!needsCluster || commands.stream().anyMatch(CommandLine::isUsageHelpRequested)) return;
+        var typed =
+                new Login(
+                        user.filter(_ -> isTyped("--user", commands)),
+                        passwordFile.filter(_ -> isTyped("--password-file", commands)),
+                        keyFile.filter(_ -> isTyped("--key-file", commands)));
+        Login ofVariables = Login.of(streams.environment());
+        login = typed.over(ofVariables);
         if (context.isPresent() && streams.in() instanceof Streams.NoInput) {
             throw new ParameterException(last, "a shell has one context: name it before 'shell'");
         }
@@ -197,7 +227,14 @@ public final class GlobalOptions {
         }
         try {
             ContextFile.find(context, streams.environment())
-                    .ifPresent(found -> enter(found, isOpen));
+                    .ifPresent(
+                            found -> {
+                                enter(found, isOpen);
+                                login =
+                                        context.isPresent()
+                                                ? typed.over(found.login().over(ofVariables))
+                                                : login.over(found.login());
+                            });
         } catch (IllegalArgumentException wrong) {
             throw new ParameterException(last, wrong.getMessage(), wrong);
         }
@@ -235,6 +272,7 @@ public final class GlobalOptions {
         all.put("KVCTL_OUTPUT", format.name());
         all.put("KVCTL_KEYSPACE", keyspace);
         tlsDirectory.ifPresent(path -> all.put("KVCTL_TLS_DIR", path.toString()));
+        all.putAll(login.environment());
         level.ifPresent(named -> all.put("KVCTL_CONSISTENCY", named.name()));
         revision.ifPresent(at -> all.put("KVCTL_REVISION", Long.toString(at)));
         maxStaleness.ifPresent(time -> all.put("KVCTL_MAX_STALENESS", time.toMillis() + "ms"));
@@ -290,7 +328,8 @@ public final class GlobalOptions {
             Set<SharedOption> used,
             Clients clients,
             Transport transport,
-            Batching batching) {
+            Batching batching,
+            Streams streams) {
         for (String endpoint : endpoints) {
             if (!endpoint.contains("://")) continue;
             String address = endpoint.replaceFirst(".*://", "");
@@ -302,8 +341,9 @@ public final class GlobalOptions {
             var plain = RequestOptions.defaults().withTimeout(timeout).withKeyspace(keyspace);
             var options = consistency(used).map(plain::withConsistency).orElse(plain);
             var settings =
-                    new Clients.Settings(List.copyOf(endpoints), tlsDirectory, transport, batching);
-            return clients.open(settings, options);
+                    new Clients.Settings(
+                            List.copyOf(endpoints), tlsDirectory, login, transport, batching);
+            return clients.open(settings, options, streams);
         } catch (IllegalArgumentException wrong) {
             throw new ParameterException(spec.commandLine(), wrong.getMessage(), wrong);
         }

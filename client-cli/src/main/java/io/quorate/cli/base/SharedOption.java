@@ -16,14 +16,17 @@ import java.util.TreeSet;
  * somebody who writes 'delete --revision 2 k' does not mean the key of today.
  *
  * <p>Environment variables and options before 'shell' are defaults for all commands that use them.
- * {@code --endpoints}, {@code --context}, {@code --tls-dir} and {@code --timeout} are allowed
- * everywhere, and {@code -o} before the command's name, because scripts add them to every command
- * and they mislead nobody.
+ * The options that name the cluster and the user, and {@code --timeout}, are allowed everywhere,
+ * and {@code -o} before the command's name, because scripts add them to every command and they
+ * mislead nobody.
  */
 public enum SharedOption {
     ENDPOINTS,
     CONTEXT,
     TLS_DIR,
+    USER,
+    PASSWORD_FILE,
+    KEY_FILE,
     TIMEOUT,
     OUTPUT,
     KEYSPACE,
@@ -43,7 +46,16 @@ public enum SharedOption {
 
     /** The options that every request to a member uses, and more. */
     public static Set<SharedOption> ofRequests(SharedOption... more) {
-        var all = EnumSet.of(ENDPOINTS, CONTEXT, TLS_DIR, TIMEOUT, OUTPUT);
+        var all =
+                EnumSet.of(
+                        ENDPOINTS,
+                        CONTEXT,
+                        TLS_DIR,
+                        USER,
+                        PASSWORD_FILE,
+                        KEY_FILE,
+                        TIMEOUT,
+                        OUTPUT);
         all.addAll(List.of(more));
         return all;
     }
@@ -66,10 +78,9 @@ public enum SharedOption {
             last = last.subcommand();
             last.matchedOptions().forEach(option -> given.add(option.longestName()));
         }
-        given.remove(ENDPOINTS.flag());
-        given.remove(CONTEXT.flag());
-        given.remove(TLS_DIR.flag());
-        given.remove(TIMEOUT.flag());
+        for (SharedOption anywhere : ofRequests()) {
+            if (anywhere != OUTPUT) given.remove(anywhere.flag());
+        }
         CommandSpec command = last.commandSpec();
         if (last.isUsageHelpRequested() || !(command.userObject() instanceof User user)) return;
         for (SharedOption option : values()) {

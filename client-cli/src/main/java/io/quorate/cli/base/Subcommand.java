@@ -66,7 +66,15 @@ public abstract class Subcommand implements Callable<Integer>, SharedOption.User
     public final Integer call() throws IOException {
         LibraryLogs.silence();
         Clients clients = context().clients();
-        KvClient client = globals().client(spec, uses(), clients, transport(), batching());
+        KvClient client =
+                globals()
+                        .client(
+                                spec,
+                                uses(),
+                                clients,
+                                transport(),
+                                batching(),
+                                context().streams());
         context().interruption().onInterrupt(() -> clients.abort(client));
         int code = run(withQuorum(client), context().streams());
         context().streams().flush();

@@ -39,7 +39,7 @@ public record ClusterHealth(boolean serves, String leader, List<String> problems
         try {
             confirmed = confirmedRevision(client, "default");
         } catch (KvException why) {
-            if (why.reason() == Reason.CANCELLED) throw why;
+            if (why.reason() == Reason.CANCELLED || ErrorMessages.isDenial(why)) throw why;
             problems.add(ErrorMessages.cause(why));
         }
         MemberStatuses cluster = MemberStatuses.fetch(client, endpoints);
@@ -72,7 +72,19 @@ public record ClusterHealth(boolean serves, String leader, List<String> problems
      */
     public static long confirmedRevision(KvClient client, String keyspace) {
         var latest = client.options().withConsistency(Consistency.LINEARIZABLE);
-        return client.with(latest).keyspace(keyspace).get(Bytes.utf8("any")).header().revision();
+        try {
+            return client.with(latest)
+                    .keyspace(keyspace)
+                    .get(Bytes.utf8("any"))
+                    .header()
+                    .revision();
+        } catch (KvException why) {
+            if (!ErrorMessages.isDenial(why)) throw why;
+            // These are linearizable reads too, and need no right to read keys.
+            return keyspace.equals("default")
+                    ? client.keyspaces().list().header().revision()
+                    : client.keyspaces().describe(keyspace).header().revision();
+        }
     }
 
     private static List<String> problems(String id, MemberStatuses cluster, long confirmed) {

@@ -1,6 +1,7 @@
 package io.quorate.cli.status;
 
 import io.quorate.cli.base.GlobalOptions;
+import io.quorate.cli.output.ErrorMessages;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.MemberStatus;
@@ -47,7 +48,11 @@ public record MemberStatuses(List<Row> rows) {
         }
     }
 
-    /** Asks every endpoint, and every member that those name. */
+    /**
+     * Asks every endpoint, and every member that those name.
+     *
+     * @throws KvException if no member answers, and one refuses the user. That one is not down
+     */
     public static MemberStatuses fetch(KvClient client, List<String> endpoints) {
         var first =
                 new MemberStatuses(
@@ -55,6 +60,7 @@ public record MemberStatuses(List<Row> rows) {
                                 endpoints.stream()
                                         .distinct()
                                         .map(address -> requestStatus(client, "", address))));
+        if (!first.anyResponded()) first.checkIsNotDenied();
         List<Row> others =
                 all(
                         first.missingMembers().stream()
@@ -81,6 +87,13 @@ public record MemberStatuses(List<Row> rows) {
         MemberStatuses cluster = fetch(client, endpoints);
         if (!cluster.anyResponded()) throw cluster.rows.getFirst().failure().orElseThrow();
         return cluster;
+    }
+
+    private void checkIsNotDenied() {
+        for (Row one : rows) {
+            if (one.failure().filter(ErrorMessages::isDenial).isPresent())
+                throw one.failure().get();
+        }
     }
 
     /** Asks all at once. */

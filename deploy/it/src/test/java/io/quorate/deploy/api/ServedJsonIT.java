@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +38,8 @@ class ServedJsonIT {
     private static final String PROMPT = "$ kvctl ";
     private static final String INTERRUPTED = "^C";
     private static final Duration DEADLINE = Duration.ofSeconds(60);
-    private static final List<String> FILES = List.of("backup.qs", "all.jsonl");
+    private static final List<String> FILES =
+            List.of("backup.qs", "all.jsonl", "root.password", "alice.password");
 
     /**
      * Contexts, ids, digests, places in queues, whose zeros in front are not shown, and amounts.
@@ -45,6 +47,7 @@ class ServedJsonIT {
     private static final List<Pattern> VARYING =
             List.of(
                     Pattern.compile("c1\\.[\\w-]+|n1\\.\\w+:\\d+"),
+                    Pattern.compile("(?<=\"api_key\":\")[^\"]+"),
                     Pattern.compile("[0-9a-f]{16,}"),
                     Pattern.compile("(?<=\"utf8\":\"(?:jobs|scheduler)/)[0-9a-f]+"),
                     Pattern.compile("(?<=\"base64\":\")[^\"]+"),
@@ -66,6 +69,10 @@ class ServedJsonIT {
         List<String> made = new ArrayList<>();
         List<String> page = Files.readAllLines(PAGE, UTF_8);
         int examples = 0;
+        for (String name : List.of("root.password", "alice.password")) {
+            Path file = Files.writeString(directory.resolve(name), "the secret in " + name);
+            Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+        }
         try (var cluster = LocalCluster.started("served-json", 1, "--engine", "raft")) {
             cluster.awaitLeader();
             boolean isServed = false;

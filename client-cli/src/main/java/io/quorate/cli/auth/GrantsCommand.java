@@ -1,0 +1,98 @@
+package io.quorate.cli.auth;
+
+import io.quorate.cli.base.KeyRangeOptions;
+import io.quorate.cli.base.SharedOption;
+import io.quorate.cli.output.Streams;
+import io.quorate.client.AccountsResult;
+import io.quorate.client.Grant;
+import io.quorate.client.Keys;
+import io.quorate.client.KvClient;
+import io.quorate.client.Right;
+import io.quorate.client.Roles;
+
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** A command that names grants of a role. */
+abstract class GrantsCommand extends AccountsCommand {
+
+    private static final List<Right> RIGHTS =
+            Arrays.stream(Right.values()).filter(right -> right != Right.OTHER).toList();
+
+    @Parameters(index = "0", paramLabel = "ROLE", description = "The name of the role.")
+    private String role;
+
+    @Parameters(
+            index = "1",
+            paramLabel = "RIGHTS",
+            description =
+                    "With commas between them. Of keys: read, write, lock. Of the cluster: lease, observe, operate, backup, root.")
+    private String rights;
+
+    @Parameters(
+            index = "2",
+            arity = "0..1",
+            paramLabel = "KEY",
+            description = "One key. Without KEY, --prefix and --range: all keys of the keyspace.")
+    private Optional<String> key;
+
+    @Mixin private KeyRangeOptions range;
+
+    /** Makes the change. */
+    abstract AccountsResult change(Roles roles, String role, List<Grant> grants);
+
+    /** The word between the role and each grant in the result. */
+    abstract String verb();
+
+    @Override
+    public final Set<SharedOption> uses() {
+        return SharedOption.ofRequests(SharedOption.KEYSPACE);
+    }
+
+    @Override
+    protected final int run(KvClient client, Streams streams) throws IOException {
+        List<Grant> grants = grants();
+        List<String> lines =
+                grants.stream()
+                        .map(grant -> role + " " + verb() + " " + GrantFormatter.words(grant))
+                        .toList();
+        return print(change(client.roles(), role, grants), String.join("\n", lines), streams);
+    }
+
+    private List<Grant> grants() {
+        List<Right> named =
+                Arrays.stream(rights.split(",", -1)).map(this::right).distinct().toList();
+        Optional<Keys> keys = range.keys(key);
+        if (named.stream().noneMatch(Right::isOfKeys)
+                && (keys.isPresent() || isGiven("--keyspace"))) {
+            throw usageError("only read, write and lock are limited to keys or to a keyspace");
+        }
+        return named.stream()
+                .map(
+                        right ->
+                                right.isOfKeys()
+                                        ? Grant.of(
+                                                right,
+                                                globals().keyspace(),
+                                                keys.orElse(Grant.ALL_KEYS))
+                                        : Grant.of(right))
+                .toList();
+    }
+
+    private Right right(String name) {
+        for (Right right : RIGHTS) {
+            if (right.name().equalsIgnoreCase(name)) return right;
+        }
+        throw usageError(
+                "'"
+                        + name
+                        + "' is not one of "
+                        + RIGHTS.stream().map(GrantFormatter::name).toList());
+    }
+}

@@ -1,0 +1,58 @@
+package io.quorate.cli.auth;
+
+import io.quorate.cli.output.FileErrors;
+import io.quorate.cli.output.Streams;
+import io.quorate.client.KvClient;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.cert.CertificateFactory;
+import java.util.HexFormat;
+import java.util.Locale;
+
+@Command(
+        name = "revoke-cert",
+        description = "Makes the members refuse a client certificate.",
+        footer = {
+            "",
+            "Of a chain in one file, this revokes the first certificate. A fingerprint is the SHA-256 of the",
+            "certificate, as 'openssl x509 -noout -fingerprint -sha256' prints it, with or without colons.",
+            "",
+            "Examples:",
+            "  kvctl user revoke-cert certs/alice/tls.crt"
+        })
+final class UserRevokeCertCommand extends AccountsCommand {
+
+    @Parameters(index = "0", paramLabel = "FILE|FINGERPRINT", description = "The certificate.")
+    private String certificate;
+
+    @Override
+    protected int run(KvClient client, Streams streams) throws IOException {
+        String digits = certificate.replace(":", "").toLowerCase(Locale.ROOT);
+        String fingerprint =
+                digits.matches("[0-9a-f]{64}") ? digits : fingerprint(Path.of(certificate));
+        return print(
+                client.users().revokeCertificate(fingerprint), "revoked " + fingerprint, streams);
+    }
+
+    private String fingerprint(Path file) throws IOException {
+        if (Files.notExists(file))
+            throw usageError(
+                    file + " is neither a file nor a fingerprint of 64 hexadecimal digits");
+        FileErrors.checkIsNoDirectory(file);
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] der =
+                    CertificateFactory.getInstance("X.509").generateCertificate(in).getEncoded();
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(der));
+        } catch (GeneralSecurityException none) {
+            throw usageError(file + " does not begin with a certificate");
+        }
+    }
+}

@@ -1,0 +1,30 @@
+package io.quorate.cli.auth;
+
+import io.quorate.cli.output.Streams;
+import io.quorate.client.KvClient;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+import java.io.IOException;
+
+@Command(
+        name = "revoke-role",
+        description = "Takes a role from a user.",
+        footer = {"", "Examples:", "  kvctl user revoke-role anonymous unrestricted"})
+final class UserRevokeRoleCommand extends AccountsCommand {
+
+    @Parameters(index = "0", paramLabel = "USER", description = "The name of the user.")
+    private String user;
+
+    @Parameters(index = "1", paramLabel = "ROLE", description = "The name of the role.")
+    private String role;
+
+    @Override
+    protected int run(KvClient client, Streams streams) throws IOException {
+        return print(
+                client.users().revokeRole(user, role),
+                user + " no longer has the role " + role,
+                streams);
+    }
+}

@@ -1,0 +1,82 @@
+package io.quorate.cli.base;
+
+import io.quorate.cli.output.Streams;
+import io.quorate.client.Credentials;
+
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The values of {@code --user}, {@code --password-file} and {@code --key-file} from one source: the
+ * command line, the environment or a context. It holds no secret.
+ */
+public record Login(Optional<String> user, Optional<Path> passwordFile, Optional<Path> keyFile) {
+
+    private static final String USER = "KVCTL_USER";
+    private static final String PASSWORD_FILE = "KVCTL_PASSWORD_FILE";
+    private static final String KEY_FILE = "KVCTL_KEY_FILE";
+
+    static Login of(Map<String, String> environment) {
+        return new Login(
+                variable(environment, USER),
+                variable(environment, PASSWORD_FILE).map(Path::of),
+                variable(environment, KEY_FILE).map(Path::of));
+    }
+
+    private static Optional<String> variable(Map<String, String> environment, String name) {
+        return Optional.ofNullable(environment.get(name)).filter(value -> !value.isEmpty());
+    }
+
+    /** As environment variables. An empty one hides what the process has. */
+    Map<String, String> environment() {
+        return Map.of(
+                USER, user.orElse(""),
+                PASSWORD_FILE, passwordFile.map(Path::toString).orElse(""),
+                KEY_FILE, keyFile.map(Path::toString).orElse(""));
+    }
+
+    /** Completes this from a weaker source, but never with the secret of another user. */
+    Login over(Login weaker) {
+        if (keyFile.isPresent()) return this;
+        if (user.isEmpty()) {
+            return passwordFile.isEmpty() ? weaker : new Login(weaker.user, passwordFile, keyFile);
+        }
+        boolean isOfAnother = weaker.user.isPresent() && !weaker.user.equals(user);
+        if (isOfAnother || passwordFile.isPresent()) return this;
+        return new Login(user, weaker.passwordFile, keyFile);
+    }
+
+    /**
+     * Reads the secret, or asks for it. Empty if the options name none.
+     *
+     * @throws IllegalArgumentException if the options or the file are wrong
+     */
+    Optional<Credentials> credentials(Streams streams) {
+        if (keyFile.isPresent()) {
+            if (user.isPresent() || passwordFile.isPresent()) {
+                throw new IllegalArgumentException("give either --user or --key-file");
+            }
+            SecretFiles.checkIsPrivate(keyFile.get());
+            return keyFile.map(Credentials::apiKeyFile);
+        }
+        if (user.isEmpty() && passwordFile.isPresent()) {
+            throw new IllegalArgumentException("--password-file needs --user");
+        }
+        return user.map(name -> password(name, streams));
+    }
+
+    private Credentials password(String name, Streams streams) {
+        if (name.contains(":")) {
+            throw new IllegalArgumentException(
+                    "--user takes only a name, because others can see a command line; give the"
+                            + " password with --password-file, or when kvctl asks");
+        }
+        if (passwordFile.isEmpty()) {
+            String typed = PasswordPrompt.ask("Password for " + name, "--password-file", streams);
+            return Credentials.password(name, typed);
+        }
+        SecretFiles.checkIsPrivate(passwordFile.get());
+        return Credentials.passwordFile(name, passwordFile.get());
+    }
+}
