@@ -55,6 +55,8 @@ final class ArchitectureRules {
         ".digest..",
         ".call..",
         ".memory..",
+        ".audit..",
+        ".limit..",
         ".auth..",
         ".relay..",
         ".access..",
