@@ -12,6 +12,8 @@ import io.quorate.v1.OperationOutcome;
 /** Translates refusals that concern users to gRPC statuses. None says whether a keyspace exists. */
 public final class AccessErrors {
 
+    private static final long AUDIT_RETRY_AFTER_MS = 1_000;
+
     private AccessErrors() {}
 
     /** The status for any decision but {@link Access#ALLOWED}. */
@@ -43,7 +45,15 @@ public final class AccessErrors {
                 GrpcErrors.notDone(ErrorReason.NOT_CONFIRMED));
     }
 
-    /** A limit on the checks of credentials is reached. */
+    /** A call would leave no trace. */
+    public static StatusRuntimeException auditFailing() {
+        return GrpcErrors.status(
+                Code.UNAVAILABLE,
+                "this member cannot write its audit log; not done",
+                GrpcErrors.notDone(ErrorReason.OVERLOADED).setRetryAfterMs(AUDIT_RETRY_AFTER_MS));
+    }
+
+    /** A limit on the checks of credentials is reached, or one of a user. */
     public static StatusRuntimeException tooMany(String what, long retryAfterMs) {
         return GrpcErrors.status(
                 Code.RESOURCE_EXHAUSTED,

@@ -1,5 +1,7 @@
 package io.quorate.adapter.grpc.call;
 
+import java.util.Optional;
+
 /** Is notified of the calls that clients make, for the metrics. Called on the loop. */
 public interface CallListener {
 
@@ -60,4 +62,31 @@ public interface CallListener {
 
     /** A request without a credential was let in while users are on. */
     default void anonymousRequest() {}
+
+    /** Why a request was refused for its user's sake. */
+    enum Refusal {
+        UNAUTHENTICATED,
+        DENIED,
+        AUDIT_FAILING,
+        USER_REQUESTS,
+        USER_BYTES,
+        USER_CONNECTIONS,
+        USER_WATCHES,
+        USER_MEMORY;
+
+        /** The refusal that a gRPC status code stands for, if it stands for one alone. */
+        public static Optional<Refusal> ofCode(String code) {
+            return switch (code) {
+                case "UNAUTHENTICATED" -> Optional.of(UNAUTHENTICATED);
+                case "PERMISSION_DENIED" -> Optional.of(DENIED);
+                default -> Optional.empty();
+            };
+        }
+    }
+
+    /**
+     * A request was refused, and the code of no call that has {@linkplain #handled ended} tells
+     * why.
+     */
+    default void refused(Refusal reason) {}
 }

@@ -36,6 +36,10 @@ public final class RequestBudget {
         held.addAndGet(-bytes);
     }
 
+    public long bytesMax() {
+        return bytesMax;
+    }
+
     /** The current sum. */
     public long held() {
         return held.get();

@@ -83,6 +83,10 @@ public final class ResponseBudget {
         return inBuffers.getAsLong() > OVERRUN_FACTOR * bytesMax;
     }
 
+    public long bytesMax() {
+        return bytesMax;
+    }
+
     public boolean hasCapacity() {
         return remaining() > 0;
     }

@@ -1,0 +1,98 @@
+package io.quorate.adapter.grpc.limit;
+
+import io.grpc.ServerCall;
+import io.grpc.StatusRuntimeException;
+import io.quorate.v1.PipelineResponse;
+
+import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.Queue;
+
+/**
+ * What one call takes of its user's limits. Requests come on the loop, and responses on any thread,
+ * so the lock of the user's usage guards it.
+ */
+public final class CallUsage {
+
+    private final UserLimiter limiter;
+    private final UserUsage user;
+    private final ServerCall<?, ?> call;
+    private final InetSocketAddress connection;
+
+    /** The requests that hold memory until all their operations are answered, the oldest first. */
+    private final Queue<RequestCost> unanswered = new ArrayDeque<>();
+
+    /** How many operations of these are answered. */
+    private long answered;
+
+    private long unreadBytes;
+    private boolean isWatch;
+    private boolean isEnded;
+
+    CallUsage(
+            UserLimiter limiter,
+            UserUsage user,
+            ServerCall<?, ?> call,
+            InetSocketAddress connection) {
+        this.limiter = limiter;
+        this.user = user;
+        this.call = call;
+        this.connection = connection;
+    }
+
+    /** Counts a request, or else returns its refusal. */
+    public Optional<StatusRuntimeException> admit(Object request) {
+        RequestCost cost = RequestCost.of(call.getMethodDescriptor().getType(), request);
+        long now = limiter.nowNanos();
+        synchronized (user) {
+            Optional<UserUsage.Excess> excess = user.excess(cost, connection, now);
+            if (excess.isPresent()) return excess.map(limiter::refusal);
+            limiter.connect(user, call, connection);
+            user.charge(cost, now);
+            if (cost.kind() == RequestCost.Kind.WATCH && !isWatch) {
+                isWatch = true;
+                user.addWatches(1);
+            }
+            unanswered.add(cost);
+            user.addRequestBytes(cost.bytes());
+            return Optional.empty();
+        }
+    }
+
+    /** Counts a response, before it is handed to the connection. */
+    public void sent(Object response) {
+        int bytes = RequestCost.bytesOf(response);
+        synchronized (user) {
+            if (isEnded) return;
+            if (call.isReady()) drained();
+            user.chargeBytes(bytes, limiter.nowNanos());
+            user.addResponseBytes(bytes);
+            unreadBytes += bytes;
+            answered += response instanceof PipelineResponse batch ? batch.getResultsCount() : 1;
+            while (!unanswered.isEmpty() && unanswered.element().operations() <= answered) {
+                answered -= unanswered.element().operations();
+                user.addRequestBytes(-unanswered.remove().bytes());
+            }
+        }
+    }
+
+    /** The connection has taken the responses so far. */
+    public void drained() {
+        synchronized (user) {
+            user.addResponseBytes(-unreadBytes);
+            unreadBytes = 0;
+        }
+    }
+
+    /** Gives back all that the call holds. */
+    public void ended() {
+        synchronized (user) {
+            if (isEnded) return;
+            isEnded = true;
+            drained();
+            while (!unanswered.isEmpty()) user.addRequestBytes(-unanswered.remove().bytes());
+            if (isWatch) user.addWatches(-1);
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package io.quorate.adapter.grpc.limit;
+
+import com.google.protobuf.MessageLite;
+
+import io.grpc.MethodDescriptor;
+import io.quorate.v1.KeepClientRequest;
+import io.quorate.v1.KeepLeaseRequest;
+import io.quorate.v1.LeaderRequest;
+import io.quorate.v1.PipelineRequest;
+import io.quorate.v1.WatchRequest;
+
+/** What a request counts toward the limits of its user. */
+record RequestCost(Kind kind, int operations, int bytes) {
+
+    enum Kind {
+        ORDINARY,
+        /** It has a rate of its own, so that a user at its limit keeps its leases and locks. */
+        RENEWAL,
+        WATCH
+    }
+
+    /** A renewal has a few bytes, unless it is padded with unknown fields. */
+    private static final int RENEWAL_BYTES_MAX = 64;
+
+    static RequestCost of(MethodDescriptor.MethodType type, Object request) {
+        int bytes = bytesOf(request);
+        Kind kind =
+                switch (request) {
+                    case KeepLeaseRequest _, KeepClientRequest _ when bytes <= RENEWAL_BYTES_MAX ->
+                            Kind.RENEWAL;
+                    case WatchRequest _, LeaderRequest _ when !type.serverSendsOneMessage() ->
+                            Kind.WATCH;
+                    default -> Kind.ORDINARY;
+                };
+        int operations = request instanceof PipelineRequest batch ? batch.getOperationsCount() : 1;
+        return new RequestCost(kind, Math.max(1, operations), bytes);
+    }
+
+    static int bytesOf(Object message) {
+        return message instanceof MessageLite encoded ? encoded.getSerializedSize() : 0;
+    }
+}
