@@ -706,6 +706,32 @@ tests:
       - expr: 'ALERTS{alertname="QuorateCertificateRefused", alertstate="firing"}'
         eval_time: 10m
         exp_samples: []
+  - name: QuorateAuditFails is raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_audit_failing{job="quorate", instance="n1"}'
+        values: "0 1+0x10"
+      - series: 'quorate_audit_lines_lost_total{job="quorate", instance="n2"}'
+        values: "0+0x5 7+0x5"
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="QuorateAuditFails", alertstate="firing"}'
+        eval_time: 10m
+        exp_samples:
+          - labels: 'ALERTS{alertname="QuorateAuditFails", alertstate="firing", instance="n1", job="quorate", severity="warning"}'
+            value: 1
+          - labels: 'ALERTS{alertname="QuorateAuditFails", alertstate="firing", instance="n2", job="quorate", severity="warning"}'
+            value: 1
+  - name: QuorateAuditFails is not raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_audit_failing{job="quorate", instance="n1"}'
+        values: "0+0x9 1"
+      - series: 'quorate_audit_lines_lost_total{job="quorate", instance="n1"}'
+        values: "7+0x10"
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="QuorateAuditFails", alertstate="firing"}'
+        eval_time: 10m
+        exp_samples: []
   - name: QuorateVersionsDiffer is raised
     interval: 1m
     input_series:

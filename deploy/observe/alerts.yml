@@ -290,6 +290,14 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} refuses its new certificate files, and could not start again"
+      - alert: QuorateAuditFails
+        expr: >-
+          quorate_audit_failing == 1 or increase(quorate_audit_lines_lost_total[10m]) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} cannot write its audit log, or has lost lines of it"
       - alert: QuorateVersionsDiffer
         expr: >-
           count by (job, namespace) (count by (job, namespace, version) (quorate_server_info)) > 1

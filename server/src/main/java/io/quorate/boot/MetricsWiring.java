@@ -1,7 +1,8 @@
 package io.quorate.boot;
 
 import io.quorate.adapter.grpc.GroupStorageStats;
-import io.quorate.adapter.grpc.call.CallListener;
+import io.quorate.adapter.grpc.audit.AuditFile;
+import io.quorate.adapter.grpc.auth.AccessControl;
 import io.quorate.adapter.grpc.memory.CallMemoryStats;
 import io.quorate.adapter.grpc.peer.PeerListener;
 import io.quorate.adapter.metrics.CallsSample;
@@ -65,30 +66,13 @@ final class MetricsWiring {
         return new CallsSample(now.open(), now.requestBytes(), now.responseBytes(), now.views());
     }
 
-    static CallListener calls(NodeMetrics metrics) {
-        return new CallListener() {
-            @Override
-            public void handled(
-                    String service, String method, Shape shape, String code, long nanos) {
-                switch (shape) {
-                    case UNARY -> metrics.calls().handled(service, method, code, nanos);
-                    case STREAM -> metrics.calls().handled(service, method, code);
-                }
-            }
-
-            @Override
-            public void pipelined(Kind kind, int operations, long nanos) {
-                switch (kind) {
-                    case READ -> metrics.calls().pipelinedReads(operations, nanos);
-                    case WRITE -> metrics.calls().pipelinedWrites(operations, nanos);
-                }
-            }
-
-            @Override
-            public void commandRejected(String reason) {
-                metrics.calls().commandRejected(reason);
-            }
-        };
+    static void watchUsers(NodeMetrics metrics, AccessControl access, Optional<AuditFile> audit) {
+        metrics.users()
+                .watch(access::areUsersOn, access.sync()::isTooStale, access.passwords()::hashes);
+        metrics.users()
+                .watchAudit(
+                        () -> audit.isPresent() && !audit.get().isWritable(),
+                        () -> audit.map(AuditFile::lost).orElse(0L));
     }
 
     static DiskSample disk(GroupStorageStats stats, Path dataDir) {

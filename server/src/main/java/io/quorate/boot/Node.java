@@ -1,5 +1,6 @@
 package io.quorate.boot;
 
+import io.quorate.adapter.grpc.audit.AuditFile;
 import io.quorate.adapter.http.HttpLimits;
 import io.quorate.adapter.http.HttpServer;
 import io.quorate.adapter.metrics.NodeMetrics;
@@ -13,6 +14,7 @@ import io.quorate.boot.config.PlainTextPorts;
 import io.quorate.boot.console.RecentEvents;
 import io.quorate.boot.exit.StartupException;
 import io.quorate.boot.log.Logging;
+import io.quorate.boot.recovery.RootPasswordReset;
 import io.quorate.boot.storage.GroupStorage;
 import io.quorate.boot.storage.NodeStorage;
 import io.quorate.core.command.ClusterVersion;
@@ -27,9 +29,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -58,6 +62,8 @@ public final class Node implements AutoCloseable {
     private final NodeConsole console;
     private final NodeMetrics metrics;
     private final Duration transferTimeout;
+    private final Optional<AuditFile> audit;
+    private Optional<RootPasswordReset> rootReset = Optional.empty();
     private Optional<HttpServer> http = Optional.empty();
     private boolean isListening;
 
@@ -70,21 +76,25 @@ public final class Node implements AutoCloseable {
      *     the process should end
      */
     public static Node start(KvdConfig config, Consumer<Throwable> fatal) throws StartupException {
+        Optional<RootPasswordReset> rootReset = readRootReset(config);
         var metrics = new NodeMetrics(config.id(), KvdVersion.current());
         metrics.watchLog(Logging::linesDropped, Logging::linesSuppressed);
         NodeTls tls = openTls(config);
         metrics.watchTls(tls, PlainTextPorts.exposed(config));
+        Optional<AuditFile> audit = Optional.empty();
         NodeStorage storage;
         try {
+            audit = openAudit(config);
             storage = NodeStorage.open(config, MetricsWiring.store(metrics));
         } catch (StartupException refused) {
+            audit.ifPresent(AuditFile::close);
             tls.close();
             throw refused;
         }
         storage.directory().warnings().forEach(LOG::warn);
         AdvertisedAddresses.warnings(config).forEach(LOG::warn);
         PlainTextPorts.warning(config).ifPresent(LOG::warn);
-        var node = new Node(config, tls, storage, metrics, fatal);
+        var node = new Node(config, tls, audit, storage, metrics, fatal);
         Members members = node.status().engine().members();
         AdvertisedAddresses.unknownMovedMembers(config, members).forEach(LOG::warn);
         try {
@@ -94,7 +104,25 @@ public final class Node implements AutoCloseable {
             node.close();
             throw refused;
         }
+        node.rootReset = rootReset;
+        rootReset.ifPresent(reset -> reset.start(node.network.servers().root()));
         return node;
+    }
+
+    private static Optional<RootPasswordReset> readRootReset(KvdConfig config)
+            throws StartupException {
+        Optional<Path> file = config.users().resetRoot();
+        if (file.isEmpty()) return Optional.empty();
+        return Optional.of(RootPasswordReset.read(file.get(), config.node().dataDir()));
+    }
+
+    private static Optional<AuditFile> openAudit(KvdConfig config) throws StartupException {
+        Optional<Path> file = config.users().audit();
+        try {
+            return file.isEmpty() ? Optional.empty() : Optional.of(AuditFile.open(file.get()));
+        } catch (IOException refused) {
+            throw new StartupException(refused.getMessage(), refused);
+        }
     }
 
     private static NodeTls openTls(KvdConfig config) throws StartupException {
@@ -108,16 +136,18 @@ public final class Node implements AutoCloseable {
     private Node(
             KvdConfig config,
             NodeTls tls,
+            Optional<AuditFile> audit,
             NodeStorage storage,
             NodeMetrics metrics,
             Consumer<Throwable> fatal) {
         this.storage = storage;
+        this.audit = audit;
         this.metrics = metrics;
         this.transferTimeout =
                 config.consensus().electionTimeout().multipliedBy(TRANSFER_ELECTION_TIMEOUTS);
         var events = new RecentEvents();
         this.threads = NodeThreads.create(storage, metrics, fatal);
-        this.network = NodeNetwork.create(config, tls, storage, threads, metrics, events);
+        this.network = NodeNetwork.create(config, tls, audit, storage, threads, metrics, events);
         var context =
                 new NodeContext(
                         config, storage.budgets(), threads, network, metrics, events, fatal);
@@ -143,6 +173,8 @@ public final class Node implements AutoCloseable {
     }
 
     private void listen(KvdConfig config) throws StartupException {
+        // Until the loop has registered group 1, the HTTP port would take users for off.
+        CompletableFuture.runAsync(() -> {}, threads.eventLoop()).join();
         try {
             network.servers().start();
             http =
@@ -196,7 +228,9 @@ public final class Node implements AutoCloseable {
                 List.of(
                         config.addresses().httpListen().host(),
                         config.addresses().advertiseClient().host(),
-                        config.advertisePeer().host()));
+                        config.advertisePeer().host()),
+                console.authority(),
+                config.users().areMetricsOpen());
     }
 
     /** Reads the certificates now, and not at the next turn of their timer. */
@@ -244,6 +278,7 @@ public final class Node implements AutoCloseable {
      */
     void close(Duration timeout, Duration drainTimeout) {
         LOG.info("stopping");
+        rootReset.ifPresent(RootPasswordReset::close);
         if (isListening) groups.host().transferLeaderships(transferTimeout);
         network.servers().stop();
         threads.loop().stop(drainTimeout);
@@ -261,6 +296,7 @@ public final class Node implements AutoCloseable {
                     .shutdownGracefully(0, STOP_SECONDS_MAX, TimeUnit.SECONDS)
                     .awaitUninterruptibly();
             threads.pool().close();
+            audit.ifPresent(AuditFile::close);
             metrics.close();
             if (!groups.host().close(timeout)) {
                 LOG.info(

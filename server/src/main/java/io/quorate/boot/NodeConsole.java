@@ -1,10 +1,13 @@
 package io.quorate.boot;
 
 import io.netty.channel.EventLoopGroup;
+import io.quorate.adapter.grpc.auth.AccessControl;
+import io.quorate.adapter.grpc.auth.PageJudge;
 import io.quorate.adapter.grpc.client.InternalClient;
 import io.quorate.adapter.loop.LoopValue;
 import io.quorate.adapter.metrics.NodeStats;
 import io.quorate.boot.console.ClusterConsole;
+import io.quorate.boot.console.ConsoleAuthority;
 import io.quorate.wire.Address;
 
 /** The last stage of a node: the web console, with the client and the statistics that it reads. */
@@ -12,7 +15,8 @@ record NodeConsole(
         EventLoopGroup loops,
         InternalClient client,
         LoopValue<NodeStats> stats,
-        ClusterConsole pages) {
+        ClusterConsole pages,
+        ConsoleAuthority authority) {
 
     static NodeConsole create(NodeContext node, NodeGroups groups) {
         ReplicaRegistry replicas = node.threads().replicas();
@@ -21,15 +25,23 @@ record NodeConsole(
                 new LoopValue<>(
                         node.threads().eventLoop(),
                         () -> replicas.nodeStats(groups.swim().status()));
+        AccessControl access = node.network().access();
         var client =
                 new InternalClient(
                         loops,
                         node.network().tls().toClientPorts(),
                         node.config().cluster().id(),
+                        access.browserHeader(),
                         () -> ownAddress(node),
                         keyspace -> replicas.roster().directory().named(keyspace));
         var pages = new ClusterConsole(node.config(), client, node.metrics(), stats, node.events());
-        return new NodeConsole(loops, client, stats, pages);
+        var judge = new PageJudge(access, node.threads().eventLoop());
+        return new NodeConsole(
+                loops,
+                client,
+                stats,
+                pages,
+                new ConsoleAuthority(access::areUsersOn, judge, client));
     }
 
     /** The address at which this node reaches itself, whatever address others use. */

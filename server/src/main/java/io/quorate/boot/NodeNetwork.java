@@ -3,6 +3,8 @@ package io.quorate.boot;
 import io.quorate.adapter.grpc.GrpcServers;
 import io.quorate.adapter.grpc.PeerCodecs;
 import io.quorate.adapter.grpc.ServiceContext;
+import io.quorate.adapter.grpc.audit.AuditFile;
+import io.quorate.adapter.grpc.audit.AuditLog;
 import io.quorate.adapter.grpc.auth.AccessControl;
 import io.quorate.adapter.grpc.call.CallListener;
 import io.quorate.adapter.grpc.memory.CallMemory;
@@ -27,6 +29,7 @@ import io.quorate.replica.node.GroupScheduler;
 
 import java.time.InstantSource;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -40,11 +43,13 @@ record NodeNetwork(
         GrpcPeers peers,
         GroupReconciler reconciler,
         NodeHealth health,
+        AccessControl access,
         GrpcServers servers) {
 
     static NodeNetwork create(
             KvdConfig config,
             NodeTls tls,
+            Optional<AuditFile> audit,
             NodeStorage storage,
             NodeThreads threads,
             NodeMetrics metrics,
@@ -72,7 +77,7 @@ record NodeNetwork(
                         scheduler,
                         new ReconcilerHost(replicas, peers));
         var health = new NodeHealth(replicas, reconciler, scheduler, events);
-        CallListener calls = MetricsWiring.calls(metrics);
+        CallListener calls = new CallCounter(metrics);
         var access =
                 new AccessControl(
                         threads.eventLoop(),
@@ -104,7 +109,10 @@ record NodeNetwork(
                         tls,
                         reconciler.rings().intercept(loop, peers),
                         storage.budgets().descriptors().clientConnections(1));
-        return new NodeNetwork(tls, gate, peers, reconciler, health, servers);
+        servers.limitUsers(config.users().limits());
+        audit.ifPresent(file -> access.setAudit(new AuditLog(file, threads.eventLoop())));
+        MetricsWiring.watchUsers(metrics, access, audit);
+        return new NodeNetwork(tls, gate, peers, reconciler, health, access, servers);
     }
 
     private record ReconcilerHost(ReplicaRegistry replicas, GrpcPeers peers)

@@ -15,6 +15,7 @@ import io.quorate.adapter.grpc.users.AccountChanges;
 import io.quorate.adapter.grpc.users.AuthService;
 import io.quorate.adapter.grpc.users.MemberRequests;
 import io.quorate.adapter.grpc.users.RolesService;
+import io.quorate.adapter.grpc.users.RootAccount;
 import io.quorate.adapter.grpc.users.UsersService;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
@@ -40,6 +41,7 @@ final class AccountServices {
     private final GrpcErrors failures;
     private final ClusterSurveyor surveyor;
     private final List<BindableService> services;
+    private final RootAccount root;
 
     AccountServices(
             ServiceContext node,
@@ -65,6 +67,7 @@ final class AccountServices {
                                                         MetadataUtils.newAttachHeadersInterceptor(
                                                                 headers)));
         var changes = new AccountChanges(node.loop(), context, node.access());
+        root = new RootAccount(node.loop(), node.access(), changes, otherLeader);
         var toLeader = new MemberRequests(node.loop(), node.access(), changes, otherLeader);
         var _ =
                 node.loop()
@@ -90,6 +93,10 @@ final class AccountServices {
                                 header),
                         new UsersService(changes),
                         new RolesService(changes));
+    }
+
+    RootAccount root() {
+        return root;
     }
 
     List<BindableService> all() {

@@ -18,6 +18,7 @@ import io.quorate.adapter.grpc.lock.LocksService;
 import io.quorate.adapter.grpc.peer.GrpcPeers;
 import io.quorate.adapter.grpc.relay.ForwardingChannels;
 import io.quorate.adapter.grpc.relay.LeaderForwarder;
+import io.quorate.adapter.grpc.users.RootAccount;
 import io.quorate.adapter.grpc.watch.WatchService;
 import io.quorate.adapter.grpc.watch.WireEventCache;
 import io.quorate.core.directory.Directory;
@@ -25,6 +26,7 @@ import io.quorate.replica.api.ReplicaMailbox;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** All services of one consensus group. */
@@ -35,6 +37,7 @@ final class GroupServices implements GroupCalls {
     private final KeyspacePlacement placement;
     private final LeasesService leases;
     private final LeaderForwarder leaderForwarder;
+    private final Optional<AccountServices> accounts;
     private final List<BindableService> services = new ArrayList<>();
 
     GroupServices(
@@ -106,9 +109,17 @@ final class GroupServices implements GroupCalls {
                         groups,
                         maintenance,
                         new DigestsService(context)));
-        if (group.id().isFirst())
-            services.addAll(new AccountServices(node, channels, group, context, surveyor).all());
+        accounts =
+                group.id().isFirst()
+                        ? Optional.of(new AccountServices(node, channels, group, context, surveyor))
+                        : Optional.empty();
+        accounts.ifPresent(its -> services.addAll(its.all()));
         maintenance.start();
+    }
+
+    /** Only group 1 has it. */
+    Optional<RootAccount> root() {
+        return accounts.map(AccountServices::root);
     }
 
     @Override

@@ -17,6 +17,8 @@ import io.quorate.adapter.grpc.call.CallTracerFactory;
 import io.quorate.adapter.grpc.call.ClusterIdCheck;
 import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.dynamo.ServedRing;
+import io.quorate.adapter.grpc.limit.UserLimiter;
+import io.quorate.adapter.grpc.limit.UserLimits;
 import io.quorate.adapter.grpc.memory.CallMemory;
 import io.quorate.adapter.grpc.memory.CallMemoryStats;
 import io.quorate.adapter.grpc.memory.CallMeter;
@@ -39,6 +41,7 @@ import io.quorate.adapter.grpc.transport.PeerReadAhead;
 import io.quorate.adapter.grpc.transport.RefusedUploadCanceller;
 import io.quorate.adapter.grpc.transport.Sockets;
 import io.quorate.adapter.grpc.transport.WriteCoalescer;
+import io.quorate.adapter.grpc.users.RootAccount;
 import io.quorate.adapter.grpc.watch.WireEventCache;
 import io.quorate.adapter.tls.NodeTls;
 import io.quorate.adapter.tls.Port;
@@ -54,6 +57,7 @@ import io.quorate.replica.node.Mailboxes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -120,6 +124,7 @@ public final class GrpcServers {
     private final PeerService peerService;
     private final ConnectionTracker peerConnections;
     private final InboundBufferLimiter readAheadLimiter;
+    private volatile Optional<RootAccount> root = Optional.empty();
 
     /**
      * Creates the servers without listening yet.
@@ -279,7 +284,9 @@ public final class GrpcServers {
     public void serve(ServedGroup group) {
         context.access().add(group.id(), group.state());
         if (group.id().isFirst()) context.access().follow(group.engineView());
-        groups.add(group.id(), new GroupServices(context, channels, events, group));
+        var services = new GroupServices(context, channels, events, group);
+        if (services.root().isPresent()) root = services.root();
+        groups.add(group.id(), services);
     }
 
     /** Serves a ring from now on. On the loop. */
@@ -315,6 +322,24 @@ public final class GrpcServers {
     /** Sets the limit on clients' connections. Open ones stay. Any thread may call this. */
     public void limitConnections(int max) {
         clientConnections.limit(max);
+    }
+
+    /** Keeps each user within limits. To be called before {@link #start}. */
+    public void limitUsers(UserLimits limits) {
+        if (limits.equals(UserLimits.NONE)) return;
+        context.access()
+                .setLimiter(
+                        new UserLimiter(
+                                limits,
+                                memory,
+                                clientConnections,
+                                context.calls(),
+                                System::nanoTime));
+    }
+
+    /** The account of root, once group 1 is served. Any thread may call this. */
+    public RootAccount root() {
+        return root.orElseThrow();
     }
 
     /** The number of refused connections of clients and peers. */

@@ -1,25 +1,29 @@
 package io.quorate.adapter.http;
 
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
  * The content of the console's page. It is called on the thread that serves all pages, so it must
  * not block. The results are JSON, and may come on any thread. The messages of failures are for
  * people.
+ *
+ * <p>While users are on, each method acts for a visitor, and with its rights alone. If they do not
+ * suffice, a query or a change fails with an {@link AccessRefusal}.
  */
 public interface Console {
 
-    /** The current state of the cluster. Called once a second for all open pages. */
-    CompletionStage<String> clusterState();
+    /** The current state of the cluster. Called once a second for all open pages of a visitor. */
+    CompletionStage<String> clusterState(Optional<Visitor> visitor);
 
     /** Queries keys and keyspaces. */
-    CompletionStage<String> query(Query request);
+    CompletionStage<String> query(Optional<Visitor> visitor, Query request);
 
     /** Whether the page may change keys. */
     boolean allowsChanges();
 
-    /** Changes a key. The outcome is the result, so the stage never fails. */
-    CompletionStage<Outcome> change(Change change);
+    /** Changes a key. The outcome is the result, so the stage fails only with a refusal. */
+    CompletionStage<Outcome> change(Optional<Visitor> visitor, Change change);
 
     /** How current a response must be. */
     enum Freshness {

@@ -7,6 +7,7 @@ import io.quorate.adapter.http.Console.Change;
 import io.quorate.adapter.http.Console.Outcome;
 
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -29,8 +30,10 @@ final class ConsoleChanges {
 
     private final Console console;
     private final OriginPolicy hosts;
+    private final AccessCheck access;
 
-    ConsoleChanges(Console console, OriginPolicy hosts) {
+    ConsoleChanges(Console console, OriginPolicy hosts, AccessCheck access) {
+        this.access = access;
         this.console = console;
         this.hosts = hosts;
     }
@@ -48,6 +51,15 @@ final class ConsoleChanges {
             return refused(
                     HttpResponseStatus.FORBIDDEN, "only the console's own page changes keys");
         }
+        return access.console(
+                request.visitor(),
+                Authority.Demand.SIGNED_IN,
+                path,
+                (_, visitor) -> change(visitor, request, path));
+    }
+
+    private CompletionStage<HttpReply> change(
+            Optional<Visitor> visitor, HttpRouter.Request request, String path) {
         if (!console.allowsChanges()) {
             return refused(
                     HttpResponseStatus.FORBIDDEN,
@@ -59,7 +71,7 @@ final class ConsoleChanges {
                     "send the value with the content type " + CONTENT_TYPE);
         }
         try {
-            return console.change(change(request, path)).thenApply(ConsoleChanges::reply);
+            return console.change(visitor, change(request, path)).thenApply(ConsoleChanges::reply);
         } catch (IllegalArgumentException malformed) {
             return refused(HttpResponseStatus.BAD_REQUEST, "the key is not in base64url");
         }

@@ -12,15 +12,19 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.util.concurrent.ScheduledFuture;
 
 import java.nio.charset.StandardCharsets;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends server-sent events to all open consoles. All get the same data once a second. While no
- * console is open, nothing is collected. On the server's one thread.
+ * Sends server-sent events to all open consoles, once a second. While users are on, each visitor's
+ * right is checked each time, and the data is collected with its secret. While no console is open,
+ * nothing is collected. On the server's one thread.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write ends in channelInactive.
 final class EventStreams {
@@ -31,11 +35,13 @@ final class EventStreams {
     private static final long PERIOD_MILLIS = 1_000;
 
     private final Console console;
-    private final Set<Channel> open = new LinkedHashSet<>();
+    private final AccessCheck access;
+    private final Map<Channel, Visitor> open = new LinkedHashMap<>();
+    private final Set<Optional<Visitor>> polling = new HashSet<>();
     private Optional<ScheduledFuture<?>> timer = Optional.empty();
-    private boolean isPolling;
 
-    EventStreams(Console console) {
+    EventStreams(Console console, AccessCheck access) {
+        this.access = access;
         this.console = console;
     }
 
@@ -44,8 +50,8 @@ final class EventStreams {
     }
 
     /** Begins to send events on a connection, until it closes. */
-    void open(Channel channel) {
-        open.add(channel);
+    void open(Channel channel, Visitor visitor) {
+        open.put(channel, visitor);
         channel.closeFuture().addListener(_ -> closed(channel));
         channel.writeAndFlush(head());
         if (timer.isEmpty()) {
@@ -79,21 +85,37 @@ final class EventStreams {
     }
 
     private void poll(EventLoop loop) {
-        if (isPolling || open.isEmpty()) return;
-        isPolling = true;
-        console.clusterState()
-                .whenCompleteAsync(
-                        (json, failure) -> {
-                            isPolling = false;
-                            if (failure == null) send(json);
-                        },
-                        loop);
+        for (Optional<Visitor> visitor :
+                open.values().stream().map(access::actingFor).distinct().toList()) {
+            if (!polling.add(visitor)) continue;
+            state(visitor)
+                    .whenCompleteAsync(
+                            (json, failure) -> {
+                                polling.remove(visitor);
+                                if (failure == null) send(json, channelsOf(visitor));
+                                else if (AccessRefusal.in(failure).isPresent())
+                                    channelsOf(visitor).forEach(Channel::close);
+                            },
+                            loop);
+        }
+    }
+
+    private CompletionStage<String> state(Optional<Visitor> visitor) {
+        if (visitor.isEmpty()) return console.clusterState(visitor);
+        return access.admit(visitor.get(), Authority.Demand.OBSERVE, ConsoleRoutes.STREAM)
+                .thenCompose(_ -> console.clusterState(visitor));
+    }
+
+    private List<Channel> channelsOf(Optional<Visitor> visitor) {
+        return open.keySet().stream()
+                .filter(channel -> access.actingFor(open.get(channel)).equals(visitor))
+                .toList();
     }
 
     /** Closes connections that have not read the last events, because their clients are gone. */
-    private void send(String json) {
+    private static void send(String json, List<Channel> channels) {
         byte[] event = ("data: " + json + "\n\n").getBytes(StandardCharsets.UTF_8);
-        for (Channel channel : List.copyOf(open)) {
+        for (Channel channel : channels) {
             if (channel.isWritable()) {
                 channel.writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(event)));
             } else {

@@ -14,6 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -75,7 +76,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, FullHttpRequest message) {
-        Request request = Request.of(message, isEncrypted);
+        var from = (InetSocketAddress) context.channel().remoteAddress();
+        Request request = Request.of(message, from.getAddress(), isEncrypted);
         if (!busy) {
             begin(context, request);
         } else if (waiting.size() < HttpLimits.PIPELINED_MAX) {
@@ -86,18 +88,18 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
 
     /** A stream lasts until its client ends it. Its connection carries nothing else. */
-    private void stream(ChannelHandlerContext context) {
+    private void stream(ChannelHandlerContext context, long number, Request request) {
+        if (number != exchange || !context.channel().isActive()) return;
+        if (!streams.hasCapacity()) {
+            respond(context, number, request, ConsoleRoutes.TOO_MANY_STREAMS);
+            return;
+        }
         stopTimer();
-        busy = true;
         context.channel().config().setAutoRead(true);
-        streams.open(context.channel());
+        streams.open(context.channel(), request.visitor());
     }
 
     private void begin(ChannelHandlerContext context, Request request) {
-        if (router.isStream(request) && streams.hasCapacity()) {
-            stream(context);
-            return;
-        }
         busy = true;
         context.channel().config().setAutoRead(false);
         long number = ++exchange;
@@ -106,6 +108,16 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                 context,
                 HttpRouter.wait(request, limits),
                 () -> respond(context, number, request, timeoutReply));
+        if (router.isStream(request)) {
+            router.refusalOfStream(request)
+                    .thenAcceptAsync(
+                            refusal ->
+                                    refusal.ifPresentOrElse(
+                                            reply -> respond(context, number, request, reply),
+                                            () -> stream(context, number, request)),
+                            context.executor());
+            return;
+        }
         router.route(request)
                 .thenAcceptAsync(
                         reply -> respond(context, number, request, reply), context.executor());

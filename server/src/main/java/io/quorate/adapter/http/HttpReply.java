@@ -66,6 +66,9 @@ record HttpReply(HttpResponseStatus status, String contentType, String text, Str
         headers.set("x-content-type-options", "nosniff");
         headers.set("content-security-policy", POLICY);
         headers.set("referrer-policy", "no-referrer");
+        if (status.equals(HttpResponseStatus.UNAUTHORIZED)) {
+            headers.set(HttpHeaderNames.WWW_AUTHENTICATE, "Bearer");
+        }
         if (!allowed.isEmpty()) headers.set(HttpHeaderNames.ALLOW, allowed);
         return response;
     }

@@ -11,8 +11,11 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.quorate.adapter.http.HealthProbe.Result;
 import io.quorate.adapter.tls.TlsMode;
+import io.quorate.wire.AuthorizationHeader;
 
+import java.net.InetAddress;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -37,11 +40,13 @@ final class HttpRouter {
     private final ConsoleRoutes console;
 
     private final TlsMode tls;
+    private final AccessCheck access;
 
-    HttpRouter(HttpServer.Pages pages, TlsMode tls) {
+    HttpRouter(HttpServer.Pages pages, TlsMode tls, AccessCheck access) {
+        this.access = access;
         this.tls = tls;
         this.pages = pages;
-        this.console = new ConsoleRoutes(pages.console(), new OriginPolicy(pages.names()));
+        this.console = new ConsoleRoutes(pages.console(), new OriginPolicy(pages.names()), access);
     }
 
     /**
@@ -51,7 +56,7 @@ final class HttpRouter {
      * @param contentType the type of its body; empty if the request names none
      * @param body empty if there is none
      * @param keepAlive whether the client may send another request on this connection
-     * @param isEncrypted whether it has come by TLS
+     * @param visitor who has sent it, and how
      */
     record Request(
             DecoderResult decoded,
@@ -61,9 +66,12 @@ final class HttpRouter {
             String contentType,
             byte[] body,
             boolean keepAlive,
-            boolean isEncrypted) {
+            Visitor visitor) {
 
-        static Request of(FullHttpRequest request, boolean isEncrypted) {
+        static Request of(FullHttpRequest request, InetAddress from, boolean isEncrypted) {
+            Optional<String> secret =
+                    Optional.ofNullable(request.headers().get(HttpHeaderNames.AUTHORIZATION))
+                            .flatMap(AuthorizationHeader::secret);
             DecoderResult decoded = request.decoderResult();
             boolean keepAlive = decoded.isSuccess() && HttpUtil.isKeepAlive(request);
             return new Request(
@@ -78,7 +86,7 @@ final class HttpRouter {
                     request.headers().get(HttpHeaderNames.CONTENT_TYPE, ""),
                     ByteBufUtil.getBytes(request.content()),
                     keepAlive,
-                    isEncrypted);
+                    new Visitor(from, isEncrypted, secret));
         }
     }
 
@@ -89,7 +97,7 @@ final class HttpRouter {
     }
 
     private boolean lacksTls(Request request) {
-        return tls == TlsMode.ONLY && !request.isEncrypted();
+        return tls == TlsMode.ONLY && !request.visitor().isEncrypted();
     }
 
     /** Probes often know no TLS. They learn the verdict, but not the reason, which has names. */
@@ -102,6 +110,7 @@ final class HttpRouter {
                 .thenApply(
                         reply ->
                                 reply.status().equals(HttpResponseStatus.SERVICE_UNAVAILABLE)
+                                                && !access.areUsersOn()
                                         ? unavailable("no; ask with https for the reason")
                                         : reply);
     }
@@ -114,9 +123,16 @@ final class HttpRouter {
             case "/livez" -> probe(pages.live());
             case "/readyz" -> probe(pages.ready());
             case "/readyz/any" -> probe(pages.readyForAny());
-            case "/metrics" -> completed(HttpReply.metrics(pages.metrics().text()));
+            case "/metrics" ->
+                    pages.areMetricsOpen()
+                            ? completed(metrics())
+                            : access.metrics(request.visitor(), this::metrics);
             default -> completed(HttpReply.plain(HttpResponseStatus.NOT_FOUND, INDEX));
         };
+    }
+
+    private HttpReply metrics() {
+        return HttpReply.metrics(pages.metrics().text());
     }
 
     static boolean isRead(Request request) {
@@ -134,7 +150,12 @@ final class HttpRouter {
                 : unavailable("no answer in time");
     }
 
-    /** Whether a request asks for the event stream, and may have it. */
+    /** Why a request for the event stream is not let in; empty if it is. */
+    CompletionStage<Optional<HttpReply>> refusalOfStream(Request request) {
+        return console.refusalOfStream(request);
+    }
+
+    /** Whether a request asks for the event stream, from where it may. */
     boolean isStream(Request request) {
         return request.decoded().isSuccess()
                 && !lacksTls(request)
@@ -179,13 +200,16 @@ final class HttpRouter {
         return CompletableFuture.completedStage(reply);
     }
 
-    private static CompletionStage<HttpReply> probe(HealthProbe probe) {
+    /** Everybody may ask, so while users are on there is no reason, which may have names. */
+    private CompletionStage<HttpReply> probe(HealthProbe probe) {
         return probe.check()
-                .handle(
-                        (result, failure) ->
-                                failure == null
-                                        ? reply(result)
-                                        : unavailable("failed: " + failure.getMessage()));
+                .exceptionally(failure -> new Result.No("failed: " + failure.getMessage()))
+                .thenApply(
+                        result ->
+                                reply(
+                                        result instanceof Result.No && access.areUsersOn()
+                                                ? new Result.No("no")
+                                                : result));
     }
 
     private static HttpReply reply(Result result) {

@@ -48,6 +48,8 @@ public final class HttpServer implements AutoCloseable {
      * @param metrics in the Prometheus text format, version 0.0.4
      * @param console the data of the console's page
      * @param names the names of this node, in lower case; any address is accepted too
+     * @param authority decides who gets the console's data and the metrics
+     * @param areMetricsOpen whether everybody gets the metrics, also while users are on
      */
     public record Pages(
             HealthProbe live,
@@ -55,7 +57,9 @@ public final class HttpServer implements AutoCloseable {
             HealthProbe readyForAny,
             TextPage metrics,
             Console console,
-            List<String> names) {}
+            List<String> names,
+            Authority authority,
+            boolean areMetricsOpen) {}
 
     /**
      * Opens the server.
@@ -67,8 +71,9 @@ public final class HttpServer implements AutoCloseable {
             throws HttpBindException {
         var threads = new DefaultThreadFactory("http", true);
         var loop = new MultiThreadIoEventLoopGroup(1, threads, NioIoHandler.newFactory());
-        var router = new HttpRouter(pages, tls.mode());
-        var streams = new EventStreams(pages.console());
+        var access = new AccessCheck(pages.authority(), loop);
+        var router = new HttpRouter(pages, tls.mode(), access);
+        var streams = new EventStreams(pages.console(), access);
         var connections = new ConnectionLimit(limits.connectionsMax(), tls::evictOldest);
         ChannelFuture bound =
                 new ServerBootstrap()

@@ -49,6 +49,7 @@ public final class NodeMetrics implements AutoCloseable {
     private final GroupMetrics groups = new GroupMetrics(meters, tables, this::stats);
     private final PeerMetrics peers;
     private final CallMetrics calls = new CallMetrics(meters);
+    private final UserMetrics users = new UserMetrics(meters);
     private final SnapshotMetrics snapshots = new SnapshotMetrics(meters);
     private final RepairMetrics repairs = new RepairMetrics(meters);
     private final DigestMetrics digests = new DigestMetrics(meters, repairs, this::stats);
@@ -252,6 +253,11 @@ public final class NodeMetrics implements AutoCloseable {
     /** The metrics of clients' calls. */
     public CallMetrics calls() {
         return calls;
+    }
+
+    /** The metrics of users. */
+    public UserMetrics users() {
+        return users;
     }
 
     /** The metrics of snapshots. */

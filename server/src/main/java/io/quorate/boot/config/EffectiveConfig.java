@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 
 /** Shows a configuration as a config file, with the origin of each value in a comment. */
@@ -36,6 +37,10 @@ final class EffectiveConfig {
         };
     }
 
+    private static String limit(long limit, LongFunction<String> format) {
+        return limit == 0 ? "off" : format.apply(limit);
+    }
+
     private static String clusterId(KvdConfig config) {
         if (config.isJoining()) return "of the cluster it joins";
         if (config.cluster().restoreFrom().isPresent())
@@ -50,6 +55,8 @@ final class EffectiveConfig {
     private static boolean isUnset(Setting setting, KvdConfig config) {
         return switch (setting) {
             case CONFIG -> true;
+            case AUDIT -> config.users().audit().isEmpty();
+            case RESET_ROOT -> config.users().resetRoot().isEmpty();
             case ZONE -> config.node().zone().isEmpty();
             case JOIN -> config.cluster().join().isEmpty();
             case RESTORE_FROM -> config.cluster().restoreFrom().isEmpty();
@@ -103,6 +110,18 @@ final class EffectiveConfig {
             case CERT_NAMES -> SettingParsers.lowerCaseName(config.tls().certNames());
             case RIGHTS_STALE_MAX ->
                     config.users().rightsStaleMax().map(Quantities::format).orElse("off");
+            case METRICS_OPEN -> config.users().areMetricsOpen() ? "on" : "off";
+            case AUDIT -> config.users().audit().map(Path::toString).orElse("");
+            case RESET_ROOT -> config.users().resetRoot().map(Path::toString).orElse("");
+            case USER_REQUEST_RATE ->
+                    limit(config.users().limits().requestsPerSecond(), Long::toString);
+            case USER_BYTE_RATE ->
+                    limit(config.users().limits().bytesPerSecond(), Quantities::format);
+            case USER_CONNECTIONS_MAX ->
+                    limit(config.users().limits().connections(), Long::toString);
+            case USER_WATCHES_MAX -> limit(config.users().limits().watches(), Long::toString);
+            case USER_MEMORY_PERCENT ->
+                    limit(config.users().limits().memoryPercent(), Long::toString);
             case ENGINE -> SettingParsers.lowerCaseName(config.consensus().engine());
             case ELECTION_TIMEOUT -> Quantities.format(config.consensus().electionTimeout());
             case LEADER_LEASE -> SettingParsers.lowerCaseName(config.consensus().leaderLease());

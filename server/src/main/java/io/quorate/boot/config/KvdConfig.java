@@ -1,5 +1,6 @@
 package io.quorate.boot.config;
 
+import io.quorate.adapter.grpc.limit.UserLimits;
 import io.quorate.adapter.tls.NodeTls;
 import io.quorate.adapter.tls.TlsSettings;
 import io.quorate.core.NodeId;
@@ -157,8 +158,17 @@ public record KvdConfig(
      *
      * @param rightsStaleMax how long it goes on by the rights that it knows, without a leader of
      *     group 1; empty for no limit
+     * @param areMetricsOpen whether everybody gets the metrics while users are on
+     * @param audit the file of the audit log
+     * @param resetRoot the file with a new password for root
+     * @param limits what each user may take of this node
      */
-    public record Users(Optional<Duration> rightsStaleMax) {}
+    public record Users(
+            Optional<Duration> rightsStaleMax,
+            boolean areMetricsOpen,
+            Optional<Path> audit,
+            Optional<Path> resetRoot,
+            UserLimits limits) {}
 
     /** Whether a leader may serve reads without asking the other members. */
     public enum LeaderLease {

@@ -73,8 +73,8 @@ enum Setting {
             Group.ADDRESSES,
             "HOST:PORT",
             fixed("127.0.0.1:7301"),
-            "The address that serves /console, /livez, /readyz and /metrics, to anyone who can"
-                    + " reach it. Port 0 lets the system choose."),
+            "The address that serves /console, /livez, /readyz and /metrics. While users are off,"
+                    + " anyone who can reach it sees all. Port 0 lets the system choose."),
     ADVERTISE_CLIENT(
             Group.ADDRESSES,
             "HOST:PORT",
@@ -147,7 +147,53 @@ enum Setting {
             Group.USERS,
             "DURATION|off",
             fixed("1h"),
-            "How long a member without a leader of group 1 goes on by the users and rights that it knows. Then it refuses all but status and metrics."),
+            "How long a member without a leader of group 1 goes on by the users and rights that it"
+                    + " knows. Then it refuses all but status and metrics."),
+    METRICS_OPEN(
+            Group.USERS,
+            "on|off",
+            fixed("off"),
+            "Whether /metrics answers everybody while users are on, and not only users with the"
+                    + " right observe."),
+    AUDIT(
+            Group.USERS,
+            "FILE",
+            derived(),
+            "Append a line of JSON to this file for each call: who has asked for what, and the"
+                    + " outcome. Default: none."),
+    RESET_ROOT(
+            Group.USERS,
+            "FILE",
+            derived(),
+            "Give the user root the password in this file, once. Set it on one member, and remove"
+                    + " it afterwards."),
+    USER_REQUEST_RATE(
+            Group.USERS,
+            "N|off",
+            fixed("off"),
+            "How many requests per second each user but root may send to this member."),
+    USER_BYTE_RATE(
+            Group.USERS,
+            "SIZE|off",
+            fixed("off"),
+            "How many bytes of requests and responses per second each user but root may exchange"
+                    + " with this member."),
+    USER_CONNECTIONS_MAX(
+            Group.USERS,
+            "N|off",
+            fixed("off"),
+            "On how many connections to this member each user but root may make calls."),
+    USER_WATCHES_MAX(
+            Group.USERS,
+            "N|off",
+            fixed("off"),
+            "How many watches each user but root may have open at this member."),
+    USER_MEMORY_PERCENT(
+            Group.USERS,
+            "N|off",
+            fixed("off"),
+            "How much of this member's memory for requests, and of that for responses, each user"
+                    + " but root may hold: 1 to 100."),
     ENGINE(
             Group.CONSENSUS,
             "ENGINE",
@@ -216,8 +262,8 @@ enum Setting {
             Group.OPERATION,
             "on|off",
             fixed("off"),
-            "Whether anyone who can reach --http-listen may put and delete keys on the page"
-                    + " /console."),
+            "Whether the page /console may put and delete keys. While users are off, anyone who"
+                    + " can reach --http-listen then may."),
     LOG_LEVEL(
             Group.OPERATION,
             "LEVEL",

@@ -166,6 +166,25 @@ final class SettingParsers {
         return onOrOff(text, ConsoleWrites.ON, ConsoleWrites.OFF);
     }
 
+    static boolean isOn(String text) throws InvalidSettingException {
+        return onOrOff(text, true, false);
+    }
+
+    /** Parses a limit, or off as 0. */
+    static Parser<Long> orOff(Parser<Long> limit) {
+        return text -> text.equalsIgnoreCase("off") ? 0 : limit.parse(text);
+    }
+
+    /** Parses a whole number from 1 on. */
+    static Parser<Long> upTo(long max) {
+        return text -> {
+            if (text.matches("[1-9][0-9]{0,17}") && Long.parseLong(text) <= max)
+                return Long.parseLong(text);
+            throw new InvalidSettingException(
+                    InvalidSettingException.quoted(text) + " is not a number from 1 to " + max);
+        };
+    }
+
     private static <T> T onOrOff(String text, T on, T off) throws InvalidSettingException {
         return switch (text.toLowerCase(Locale.ROOT)) {
             case "on" -> on;

@@ -1,5 +1,6 @@
 package io.quorate.boot.config;
 
+import io.quorate.adapter.grpc.limit.UserLimits;
 import io.quorate.adapter.tls.TlsMode;
 import io.quorate.adapter.tls.TlsSettings;
 import io.quorate.adapter.tls.TlsSettings.CertNames;
@@ -22,6 +23,9 @@ import java.util.stream.Stream;
  * at once.
  */
 final class SettingsReader {
+
+    /** More than a member can serve. */
+    private static final long USER_LIMIT_MAX = 100_000_000;
 
     private static final String LOOPBACK = "127.0.0.1";
     private static final Address PEER_LISTEN = new Address(LOOPBACK, 7201);
@@ -88,7 +92,7 @@ final class SettingsReader {
         moved.values().forEach(address -> checkDialAddress(Setting.MOVED_TO, address));
         var network = readNetwork(id, members, moved);
         var tls = readTls();
-        var staleMax = read(Setting.RIGHTS_STALE_MAX, SettingParsers::rightsStaleMax);
+        var users = readUsers();
         if (network.isEmpty() || !problems.isEmpty()) return Optional.empty();
         NodeId self = id.orElseThrow();
         var first = network.get().members();
@@ -108,7 +112,7 @@ final class SettingsReader {
                                 wait.orElseThrow()),
                         network.get().addresses(),
                         tls,
-                        new KvdConfig.Users(staleMax.orElseThrow()),
+                        users,
                         new KvdConfig.Consensus(
                                 engine.orElseThrow(),
                                 election.orElseThrow(),
@@ -173,6 +177,31 @@ final class SettingsReader {
             addProblem(Setting.CLIENT_CERTS, "demand needs --tls-dir, and TLS for clients");
         }
         return tls;
+    }
+
+    /** The result means nothing if there are problems. */
+    private KvdConfig.Users readUsers() {
+        return new KvdConfig.Users(
+                read(Setting.RIGHTS_STALE_MAX, SettingParsers::rightsStaleMax)
+                        .flatMap(limit -> limit),
+                read(Setting.METRICS_OPEN, SettingParsers::isOn).orElse(false),
+                read(Setting.AUDIT, SettingParsers::file),
+                read(Setting.RESET_ROOT, SettingParsers::file),
+                readUserLimits());
+    }
+
+    private UserLimits readUserLimits() {
+        var count = SettingParsers.upTo(USER_LIMIT_MAX);
+        return new UserLimits(
+                readLimit(Setting.USER_REQUEST_RATE, count),
+                readLimit(Setting.USER_BYTE_RATE, SettingParsers::rate),
+                readLimit(Setting.USER_CONNECTIONS_MAX, count),
+                readLimit(Setting.USER_WATCHES_MAX, count),
+                readLimit(Setting.USER_MEMORY_PERCENT, SettingParsers.upTo(100)));
+    }
+
+    private long readLimit(Setting setting, SettingParsers.Parser<Long> limit) {
+        return read(setting, SettingParsers.orOff(limit)).orElse(0L);
     }
 
     private TlsMode readTlsMode(Setting setting, Setting... directories) {

@@ -7,6 +7,7 @@ import io.quorate.adapter.grpc.client.InternalKeyReader;
 import io.quorate.adapter.grpc.client.InternalKeyWriter;
 import io.quorate.adapter.http.Console;
 import io.quorate.adapter.http.JsonText;
+import io.quorate.adapter.http.Visitor;
 import io.quorate.adapter.metrics.LoadStats;
 import io.quorate.adapter.metrics.NodeMetrics;
 import io.quorate.adapter.metrics.NodeStats;
@@ -37,8 +38,7 @@ public final class ClusterConsole implements Console {
     private final String version;
     private final String roundWord;
     private final InternalClient client;
-    private final KeyBrowser browser;
-    private final InternalKeyWriter writes;
+    private final KeyBrowser browser = new KeyBrowser();
     private final boolean allowsWrites;
     private final List<Port> plainTextPorts;
     private final NodeMetrics metrics;
@@ -56,9 +56,9 @@ public final class ClusterConsole implements Console {
         this.version = KvdVersion.current();
         this.roundWord = config.consensus().engine().roundWord();
         this.client = client;
-        this.writes = new InternalKeyWriter(client);
+
         this.allowsWrites = config.operation().consoleWrites() == KvdConfig.ConsoleWrites.ON;
-        this.browser = new KeyBrowser(new InternalKeyReader(client));
+
         this.plainTextPorts = PlainTextPorts.exposed(config);
         this.metrics = metrics;
         this.nodeStats = nodeStats;
@@ -69,12 +69,18 @@ public final class ClusterConsole implements Console {
     private record StatusResponse(Peer peer, Optional<Member> status, String why, long nanos) {}
 
     @Override
-    public CompletionStage<String> clusterState() {
-        return queryStatus(new Peer(self.name(), "", "", true), client.status())
-                .thenCompose(own -> others(own).thenApply(others -> json(own, others)));
+    public CompletionStage<String> clusterState(Optional<Visitor> visitor) {
+        InternalClient caller = clientOf(visitor);
+        return queryStatus(new Peer(self.name(), "", "", true), caller.status())
+                .thenCompose(own -> others(caller, own).thenApply(others -> json(own, others)));
     }
 
-    private CompletionStage<List<StatusResponse>> others(StatusResponse own) {
+    private InternalClient clientOf(Optional<Visitor> visitor) {
+        return visitor.map(its -> client.onBehalfOf(its.address(), its.secret())).orElse(client);
+    }
+
+    private CompletionStage<List<StatusResponse>> others(
+            InternalClient caller, StatusResponse own) {
         List<CompletableFuture<StatusResponse>> responses = new ArrayList<>();
         for (Peer peer : own.status().map(Member::peers).orElse(List.of())) {
             if (peer.id().equals(self.name())) continue;
@@ -84,9 +90,7 @@ public final class ClusterConsole implements Console {
                                 peer, Optional.empty(), "this node has not heard from it yet", 0);
                 responses.add(CompletableFuture.completedFuture(unknown));
             } else {
-                responses.add(
-                        queryStatus(peer, client.status(peer.clientAddress()))
-                                .toCompletableFuture());
+                responses.add(queryStatus(peer, caller.status(peer)).toCompletableFuture());
             }
         }
         return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
@@ -199,8 +203,9 @@ public final class ClusterConsole implements Console {
     }
 
     @Override
-    public CompletionStage<String> query(Query question) {
-        return browser.query(question);
+    public CompletionStage<String> query(Optional<Visitor> visitor, Query question) {
+        return ConsoleAuthority.withDenials(
+                browser.query(new InternalKeyReader(clientOf(visitor)), question));
     }
 
     @Override
@@ -209,7 +214,8 @@ public final class ClusterConsole implements Console {
     }
 
     @Override
-    public CompletionStage<Outcome> change(Change change) {
+    public CompletionStage<Outcome> change(Optional<Visitor> visitor, Change change) {
+        var writes = new InternalKeyWriter(clientOf(visitor));
         CompletionStage<InternalKeyWriter.Outcome> made =
                 switch (change) {
                     case Change.Put(String keyspace, byte[] key, byte[] value) ->
@@ -217,7 +223,7 @@ public final class ClusterConsole implements Console {
                     case Change.Delete(String keyspace, byte[] key) ->
                             writes.delete(keyspace, Bytes.wrap(key));
                 };
-        return made.thenApply(ClusterConsole::toOutcome);
+        return ConsoleAuthority.withDenials(made).thenApply(ClusterConsole::toOutcome);
     }
 
     private static Outcome toOutcome(InternalKeyWriter.Outcome outcome) {

@@ -34,24 +34,19 @@ final class KeyBrowser {
      */
     private static final int REQUESTS_MAX = 8;
 
-    private final InternalKeyReader keys;
     private final Semaphore permits = new Semaphore(REQUESTS_MAX);
 
-    KeyBrowser(InternalKeyReader keys) {
-        this.keys = keys;
-    }
-
     /** Returns the response as JSON. */
-    CompletionStage<String> query(Query question) {
+    CompletionStage<String> query(InternalKeyReader keys, Query question) {
         if (!permits.tryAcquire()) {
             return CompletableFuture.failedStage(
                     new IllegalStateException(
                             "too many requests to look at keys: try again in a moment"));
         }
-        return execute(question).whenComplete((_, _) -> permits.release());
+        return execute(keys, question).whenComplete((_, _) -> permits.release());
     }
 
-    private CompletionStage<String> execute(Query question) {
+    private static CompletionStage<String> execute(InternalKeyReader keys, Query question) {
         ReplicaInput.ReadLevel level =
                 switch (question.freshness()) {
                     case LINEARIZABLE -> ReplicaInput.ReadLevel.LINEARIZABLE;
@@ -62,29 +57,33 @@ final class KeyBrowser {
             case Query.Keys(String keyspace, byte[] prefix, Freshness _) ->
                     keys.keys(keyspace, Bytes.wrap(prefix), level).thenApply(KeyBrowser::json);
             case Query.History(String keyspace, byte[] key, Freshness _) ->
-                    history(keyspace, Bytes.wrap(key), level).thenApply(KeyBrowser::json);
+                    history(keys, keyspace, Bytes.wrap(key), level).thenApply(KeyBrowser::json);
         };
     }
 
-    private CompletionStage<Found> history(
-            String keyspace, Bytes key, ReplicaInput.ReadLevel level) {
+    private static CompletionStage<Found> history(
+            InternalKeyReader keys, String keyspace, Bytes key, ReplicaInput.ReadLevel level) {
         long startNanos = System.nanoTime();
         return keys.get(keyspace, key, level)
                 .thenCompose(
                         now ->
-                                new HistoryWalk(keyspace, key, now, startNanos)
+                                new HistoryWalk(keys, keyspace, key, now, startNanos)
                                         .before(new ArrayList<>(now.keys())));
     }
 
     /** Walks back from version to version, as far as the history is kept. */
-    private final class HistoryWalk {
+    private static final class HistoryWalk {
+
+        private final InternalKeyReader keys;
 
         private final String keyspace;
         private final Bytes key;
         private final Found now;
         private final long startNanos;
 
-        HistoryWalk(String keyspace, Bytes key, Found now, long startNanos) {
+        HistoryWalk(
+                InternalKeyReader keys, String keyspace, Bytes key, Found now, long startNanos) {
+            this.keys = keys;
             this.keyspace = keyspace;
             this.key = key;
             this.now = now;

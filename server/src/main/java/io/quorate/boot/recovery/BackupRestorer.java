@@ -32,6 +32,9 @@ import io.quorate.replica.snapshot.Manifest;
 import io.quorate.replica.storage.StateDirectories;
 import io.quorate.replica.storage.StateKind;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -51,6 +54,8 @@ import java.util.TreeMap;
  * another cluster, and so do the nodes of the old cluster, even if they have the same addresses.
  */
 final class BackupRestorer {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BackupRestorer.class);
 
     /** Change this text whenever {@link KeyValueMachine#beginEpoch} changes what it does. */
     private static final Bytes RESTORE_SEMANTICS = Bytes.utf8("revisions and ids begin anew");
@@ -155,6 +160,12 @@ final class BackupRestorer {
             }
             backup.requireEnd();
             bases.put(GroupId.FIRST, first.applied());
+            if (first.accounts().isEnabled()) {
+                LOG.warn(
+                        "the users and rights are those of the backup: API keys, certificates,"
+                                + " passwords and rights that were revoked since are valid again."
+                                + " Revoke them once more");
+            }
             return new RosterFile(first.directory(), first.epoch());
         }
     }

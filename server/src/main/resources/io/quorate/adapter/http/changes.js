@@ -1,5 +1,6 @@
 // Puts and deletes keys, if the node that serves the page allows it (--console-writes).
 
+import {request} from "./session.js";
 import {base64Of, byId, element, whole, write} from "./text.js";
 
 let isOn = false;
@@ -24,7 +25,7 @@ async function send(path, parameters, body) {
   let answer;
   let text;
   try {
-    answer = await fetch(`/console/${path}?${new URLSearchParams(parameters)}`, {
+    answer = await request(`/console/${path}?${new URLSearchParams(parameters)}`, {
       method: "POST",
       headers: {"Content-Type": "application/octet-stream"},
       body,

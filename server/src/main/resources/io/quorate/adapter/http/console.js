@@ -9,10 +9,10 @@ import {showGroups} from "./groups.js";
 import {showKeys} from "./keys.js";
 import {showMembers} from "./members.js";
 import {showRings} from "./rings.js";
+import {openSession, pause, request} from "./session.js";
 import {byId, element, write} from "./text.js";
 
 const MOMENTS_MAX = 120;
-const AGAIN_MILLIS = 2000;
 const moments = [];
 
 function showEvents(events) {
@@ -34,8 +34,7 @@ function showPlainText({ node, plainText }) {
     + " Others on the network can read and change it.";
 }
 
-function takeMoment(event) {
-  const now = JSON.parse(event.data);
+function takeMoment(now) {
   moments.push(now);
   if (moments.length > MOMENTS_MAX) moments.shift();
   showMembers(now, moments.at(-2));
@@ -48,17 +47,45 @@ function takeMoment(event) {
   document.body.dataset.moments = String(moments.length);
 }
 
-/** Follows the node. A browser reconnects by itself, but not after an HTTP error such as 503. */
-function follow() {
-  const stream = new EventSource("/console/events");
-  stream.addEventListener("message", takeMoment);
-  stream.addEventListener("error", () => {
+// EventSource cannot send a header, so the page reads the events itself.
+async function readMoments(body) {
+  const reader = body.pipeThrough(new TextDecoderStream()).getReader();
+  let rest = "";
+  try {
+    for (let part = await reader.read(); !part.done; part = await reader.read()) {
+      const events = (rest + part.value).split("\n\n");
+      rest = events.pop();
+      for (const event of events) takeMoment(JSON.parse(event.slice("data: ".length)));
+    }
+  } finally {
+    await reader.cancel();
+  }
+}
+
+function showOnlyKeys() {
+  document.body.classList.add("keys-only");
+  write("notice", "The state of the cluster is for users with the right observe.", "quiet");
+  byId("notice").hidden = false;
+}
+
+/** Follows the node, and connects again whenever the stream ends. */
+async function follow(user) {
+  for (;;) {
+    try {
+      const answer = await request("/console/events");
+      if (answer.status === 403) return user ? showOnlyKeys() : location.reload();
+      if (answer.ok) await readMoments(answer.body);
+    } catch (failure) {
+      console.warn(failure);
+    }
     write("state", "not connected", "pill bad");
     write("notice", "This node does not answer. The page continues as soon as it does.", "bad");
     byId("notice").hidden = false;
-    if (stream.readyState === EventSource.CLOSED) setTimeout(follow, AGAIN_MILLIS);
-  });
+    await pause();
+  }
 }
 
-follow();
+const session = await openSession();
+takeChanges(session.writes);
+follow(session.user);
 showKeys();

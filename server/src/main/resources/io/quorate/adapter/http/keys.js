@@ -1,6 +1,7 @@
 // The key browser: the keyspaces, the keys of one keyspace, and the history of one key.
 
 import {creator, editor, mayChange} from "./changes.js";
+import {request} from "./session.js";
 import {base64Of, byId, bytesOf, counted, element, shown, size, textOf, whole} from "./text.js";
 
 const PERIOD_MILLIS = 5000;
@@ -14,9 +15,9 @@ let isToSearchAgain = false;
 
 export async function ask(path, parameters) {
   const query = new URLSearchParams({level: byId("level").value, ...parameters});
-  const answer = await fetch(`/console/${path}?${query}`);
+  const answer = await request(`/console/${path}?${query}`);
   const body = await answer.text();
-  if (!answer.ok) throw new Error(body.trim());
+  if (!answer.ok) throw new Error(body.trim(), {cause: answer.status});
   return JSON.parse(body);
 }
 
@@ -97,7 +98,7 @@ export async function search() {
     isToSearchAgain = false;
   } catch (failure) {
     if (number !== lastSearch) return;
-    isToSearchAgain = true;
+    isToSearchAgain = failure.cause !== 403;
     say(failure.message, "bad");
     byId("keys").replaceChildren();
   }

@@ -21,6 +21,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -44,7 +45,14 @@ class ConsoleChangesTest {
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                         TlsPort.plain(Port.HTTP),
                         new HttpServer.Pages(
-                                NEVER, NEVER, NEVER, () -> "", new Changing(), List.of("h")),
+                                NEVER,
+                                NEVER,
+                                NEVER,
+                                () -> "",
+                                new Changing(),
+                                List.of("h"),
+                                new UsersOff(),
+                                false),
                         new HttpLimits(8, LONG, LONG));
     }
 
@@ -62,7 +70,7 @@ class ConsoleChangesTest {
         }
 
         @Override
-        public CompletionStage<Outcome> change(Change change) {
+        public CompletionStage<Outcome> change(Optional<Visitor> visitor, Change change) {
             isAsked = true;
             return CompletableFuture.completedStage(outcome);
         }
@@ -102,7 +110,14 @@ class ConsoleChangesTest {
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                         TlsPort.plain(Port.HTTP),
                         new HttpServer.Pages(
-                                NEVER, NEVER, NEVER, () -> "", new EchoingConsole(), List.of("h")),
+                                NEVER,
+                                NEVER,
+                                NEVER,
+                                () -> "",
+                                new EchoingConsole(),
+                                List.of("h"),
+                                new UsersOff(),
+                                false),
                         new HttpLimits(8, LONG, LONG));
         assertEquals(
                 "{\"outcome\":\"not done\",\"why\":\"" + asked + "\"}",

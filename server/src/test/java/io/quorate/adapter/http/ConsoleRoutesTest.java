@@ -20,6 +20,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
@@ -45,13 +46,13 @@ class ConsoleRoutesTest {
     private final class Asked implements Console {
 
         @Override
-        public CompletionStage<String> clusterState() {
-            return console.clusterState();
+        public CompletionStage<String> clusterState(Optional<Visitor> visitor) {
+            return console.clusterState(visitor);
         }
 
         @Override
-        public CompletionStage<String> query(Query question) {
-            return console.query(question);
+        public CompletionStage<String> query(Optional<Visitor> visitor, Query question) {
+            return console.query(visitor, question);
         }
 
         @Override
@@ -60,8 +61,8 @@ class ConsoleRoutesTest {
         }
 
         @Override
-        public CompletionStage<Outcome> change(Change change) {
-            return console.change(change);
+        public CompletionStage<Outcome> change(Optional<Visitor> visitor, Change change) {
+            return console.change(visitor, change);
         }
     }
 
@@ -69,7 +70,15 @@ class ConsoleRoutesTest {
         return HttpServer.open(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 TlsPort.plain(Port.HTTP),
-                new HttpServer.Pages(NEVER, NEVER, NEVER, () -> "", console, List.of("h")),
+                new HttpServer.Pages(
+                        NEVER,
+                        NEVER,
+                        NEVER,
+                        () -> "",
+                        console,
+                        List.of("h"),
+                        new UsersOff(),
+                        false),
                 new HttpLimits(64, LONG, LONG));
     }
 
@@ -85,7 +94,7 @@ class ConsoleRoutesTest {
     @ParameterizedTest
     @CsvSource({
         "/console, 200, <title>Quorate</title>",
-        "/console/console.js, 200, EventSource",
+        "/console/console.js, 200, /console/events",
         "/console/charts.js, 200, export function draw",
         "/console/keys.js, 200, export function showKeys",
         "/console/members.js, 200, export function showMembers",
@@ -185,7 +194,7 @@ class ConsoleRoutesTest {
         }
 
         @Override
-        public CompletionStage<String> query(Query question) {
+        public CompletionStage<String> query(Optional<Visitor> visitor, Query question) {
             return CompletableFuture.<String>failedFuture(why).thenApply(json -> json);
         }
     }
@@ -247,7 +256,7 @@ class ConsoleRoutesTest {
         console =
                 new EchoingConsole() {
                     @Override
-                    public CompletionStage<String> clusterState() {
+                    public CompletionStage<String> clusterState(Optional<Visitor> visitor) {
                         isAsked.countDown();
                         return CompletableFuture.completedStage("x".repeat(LARGE));
                     }

@@ -1,6 +1,7 @@
 package io.quorate.adapter.http;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -8,12 +9,12 @@ import java.util.concurrent.CompletionStage;
 class EchoingConsole implements Console {
 
     @Override
-    public CompletionStage<String> clusterState() {
+    public CompletionStage<String> clusterState(Optional<Visitor> visitor) {
         return CompletableFuture.completedStage("{\"now\":1}");
     }
 
     @Override
-    public CompletionStage<String> query(Query question) {
+    public CompletionStage<String> query(Optional<Visitor> visitor, Query question) {
         return CompletableFuture.completedStage(
                 switch (question) {
                     case Query.Keyspaces(var level) -> "keyspaces " + level;
@@ -30,7 +31,7 @@ class EchoingConsole implements Console {
     }
 
     @Override
-    public CompletionStage<Outcome> change(Change change) {
+    public CompletionStage<Outcome> change(Optional<Visitor> visitor, Change change) {
         return CompletableFuture.completedStage(
                 switch (change) {
                     case Change.Put(String keyspace, byte[] key, byte[] value) ->

@@ -279,7 +279,14 @@ class HttpServerTest {
 
     private HttpServer.Pages pages() {
         return new HttpServer.Pages(
-                live, ready, ready, metrics, new EchoingConsole(), List.of("h"));
+                live,
+                ready,
+                ready,
+                metrics,
+                new EchoingConsole(),
+                List.of("h"),
+                new UsersOff(),
+                false);
     }
 
     private HttpServer open() throws HttpBindException {

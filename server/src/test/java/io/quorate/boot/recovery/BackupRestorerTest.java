@@ -11,11 +11,13 @@ import io.quorate.adapter.rocks.RocksLimits;
 import io.quorate.adapter.rocks.RocksStores;
 import io.quorate.adapter.rocks.StoreListener;
 import io.quorate.boot.NodeFlags;
+import io.quorate.boot.RecordedLog;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.exit.StartupException;
 import io.quorate.boot.storage.NodeStorage;
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.access.AccountChange;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Digest;
@@ -139,6 +141,25 @@ class BackupRestorerTest {
 
     private static Version get(KeyValueMachine state, String key) {
         return state.get(Keyspaces.DEFAULT, Bytes.utf8(key)).orElseThrow();
+    }
+
+    @Test
+    void onlyABackupWithUsersWarnsOfWhatWasRevokedSince() throws Exception {
+        try (var log = new RecordedLog(BackupRestorer.class);
+                StateDirectories shelf = shelf("users")) {
+            ClusterIdResolver.resolve(restoring("without"));
+            assertEquals(List.of(), log.warnings());
+
+            Bytes enable =
+                    CommandCodec.encode(new Command.ChangeAccounts(new AccountChange.Enable("")));
+            assertTrue(
+                    new KeyValueMachine(shelf.live())
+                            .apply(List.of(Entry.command(5, 1, enable)))
+                            .isPresent());
+            Files.write(file, BackupFiles.backup(shelf, shelf.takeSnapshot().orElseThrow()));
+            ClusterIdResolver.resolve(restoring("with"));
+            assertTrue(log.warnings().getFirst().contains("revoked since are valid again"));
+        }
     }
 
     /** Whichever of them leads first, all have the same state and the same log. */

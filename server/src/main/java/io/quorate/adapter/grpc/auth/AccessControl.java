@@ -6,8 +6,11 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.StatusRuntimeException;
+import io.quorate.adapter.grpc.audit.AuditLog;
 import io.quorate.adapter.grpc.call.AccessErrors;
 import io.quorate.adapter.grpc.call.CallListener;
+import io.quorate.adapter.grpc.client.BrowserHeader;
+import io.quorate.adapter.grpc.limit.UserLimiter;
 import io.quorate.adapter.grpc.transport.RemoteEnd;
 import io.quorate.core.NodeId;
 import io.quorate.core.access.Access;
@@ -51,6 +54,10 @@ public final class AccessControl {
     private final Authenticator authenticator;
     private final Set<GuardedCall<?, ?>> streams = new LinkedHashSet<>();
     private Optional<EngineView> cluster = Optional.empty();
+    private final BrowserHeader browserHeader = new BrowserHeader();
+    private Optional<AuditLog> audit = Optional.empty();
+    private Optional<UserLimiter> limiter = Optional.empty();
+    private volatile boolean areUsersOn;
     private long judgedVersion;
     private long ticks;
 
@@ -77,6 +84,7 @@ public final class AccessControl {
     /** Knows a consensus group from now on. */
     public void add(GroupId group, KeyValueMachine state) {
         rights.add(group, state);
+        areUsersOn = rights.first().isEnabled();
     }
 
     /** Takes the members and the leader from the engine of group 1. */
@@ -119,6 +127,7 @@ public final class AccessControl {
     /** A stream may still be open when users are turned on. */
     private boolean needsGuard(MethodDescriptor<?, ?> method, AccessPolicy policy, GroupId group) {
         return rights.newest(group).isEnabled()
+                || audit.isPresent()
                 || method.getType() != MethodDescriptor.MethodType.UNARY
                 || policy == AccessPolicy.ACCESS_OPEN
                 || policy == AccessPolicy.ACCESS_FIRST_USER
@@ -139,22 +148,33 @@ public final class AccessControl {
                 forwarded
                         .map(CallerHeader::address)
                         .filter(its -> !its.isEmpty())
-                        .orElseGet(() -> ipAddress(remote));
+                        .or(() -> browserHeader.address(headers))
+                        .orElseGet(remote::ipAddress);
         var judge = new CallJudge(this, port, policy, group, remote, address);
+        ServerCallHandler<Q, A> judged =
+                (audited, _) -> judge(port, policy, judge, forwarded, audited, headers, next);
+        if (audit.isEmpty()) return judged.startCall(call, headers);
+        var auditor = new CallAuditor(this, judge, port, remote);
+        return auditor.start(policy, call, headers, judged);
+    }
+
+    private <Q, A> ServerCall.Listener<Q> judge(
+            Port port,
+            AccessPolicy policy,
+            CallJudge judge,
+            Optional<CallerHeader> forwarded,
+            ServerCall<Q, A> call,
+            Metadata headers,
+            ServerCallHandler<Q, A> next) {
         var guarded = new GuardedCall<>(this, judge, call);
         Consumer<Credential> begin = credential -> guarded.begin(credential, headers, next);
         if (forwarded.isPresent()) begin.accept(new Credential.Forwarded(forwarded.get().caller()));
         else if (port == Port.PEERS || policy == AccessPolicy.ACCESS_OPEN || !judge.areUsersOn())
             begin.accept(new Credential.None());
-        else authenticator.read(headers, remote, address, guarded::refuse, begin);
+        else
+            authenticator.read(
+                    headers, RemoteEnd.of(call), judge.permit().address(), guarded::refuse, begin);
         return guarded;
-    }
-
-    /** Without the zone of an IPv6 address. */
-    private static String ipAddress(RemoteEnd remote) {
-        String address = remote.address().getAddress().getHostAddress();
-        int zone = address.indexOf('%');
-        return zone < 0 ? address : address.substring(0, zone);
     }
 
     /**
@@ -188,11 +208,40 @@ public final class AccessControl {
         boolean isChanged =
                 rights.first().version() != judgedVersion || sync.isTooStale() != wasTooStale;
         judgedVersion = rights.first().version();
+        areUsersOn = rights.first().isEnabled();
+        if (isChanged) limiter.ifPresent(its -> its.retain(rights.first().users()::containsKey));
         boolean isExpiryDue = ++ticks % 10 == 0 && rights.first().isEnabled();
         if (!isChanged && !isExpiryDue) return;
         for (GuardedCall<?, ?> stream : List.copyOf(streams)) {
             if (isChanged || stream.hasExpired()) stream.judgeAgain();
         }
+    }
+
+    /** Whether users were on at the last tick. Any thread may call this. */
+    public boolean areUsersOn() {
+        return areUsersOn;
+    }
+
+    /** Writes all calls to an audit log. To be called before the first call. */
+    public void setAudit(AuditLog log) {
+        audit = Optional.of(log);
+    }
+
+    public Optional<AuditLog> audit() {
+        return audit;
+    }
+
+    /** Keeps users within limits. To be called before the first call. */
+    public void setLimiter(UserLimiter ofUsers) {
+        limiter = Optional.of(ofUsers);
+    }
+
+    Optional<UserLimiter> limiter() {
+        return limiter;
+    }
+
+    public BrowserHeader browserHeader() {
+        return browserHeader;
     }
 
     public KnownRights rights() {

@@ -53,6 +53,9 @@ final class CallJudge {
     /** Whether a request was let in. From then on the caller stays who it is. */
     private boolean isBound;
 
+    /** Whether the credential has proved the permit's caller. */
+    private boolean isIdentified;
+
     CallJudge(
             AccessControl node,
             AccessControl.Port port,
@@ -93,6 +96,36 @@ final class CallJudge {
                 && policy != AccessPolicy.ACCESS_OPEN
                 && permit.caller().filter(Caller::isAnonymous).isPresent())
             node.calls().anonymousRequest();
+    }
+
+    /** Who calls, as far as that is known. A user that was deleted has only its number. */
+    Optional<String> userName() {
+        if (isIdentified) {
+            return permit.caller()
+                    .map(Caller::user)
+                    .map(
+                            number ->
+                                    Optional.ofNullable(
+                                                    node.rights().newest(group).users().get(number))
+                                            .map(User::name)
+                                            .orElse("#" + number));
+        }
+        boolean isByCertificate =
+                policy == AccessPolicy.ACCESS_FIRST_USER
+                        || (policy != AccessPolicy.ACCESS_OPEN && !areUsersOn());
+        return remote.user().filter(_ -> isByCertificate);
+    }
+
+    /** The caller, if the limits for each user hold for it. */
+    Optional<Caller> limitedCaller() {
+        if (port != AccessControl.Port.CLIENTS || !isIdentified) return Optional.empty();
+        return permit.caller()
+                .filter(
+                        caller ->
+                                node.rights()
+                                                .newest(group)
+                                                .judge(caller, user -> user.has(Right.ROOT))
+                                        != Access.ALLOWED);
     }
 
     boolean areUsersOn() {
@@ -190,6 +223,7 @@ final class CallJudge {
         if (caller.isEmpty() || (isBound && !caller.equals(permit.caller())))
             return Optional.of(refused(Access.UNAUTHENTICATED));
         permit.setCaller(caller);
+        isIdentified = true;
         return Optional.empty();
     }
 

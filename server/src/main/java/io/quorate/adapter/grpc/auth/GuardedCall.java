@@ -9,6 +9,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorate.adapter.grpc.call.AccessErrors;
+import io.quorate.adapter.grpc.limit.CallUsage;
 import io.quorate.v1.WatchRequest;
 
 import java.util.ArrayDeque;
@@ -32,6 +33,9 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
 
     /** The request of a stream of responses, which has to stay allowed. */
     private Optional<Object> standingRequest = Optional.empty();
+
+    /** Empty unless limits hold for the caller. */
+    private volatile Optional<CallUsage> usage = Optional.empty();
 
     private boolean isWaiting;
     private boolean isDraining;
@@ -70,12 +74,25 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
                     admit(
                             Optional.of(request),
                             () -> {
+                                if (!isWithinLimits(request)) return;
                                 judge.admitted();
                                 if (type() == MethodDescriptor.MethodType.SERVER_STREAMING)
                                     standingRequest = Optional.of(request);
                                 toService(its -> its.onMessage(request));
                             });
                 });
+    }
+
+    /** Counts a request toward its user's limits, or else refuses it. */
+    private boolean isWithinLimits(Q request) {
+        if (node.limiter().isEmpty()) return true;
+        if (usage.isEmpty())
+            usage =
+                    judge.limitedCaller()
+                            .map(caller -> node.limiter().orElseThrow().open(caller.user(), call));
+        Optional<StatusRuntimeException> excess = usage.flatMap(its -> its.admit(request));
+        excess.ifPresent(this::refuse);
+        return excess.isEmpty();
     }
 
     @Override
@@ -91,6 +108,7 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
 
     @Override
     public void onReady() {
+        usage.ifPresent(CallUsage::drained);
         missedReady = service.isEmpty();
         toService(ServerCall.Listener::onReady);
     }
@@ -110,6 +128,7 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
         isOver = true;
         held.clear();
         node.closed(this);
+        usage.ifPresent(CallUsage::ended);
     }
 
     private void toService(Consumer<ServerCall.Listener<Q>> event) {
@@ -222,7 +241,9 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
 
         @Override
         public synchronized void sendMessage(A response) {
-            if (!isRefused) super.sendMessage(response);
+            if (isRefused) return;
+            if (usage.isPresent()) usage.get().sent(response);
+            super.sendMessage(response);
         }
 
         @Override

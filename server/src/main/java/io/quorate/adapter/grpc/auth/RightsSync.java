@@ -35,7 +35,7 @@ public final class RightsSync {
     private List<Listener> waiting = new ArrayList<>();
     private boolean isReading;
     private long leaderSeenNanos;
-    private boolean isTooStale;
+    private volatile boolean isTooStale;
 
     /**
      * @param staleMax how long the node judges without a leader; empty for no limit

@@ -45,7 +45,7 @@ public final class Secrets {
     }
 
     /** Slow on purpose. */
-    static String hashPassword(String password) {
+    public static String hashPassword(String password) {
         return hashPassword(password, ROUNDS);
     }
 
@@ -55,7 +55,7 @@ public final class Secrets {
     }
 
     /** Slow on purpose. */
-    static boolean matches(String password, String hash) {
+    public static boolean matches(String password, String hash) {
         String[] parts = hash.split("\\$", -1);
         if (!parts[0].equals(METHOD)) return false;
         Base64.Decoder base64 = Base64.getUrlDecoder();

@@ -10,8 +10,30 @@ public final class CallFailedException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
-    CallFailedException(Throwable cause) {
+    /** The failures that the console tells apart. */
+    public enum Kind {
+        UNAUTHENTICATED,
+        DENIED,
+        OVERLOADED,
+        OTHER
+    }
+
+    public CallFailedException(Throwable cause) {
         super(describe(Status.fromThrowable(cause)), cause);
+    }
+
+    public Kind kind() {
+        return switch (Status.fromThrowable(getCause()).getCode()) {
+            case UNAUTHENTICATED -> Kind.UNAUTHENTICATED;
+            case PERMISSION_DENIED -> Kind.DENIED;
+            case RESOURCE_EXHAUSTED -> Kind.OVERLOADED;
+            default -> Kind.OTHER;
+        };
+    }
+
+    /** Whether a credential or a right was missing. Then nothing was done. */
+    public boolean isOfAccess() {
+        return kind() == Kind.UNAUTHENTICATED || kind() == Kind.DENIED;
     }
 
     private static String describe(Status status) {

@@ -1,27 +1,30 @@
 package io.quorate.adapter.grpc.client;
 
 import io.grpc.Channel;
-import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 import io.netty.channel.EventLoopGroup;
-import io.quorate.adapter.grpc.transport.Sockets;
+import io.quorate.adapter.grpc.transport.RemoteEnd;
 import io.quorate.adapter.tls.TlsDialler;
 import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.v1.AuthGrpc;
 import io.quorate.v1.ClusterGrpc;
+import io.quorate.v1.SignInRequest;
+import io.quorate.v1.SignInResponse;
 import io.quorate.v1.StatusRequest;
 import io.quorate.v1.StatusResponse;
 import io.quorate.wire.Address;
-import io.quorate.wire.ClusterHeader;
+import io.quorate.wire.AuthorizationHeader;
 import io.quorate.wire.GroupHeader;
+import io.quorate.wire.MemberHeader;
 
-import java.util.HashMap;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -35,22 +38,19 @@ import java.util.function.Supplier;
  */
 public final class InternalClient implements AutoCloseable {
 
-    /** More than the addresses of a cluster's members. */
-    private static final int CHANNELS_MAX = 32;
-
     /** Less than the time between two polls, so that a member that hangs delays nothing. */
     private static final long STATUS_MILLIS_MAX = 800;
 
-    /** More than a page of a range or a value, which have about 1 MiB each. */
-    private static final int MESSAGE_BYTES_MAX = 8 << 20;
+    /** Many passwords may wait for their slow hash. */
+    private static final long SIGN_IN_SECONDS_MAX = 9;
 
-    private final EventLoopGroup loop;
-    private final TlsDialler tls;
+    private final MemberChannels channels;
+    private final BrowserHeader browserHeader;
     private final Supplier<String> self;
     private final Function<String, Optional<KeyspaceLocation>> locationOf;
-    private final ClientInterceptor clusterIdHeader;
-    private final Map<String, ManagedChannel> channels = new HashMap<>();
-    private boolean isClosed;
+
+    /** The headers that say for whom it calls; empty while users are off. */
+    private final Optional<Metadata> visitor;
 
     /**
      * @param loop an event loop of its own, so that it takes no time from the replica
@@ -62,15 +62,48 @@ public final class InternalClient implements AutoCloseable {
             EventLoopGroup loop,
             TlsDialler tls,
             long clusterId,
+            BrowserHeader browserHeader,
             Supplier<String> self,
             Function<String, Optional<KeyspaceLocation>> locationOf) {
-        this.loop = loop;
-        this.tls = tls;
+        this.channels = new MemberChannels(loop, tls, clusterId);
+        this.browserHeader = browserHeader;
         this.self = self;
         this.locationOf = locationOf;
+        this.visitor = Optional.empty();
+    }
+
+    private InternalClient(InternalClient node, Metadata visitor) {
+        this.channels = node.channels;
+        this.browserHeader = node.browserHeader;
+        this.self = node.self;
+        this.locationOf = node.locationOf;
+        this.visitor = Optional.of(visitor);
+    }
+
+    /**
+     * A client on the same connections that calls for a browser. A secret counts before the node's
+     * certificate. All calls go to this node, which forwards those for other members, so the secret
+     * never leaves this machine.
+     *
+     * @param secret a token or an API key; empty only to sign in
+     */
+    public InternalClient onBehalfOf(InetAddress browser, Optional<String> secret) {
         var headers = new Metadata();
-        headers.put(ClusterHeader.KEY, ClusterHeader.text(clusterId));
-        this.clusterIdHeader = MetadataUtils.newAttachHeadersInterceptor(headers);
+        browserHeader.addTo(
+                headers, RemoteEnd.plain(new InetSocketAddress(browser, 0)).ipAddress());
+        headers.put(AuthorizationHeader.KEY, AuthorizationHeader.text(secret.orElse("")));
+        return new InternalClient(this, headers);
+    }
+
+    /** A token for a password. */
+    public CompletionStage<String> signIn(String user, String password) {
+        var observer = new UnaryResponseObserver<>(SignInResponse::getToken);
+        AuthGrpc.newStub(channel())
+                .withDeadlineAfter(SIGN_IN_SECONDS_MAX, TimeUnit.SECONDS)
+                .signIn(
+                        SignInRequest.newBuilder().setUser(user).setPassword(password).build(),
+                        observer);
+        return observer.stage();
     }
 
     /** A member's description of its own state. */
@@ -100,19 +133,26 @@ public final class InternalClient implements AutoCloseable {
 
     /** The status of this node. */
     public CompletionStage<Member> status() {
-        return status(self.get());
+        return status(channel());
     }
 
-    /** The status of the member at an address. */
-    public CompletionStage<Member> status(String address) {
+    /** The status of another member. */
+    public CompletionStage<Member> status(Peer member) {
+        if (visitor.isPresent()) {
+            var headers = new Metadata();
+            headers.put(MemberHeader.KEY, member.id());
+            return status(withHeaders(channel(), headers));
+        }
+        String address = member.clientAddress();
         if (!Address.isFit(address)) {
             var nobody = new IllegalArgumentException("nobody can dial " + address);
             return CompletableFuture.failedStage(new CallFailedException(nobody));
         }
+        return status(channel(address));
+    }
+
+    private static CompletionStage<Member> status(Channel member) {
         var observer = new UnaryResponseObserver<>(InternalClient::member);
-        ManagedChannel member = channel(address);
-        // By itself gRPC waits up to two minutes before it tries a member again that was down.
-        member.resetConnectBackoff();
         ClusterGrpc.newStub(member)
                 .withDeadlineAfter(STATUS_MILLIS_MAX, TimeUnit.MILLISECONDS)
                 .status(StatusRequest.getDefaultInstance(), observer);
@@ -164,37 +204,31 @@ public final class InternalClient implements AutoCloseable {
         locationOf
                 .apply(keyspace)
                 .ifPresent(home -> GroupHeader.addTo(headers, home.group().value()));
+        return withHeaders(member, headers);
+    }
+
+    private static Channel withHeaders(Channel channel, Metadata headers) {
         return ClientInterceptors.intercept(
-                member, MetadataUtils.newAttachHeadersInterceptor(headers));
+                channel, MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
     /** The channel to this node. */
-    ManagedChannel channel() {
+    Channel channel() {
         return channel(self.get());
     }
 
-    /** The channel to the member at an address. */
-    synchronized ManagedChannel channel(String address) {
-        if (isClosed) throw new IllegalStateException("the node is stopping");
-        if (channels.size() >= CHANNELS_MAX && !channels.containsKey(address)) closeAll();
-        return channels.computeIfAbsent(address, this::open);
-    }
-
-    private ManagedChannel open(String address) {
-        return Sockets.channelTo(loop, Address.parse(address), tls, Optional.empty())
-                .intercept(clusterIdHeader)
-                .maxInboundMessageSize(MESSAGE_BYTES_MAX)
-                .build();
-    }
-
-    private void closeAll() {
-        channels.values().forEach(ManagedChannel::shutdownNow);
-        channels.clear();
+    /**
+     * The channel to the member at an address. A visitor's writes reach the leader by this node.
+     */
+    Channel channel(String address) {
+        ManagedChannel channel = channels.to(visitor.isPresent() ? self.get() : address);
+        // By itself gRPC waits up to two minutes before it tries a member again that was down.
+        channel.resetConnectBackoff();
+        return visitor.map(headers -> withHeaders(channel, headers)).orElse(channel);
     }
 
     @Override
-    public synchronized void close() {
-        isClosed = true;
-        closeAll();
+    public void close() {
+        channels.close();
     }
 }

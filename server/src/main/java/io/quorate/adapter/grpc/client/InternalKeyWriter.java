@@ -58,7 +58,10 @@ public final class InternalKeyWriter {
         record Unknown(String why) implements Outcome {}
     }
 
-    /** Stores a value under a key, replacing all its values. The stage never fails. */
+    /**
+     * Stores a value under a key, replacing all its values. The stage fails only if a credential or
+     * a right is missing.
+     */
     public CompletionStage<Outcome> put(String keyspace, Bytes key, Bytes value) {
         if (!client.isQuorum(keyspace)) return put(context(keyspace), key, value);
         var read =
@@ -73,7 +76,13 @@ public final class InternalKeyWriter {
                         read);
         return read.stage()
                 .thenCompose(context -> put(context, key, value))
-                .exceptionally(unread -> new Outcome.NotDone(unread.getCause().getMessage()));
+                .exceptionallyCompose(
+                        unread ->
+                                isOfAccess(unread.getCause())
+                                        ? CompletableFuture.failedStage(unread)
+                                        : CompletableFuture.completedStage(
+                                                new Outcome.NotDone(
+                                                        unread.getCause().getMessage())));
     }
 
     /** Without the context of a read, a put would add a sibling. */
@@ -102,7 +111,7 @@ public final class InternalKeyWriter {
         return new Outcome.Done(response.getHeader().getRevision());
     }
 
-    /** Removes a key. The stage never fails. */
+    /** Removes a key. The stage fails only if a credential or a right is missing. */
     public CompletionStage<Outcome> delete(String keyspace, Bytes key) {
         var request =
                 DeleteRequest.newBuilder()
@@ -149,6 +158,7 @@ public final class InternalKeyWriter {
     private CompletionStage<Outcome> refused(
             Function<Channel, CompletionStage<Outcome>> call, Throwable failure, int attempts) {
         Throwable thrown = failure instanceof CompletionException ? failure.getCause() : failure;
+        if (isOfAccess(thrown)) return CompletableFuture.failedStage(thrown);
         Optional<ErrorDetail> detail = detail(thrown.getCause());
         String leader = detail.map(said -> said.getLeader().getClientAddress()).orElse("");
         boolean isNotDone =
@@ -159,6 +169,10 @@ public final class InternalKeyWriter {
         String why = thrown.getMessage();
         return CompletableFuture.completedStage(
                 isNotDone ? new Outcome.NotDone(why) : new Outcome.Unknown(why));
+    }
+
+    private static boolean isOfAccess(Throwable thrown) {
+        return thrown instanceof CallFailedException failed && failed.isOfAccess();
     }
 
     private static Optional<ErrorDetail> detail(Throwable thrown) {

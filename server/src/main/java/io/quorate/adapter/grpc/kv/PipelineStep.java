@@ -2,6 +2,7 @@ package io.quorate.adapter.grpc.kv;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.quorate.adapter.grpc.call.CallListener;
 import io.quorate.replica.api.Failure;
 import io.quorate.v1.PipelineResult;
 
@@ -89,6 +90,9 @@ abstract sealed class PipelineStep
 
     /** The operation fails, and the stream goes on. */
     final void refused(StatusRuntimeException why) {
+        if (why.getStatus().getCode() == Status.Code.PERMISSION_DENIED) {
+            stream.pipelines().calls().refused(CallListener.Refusal.DENIED);
+        }
         done(PipelineResult.newBuilder().setFailure(PipelineFailures.of(why)).build());
     }
 

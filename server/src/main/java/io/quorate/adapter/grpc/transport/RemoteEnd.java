@@ -30,6 +30,13 @@ public record RemoteEnd(
 
     static final Attributes.Key<RemoteEnd> KEY = Attributes.Key.create("quorate-remote-end");
 
+    /** The IP address, without the zone of an IPv6 one. */
+    public String ipAddress() {
+        String text = address.getAddress().getHostAddress();
+        int zone = text.indexOf('%');
+        return zone < 0 ? text : text.substring(0, zone);
+    }
+
     /** Cheap enough for each call. */
     public static RemoteEnd of(ServerCall<?, ?> call) {
         RemoteEnd known = call.getAttributes().get(KEY);

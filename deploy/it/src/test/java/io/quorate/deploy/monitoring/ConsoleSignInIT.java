@@ -1,0 +1,180 @@
+package io.quorate.deploy.monitoring;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.protobuf.ByteString;
+
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.StatusException;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
+import io.quorate.deploy.harness.Distribution;
+import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.LocalCluster;
+import io.quorate.deploy.harness.RequiredTools;
+import io.quorate.v1.AddUserRequest;
+import io.quorate.v1.ApiKeyRequest;
+import io.quorate.v1.AuthGrpc;
+import io.quorate.v1.EnableAuthRequest;
+import io.quorate.v1.Right;
+import io.quorate.v1.RoleGrant;
+import io.quorate.v1.RoleGrantRequest;
+import io.quorate.v1.RoleRequest;
+import io.quorate.v1.RolesGrpc;
+import io.quorate.v1.SignInRequest;
+import io.quorate.v1.UserRequest;
+import io.quorate.v1.UsersGrpc;
+import io.quorate.wire.AuthorizationHeader;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import java.nio.file.Path;
+
+/** People sign in to the console of a real node, and see what their rights allow. */
+class ConsoleSignInIT {
+
+    private static final String MARKUP = "<img src=x onerror=document.title='owned'>";
+    private static final String PASSWORD = "p&ss=w+rd %\u00e4";
+    private static final String FORM_IS_SHOWN =
+            "document.getElementById('sign-in').checkVisibility()";
+
+    @Test
+    @Timeout(600)
+    void thePageShowsWhatItsUserMaySee() throws Exception {
+        Path program = RequiredTools.find("chromium", "chromium");
+        Path directory = Distribution.freshDirectory("console-sign-in-browser");
+        try (var cluster =
+                LocalCluster.startedWithStableLeader(
+                        "console-sign-in", 3, "--console-writes", "on", "--metrics-open", "on")) {
+            cluster.awaitNewestVersion();
+            cluster.kvctl(0, "put", "app/" + MARKUP, "v");
+            cluster.kvctl(0, "put", "other", "v");
+            KvdProcess leader = cluster.awaitLeader();
+            KvdProcess follower =
+                    cluster.nodes().stream()
+                            .filter(node -> !node.equals(leader))
+                            .findFirst()
+                            .orElseThrow();
+            String page = "http://" + follower.httpAddress() + "/console";
+            ManagedChannel channel =
+                    NettyChannelBuilder.forTarget(leader.clientAddress()).usePlaintext().build();
+            try (var browser = new Chromium(program, directory, page)) {
+                browser.await(text("n-up") + ".startsWith('3')");
+                AuthGrpc.newBlockingV2Stub(channel)
+                        .enable(EnableAuthRequest.newBuilder().setRootPassword(PASSWORD).build());
+                assertAsksAgain(browser);
+                browser.screenshot(directory.resolve("sign-in.png"));
+
+                signsInWithAPassword(browser, page);
+                browser.screenshot(directory.resolve("root.png"));
+                browser.evaluate("document.getElementById('sign-out').click()");
+                assertAsksAgain(browser);
+
+                Channel root = asRoot(channel);
+                signsInWithAnApiKey(browser, addApp(root));
+                browser.screenshot(directory.resolve("app.png"));
+                UsersGrpc.newBlockingV2Stub(root)
+                        .delete(UserRequest.newBuilder().setName("app").build());
+                assertAsksAgain(browser);
+            } finally {
+                channel.shutdownNow();
+            }
+        }
+    }
+
+    private static void assertAsksAgain(Chromium browser) {
+        browser.await(FORM_IS_SHOWN);
+        assertEquals("0", browser.evaluate("sessionStorage.length"));
+        assertEquals(
+                "0", browser.evaluate("document.querySelectorAll('#keys li, #members tr').length"));
+    }
+
+    private static void signsInWithAPassword(Chromium browser, String page) {
+        submit(browser, MARKUP, "wrong", "");
+        browser.await(text("sign-in-failure") + ".startsWith('wrong user name or password')");
+        submit(browser, "root", PASSWORD, "");
+        browser.await(text("n-up") + ".startsWith('3')");
+        assertEquals("root", browser.evaluate(text("account-name")));
+        assertEquals("qt_", browser.evaluate("Object.values(sessionStorage)[0].slice(0, 3)"));
+        assertEquals("0", browser.evaluate("document.cookie.length + localStorage.length"));
+
+        browser.go(page);
+        browser.await(
+                text("n-up") + ".startsWith('3') && " + text("found") + ".startsWith('2 keys')");
+        assertEquals("false", browser.evaluate(FORM_IS_SHOWN));
+    }
+
+    private static void signsInWithAnApiKey(Chromium browser, String key) {
+        submit(browser, "", "", "qk_unknown");
+        browser.await(text("sign-in-failure") + ".includes('not valid')");
+        submit(browser, "", "", key);
+        browser.await(
+                text("notice")
+                        + ".includes('observe') && "
+                        + text("found")
+                        + ".startsWith('permission denied')");
+        assertEquals(
+                "false", browser.evaluate("document.getElementById('members').checkVisibility()"));
+
+        browser.evaluate("document.getElementById('prefix').value = 'app/'");
+        browser.evaluate("document.getElementById('search').requestSubmit()");
+        browser.await(text("found") + ".startsWith('1 key')");
+        assertEquals("app/" + MARKUP, browser.evaluate(text("keys")));
+        assertEquals("0", browser.evaluate("document.images.length"));
+
+        create(browser, "forbidden");
+        browser.await(text("outcome") + ".startsWith('Not done: permission denied')");
+        create(browser, "app/allowed");
+        browser.await(text("outcome") + ".startsWith('Done at revision')");
+    }
+
+    private static void submit(Chromium browser, String user, String password, String key) {
+        browser.evaluate("document.getElementById('user').value = `" + user + "`");
+        browser.evaluate("document.getElementById('password').value = `" + password + "`");
+        browser.evaluate("document.getElementById('api-key').value = `" + key + "`");
+        browser.evaluate("document.getElementById('sign-in').requestSubmit()");
+    }
+
+    private static void create(Chromium browser, String key) {
+        browser.evaluate("document.getElementById('new').click()");
+        browser.evaluate("document.getElementById('new-key').value = '" + key + "'");
+        browser.evaluate("document.getElementById('new-form').requestSubmit()");
+    }
+
+    private static String text(String id) {
+        return "document.getElementById('" + id + "').textContent";
+    }
+
+    private static Channel asRoot(Channel member) throws StatusException {
+        var request = SignInRequest.newBuilder().setUser("root").setPassword(PASSWORD).build();
+        String token = AuthGrpc.newBlockingV2Stub(member).signIn(request).getToken();
+        var headers = new Metadata();
+        headers.put(AuthorizationHeader.KEY, AuthorizationHeader.text(token));
+        return ClientInterceptors.intercept(
+                member, MetadataUtils.newAttachHeadersInterceptor(headers));
+    }
+
+    /** Returns the API key of a user that may read and write under app/. */
+    private static String addApp(Channel root) throws StatusException {
+        var keys =
+                RoleGrant.newBuilder()
+                        .setStart(ByteString.copyFromUtf8("app/"))
+                        .setEnd(ByteString.copyFromUtf8("app0"));
+        var roles = RolesGrpc.newBlockingV2Stub(root);
+        roles.add(RoleRequest.newBuilder().setName("app").build());
+        roles.grant(
+                RoleGrantRequest.newBuilder()
+                        .setName("app")
+                        .addGrants(keys.setRight(Right.RIGHT_READ))
+                        .addGrants(keys.setRight(Right.RIGHT_WRITE))
+                        .build());
+        var users = UsersGrpc.newBlockingV2Stub(root);
+        users.add(AddUserRequest.newBuilder().setName("app").addRoles("app").build());
+        return users.createKey(ApiKeyRequest.newBuilder().setName("app").setKeyName("k").build())
+                .getApiKey();
+    }
+}

@@ -1,0 +1,91 @@
+package io.quorate.adapter.grpc.auth;
+
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.StatusRuntimeException;
+import io.grpc.health.v1.HealthGrpc;
+import io.quorate.adapter.grpc.audit.AuditLine;
+import io.quorate.adapter.grpc.audit.AuditLog;
+import io.quorate.adapter.grpc.audit.AuditedCall;
+import io.quorate.adapter.grpc.call.AccessErrors;
+import io.quorate.adapter.grpc.call.CallListener;
+import io.quorate.adapter.grpc.transport.RemoteEnd;
+import io.quorate.core.access.User;
+import io.quorate.v1.AccessPolicy;
+import io.quorate.v1.SignInRequest;
+
+import java.util.Optional;
+
+/** Puts one call into the audit log, and says there who makes it. On the loop. */
+final class CallAuditor implements AuditedCall.Origin {
+
+    private final AccessControl node;
+    private final CallJudge judge;
+    private final AccessControl.Port port;
+    private final RemoteEnd remote;
+    private Optional<String> signingIn = Optional.empty();
+
+    CallAuditor(AccessControl node, CallJudge judge, AccessControl.Port port, RemoteEnd remote) {
+        this.node = node;
+        this.judge = judge;
+        this.port = port;
+        this.remote = remote;
+    }
+
+    /** Starts the call, unless it must have a line that the log would not take. */
+    <Q, A> ServerCall.Listener<Q> start(
+            AccessPolicy policy,
+            ServerCall<Q, A> call,
+            Metadata headers,
+            ServerCallHandler<Q, A> next) {
+        if (HealthGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName()))
+            return next.startCall(call, headers);
+        AuditLog log = node.audit().orElseThrow();
+        var audited = new AuditedCall<>(log, call, this);
+        if (!needsLine(policy) || log.file().isWritable())
+            return audited.listener(next.startCall(audited, headers));
+        node.calls().refused(CallListener.Refusal.AUDIT_FAILING);
+        StatusRuntimeException why = AccessErrors.auditFailing();
+        audited.close(why.getStatus(), why.getTrailers());
+        return new ServerCall.Listener<>() {};
+    }
+
+    /** Sign-ins and administration do. Data goes on. */
+    private static boolean needsLine(AccessPolicy policy) {
+        return switch (policy) {
+            case ACCESS_OPEN,
+                    ACCESS_FIRST_USER,
+                    ACCESS_ROOT,
+                    ACCESS_ROOT_OR_SELF,
+                    ACCESS_OPERATE,
+                    ACCESS_BACKUP ->
+                    true;
+            case ACCESS_SIGNED_IN,
+                    ACCESS_SIGNED_IN_OR_NODE,
+                    ACCESS_KEYS,
+                    ACCESS_LEASE,
+                    ACCESS_OBSERVE,
+                    ACCESS_MEMBER,
+                    ACCESS_POLICY_UNSPECIFIED,
+                    UNRECOGNIZED ->
+                    false;
+        };
+    }
+
+    /** A name that no user has may be a password in the wrong field. */
+    @Override
+    public void requested(Object request) {
+        if (request instanceof SignInRequest signIn)
+            signingIn = node.rights().first().named(signIn.getUser()).map(User::name);
+    }
+
+    @Override
+    public AuditLine addTo(AuditLine line) {
+        String user = signingIn.or(judge::userName).orElse("");
+        boolean isOfNode = port == AccessControl.Port.PEERS || judge.permit().caller().isEmpty();
+        return line.text("user", user)
+                .text("address", judge.permit().address())
+                .text("via", isOfNode ? remote.node().orElseGet(remote::ipAddress) : "");
+    }
+}

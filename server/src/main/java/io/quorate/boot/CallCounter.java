@@ -1,0 +1,72 @@
+package io.quorate.boot;
+
+import io.quorate.adapter.grpc.call.CallListener;
+import io.quorate.adapter.metrics.NodeMetrics;
+
+import java.util.EnumMap;
+import java.util.Map;
+
+/** Passes what clients' calls do on to the metrics. */
+final class CallCounter implements CallListener {
+
+    private enum SignIn {
+        OK,
+        WRONG,
+        THROTTLED,
+        FAILED
+    }
+
+    private final NodeMetrics metrics;
+    private final Map<Refusal, Runnable> refusals = new EnumMap<>(Refusal.class);
+    private final Map<SignIn, Runnable> signIns = new EnumMap<>(SignIn.class);
+
+    CallCounter(NodeMetrics metrics) {
+        this.metrics = metrics;
+        for (Refusal reason : Refusal.values())
+            refusals.put(reason, metrics.users().refusals(reason));
+        for (SignIn outcome : SignIn.values())
+            signIns.put(outcome, metrics.users().signIns(outcome));
+    }
+
+    @Override
+    public void handled(String service, String method, Shape shape, String code, long nanos) {
+        switch (shape) {
+            case UNARY -> metrics.calls().handled(service, method, code, nanos);
+            case STREAM -> metrics.calls().handled(service, method, code);
+        }
+        if (method.equals("SignIn")) signIns.get(signIn(code)).run();
+        else Refusal.ofCode(code).ifPresent(this::refused);
+    }
+
+    private static SignIn signIn(String code) {
+        return switch (code) {
+            case "OK" -> SignIn.OK;
+            case "UNAUTHENTICATED" -> SignIn.WRONG;
+            case "RESOURCE_EXHAUSTED" -> SignIn.THROTTLED;
+            default -> SignIn.FAILED;
+        };
+    }
+
+    @Override
+    public void pipelined(Kind kind, int operations, long nanos) {
+        switch (kind) {
+            case READ -> metrics.calls().pipelinedReads(operations, nanos);
+            case WRITE -> metrics.calls().pipelinedWrites(operations, nanos);
+        }
+    }
+
+    @Override
+    public void commandRejected(String reason) {
+        metrics.calls().commandRejected(reason);
+    }
+
+    @Override
+    public void anonymousRequest() {
+        metrics.users().anonymousRequest();
+    }
+
+    @Override
+    public void refused(Refusal reason) {
+        refusals.get(reason).run();
+    }
+}

@@ -1,0 +1,86 @@
+package io.quorate.boot.console;
+
+import io.quorate.adapter.grpc.auth.PageJudge;
+import io.quorate.adapter.grpc.client.CallFailedException;
+import io.quorate.adapter.grpc.client.InternalClient;
+import io.quorate.adapter.http.AccessRefusal;
+import io.quorate.adapter.http.Authority;
+import io.quorate.adapter.http.Visitor;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+
+/** Gives the HTTP port the node's users and rights. */
+public final class ConsoleAuthority implements Authority {
+
+    private final BooleanSupplier areUsersOn;
+    private final PageJudge judge;
+    private final InternalClient client;
+
+    public ConsoleAuthority(BooleanSupplier areUsersOn, PageJudge judge, InternalClient client) {
+        this.areUsersOn = areUsersOn;
+        this.judge = judge;
+        this.client = client;
+    }
+
+    @Override
+    public boolean areUsersOn() {
+        return areUsersOn.getAsBoolean();
+    }
+
+    @Override
+    public CompletionStage<String> admit(Visitor visitor, Demand demand, String path) {
+        var request = new PageJudge.Request(path, visitor.address(), visitor.secret());
+        return withRefusals(
+                switch (demand) {
+                    case SIGNED_IN -> judge.requireUser(request);
+                    case OBSERVE -> judge.requireObserver(request);
+                });
+    }
+
+    @Override
+    public CompletionStage<String> signIn(Visitor visitor, String user, String password) {
+        return withRefusals(
+                client.onBehalfOf(visitor.address(), Optional.empty()).signIn(user, password));
+    }
+
+    private static <T> CompletionStage<T> withRefusals(CompletionStage<T> call) {
+        return call.exceptionallyCompose(
+                failure ->
+                        CompletableFuture.failedStage(
+                                unwrap(failure) instanceof CallFailedException failed
+                                        ? refusal(failed)
+                                        : failure));
+    }
+
+    /**
+     * The same stage, which fails with an {@link AccessRefusal} if a credential or a right lacks.
+     */
+    static <T> CompletionStage<T> withDenials(CompletionStage<T> call) {
+        return call.exceptionallyCompose(
+                failure ->
+                        CompletableFuture.failedStage(
+                                unwrap(failure) instanceof CallFailedException failed
+                                                && failed.isOfAccess()
+                                        ? refusal(failed)
+                                        : failure));
+    }
+
+    private static Throwable unwrap(Throwable failure) {
+        return failure instanceof CompletionException ? failure.getCause() : failure;
+    }
+
+    private static AccessRefusal refusal(CallFailedException failed) {
+        AccessRefusal.Kind kind =
+                switch (failed.kind()) {
+                    case UNAUTHENTICATED -> AccessRefusal.Kind.UNAUTHENTICATED;
+                    case DENIED -> AccessRefusal.Kind.DENIED;
+                    case OVERLOADED -> AccessRefusal.Kind.THROTTLED;
+                    case OTHER -> AccessRefusal.Kind.UNAVAILABLE;
+                };
+        return new AccessRefusal(kind, failed.getMessage());
+    }
+}

@@ -1,0 +1,150 @@
+package io.quorate.boot.recovery;
+
+import io.quorate.adapter.grpc.auth.Secrets;
+import io.quorate.adapter.grpc.users.RootAccount;
+import io.quorate.boot.exit.StartupException;
+import io.quorate.boot.storage.RootResetFile;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * {@code --reset-root}: gives root the password in a file, as soon as the cluster has a leader. It
+ * does so once for a password, so a flag that stays behind undoes no later change. It has a thread
+ * of its own, and any thread may close it.
+ */
+public final class RootPasswordReset implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RootPasswordReset.class);
+
+    /** More than the longest password. */
+    private static final int FILE_BYTES_MAX = 4 << 10;
+
+    private static final long RETRY_MILLIS = 250;
+    private static final long RESPONSE_SECONDS_MAX = 30;
+
+    private final Path file;
+    private final String password;
+    private final Path dataDir;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private Optional<Thread> thread = Optional.empty();
+
+    private RootPasswordReset(Path file, String password, Path dataDir) {
+        this.file = file;
+        this.password = password;
+        this.dataDir = dataDir;
+    }
+
+    /** Reads the password. A final line end is not part of it. */
+    public static RootPasswordReset read(Path file, Path dataDir) throws StartupException {
+        try (var in = Files.newInputStream(file)) {
+            var bytes = ByteBuffer.wrap(in.readNBytes(FILE_BYTES_MAX));
+            String password =
+                    StandardCharsets.UTF_8
+                            .newDecoder()
+                            .decode(bytes)
+                            .toString()
+                            .replaceFirst("\r?\n\\z", "");
+            Optional<String> invalid = Secrets.whyInvalidPassword(password);
+            if (invalid.isPresent()) throw new IOException(invalid.get());
+            if (password.lines().count() > 1 || password.endsWith("\n"))
+                throw new IOException("it has more than one line");
+            return new RootPasswordReset(file, password, dataDir);
+        } catch (IOException refused) {
+            throw new StartupException("--reset-root " + file + ": " + describe(refused), refused);
+        }
+    }
+
+    private static String describe(IOException failure) {
+        return switch (failure) {
+            case NoSuchFileException _ -> "there is no such file";
+            case AccessDeniedException _ -> "permission denied";
+            case CharacterCodingException _ -> "it is not text in UTF-8";
+            default -> String.valueOf(failure.getMessage());
+        };
+    }
+
+    public synchronized void start(RootAccount root) {
+        thread =
+                Optional.of(Thread.ofPlatform().name("reset-root").daemon().start(() -> run(root)));
+    }
+
+    private void run(RootAccount root) {
+        LOG.info("--reset-root waits for a leader");
+        try {
+            while (!attempt(root)) {
+                if (closed.await(RETRY_MILLIS, TimeUnit.MILLISECONDS)) return;
+            }
+        } catch (IOException failed) {
+            if (closed.getCount() > 0) LOG.error("--reset-root did nothing: {}", describe(failed));
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Returns whether nothing is left to do. */
+    private boolean attempt(RootAccount root) throws IOException, InterruptedException {
+        try {
+            long generation =
+                    root.generation()
+                            .get(RESPONSE_SECONDS_MAX, TimeUnit.SECONDS)
+                            .orElse(RootResetFile.USERS_OFF);
+            long before = begin(generation).generation();
+            if (generation == RootResetFile.USERS_OFF) {
+                LOG.warn(
+                        "--reset-root does nothing, because users are off; remove the flag and {}",
+                        file);
+            } else if (generation != before) {
+                LOG.warn(
+                        "--reset-root has used the password in {} already; remove the flag and the"
+                                + " file, or write another password into it",
+                        file);
+            } else {
+                root.setPassword(password).get(RESPONSE_SECONDS_MAX, TimeUnit.SECONDS);
+                LOG.warn("root has the password in {} now; remove --reset-root and the file", file);
+            }
+            return true;
+        } catch (ExecutionException | TimeoutException notYet) {
+            LOG.debug("--reset-root tries again: {}", notYet.getMessage());
+            return false;
+        }
+    }
+
+    /** The reset with this password, which begins now unless it has before. */
+    private RootResetFile begin(long generation) throws IOException {
+        Optional<RootResetFile> earlier =
+                RootResetFile.read(dataDir)
+                        .filter(last -> Secrets.matches(password, last.passwordHash()));
+        if (earlier.isPresent()) return earlier.get();
+        var begun = new RootResetFile(Secrets.hashPassword(password), generation);
+        begun.write(dataDir);
+        return begun;
+    }
+
+    /** Returns when the thread has ended, so that it writes to no directory that is unlocked. */
+    @Override
+    public synchronized void close() {
+        closed.countDown();
+        if (thread.isEmpty()) return;
+        thread.get().interrupt();
+        try {
+            thread.get().join(TimeUnit.SECONDS.toMillis(RESPONSE_SECONDS_MAX));
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package io.quorate.boot.storage;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The last reset of root's password that this node has begun. It is written before the change is
+ * asked for, so no crash can make the node forget a change that was done.
+ *
+ * @param passwordHash salted and slow, like those of users
+ * @param generation root's generation before the reset, which raises it; -1 if users were off
+ */
+public record RootResetFile(String passwordHash, long generation) {
+
+    public static final long USERS_OFF = -1;
+
+    private static final String FILE = "root-reset";
+    private static final Pattern TEXT =
+            Pattern.compile("hash: (\\S+)\ngeneration: (-1|[0-9]{1,18})\n");
+
+    /** Empty if the node has never begun one. */
+    public static Optional<RootResetFile> read(Path dataDir) throws IOException {
+        Path path = dataDir.resolve(FILE);
+        ChecksummedFile.Content content = ChecksummedFile.read(path);
+        if (content instanceof ChecksummedFile.Content.Missing) return Optional.empty();
+        Matcher fields =
+                TEXT.matcher(
+                        content instanceof ChecksummedFile.Content.Valid(String text) ? text : "");
+        if (!fields.matches())
+            throw new IOException(path + " is corrupt; remove it to reset the password again");
+        return Optional.of(new RootResetFile(fields.group(1), Long.parseLong(fields.group(2))));
+    }
+
+    public void write(Path dataDir) throws IOException {
+        ChecksummedFile.write(
+                dataDir.resolve(FILE),
+                "hash: " + passwordHash + "\ngeneration: " + generation + "\n");
+    }
+
+    /** Names no hash, because it may reach a log. */
+    @Override
+    public String toString() {
+        return "reset at generation " + generation;
+    }
+}

@@ -1,0 +1,192 @@
+package io.quorate.boot;
+
+import static io.quorate.boot.UserCluster.done;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.grpc.Channel;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
+import io.quorate.adapter.tls.Await;
+import io.quorate.boot.config.KvdConfig;
+import io.quorate.v1.AddUserRequest;
+import io.quorate.v1.ApiKeyRequest;
+import io.quorate.v1.AuthGrpc;
+import io.quorate.v1.EnableAuthRequest;
+import io.quorate.v1.ErrorReason;
+import io.quorate.v1.RoleGrant;
+import io.quorate.v1.RoleGrantRequest;
+import io.quorate.v1.RoleRequest;
+import io.quorate.v1.RolesGrpc;
+import io.quorate.v1.UserRoleRequest;
+import io.quorate.v1.UsersGrpc;
+import io.quorate.wire.Address;
+import io.quorate.wire.AuthorizationHeader;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+
+/** One whole node in plain text on loopback, with users on. Anonymous has its first role. */
+final class NodeWithUsers implements AutoCloseable {
+
+    static final String ROOT_PASSWORD = "first of root";
+
+    /** What came back for an HTTP request. */
+    record Reply(int status, String head, String body) {}
+
+    private final List<String> flags;
+    private final List<Throwable> fatal = new CopyOnWriteArrayList<>();
+    private final List<ManagedChannel> channels = new ArrayList<>();
+    private KvdConfig config;
+    private Node node;
+    private Channel shared;
+    private String rootKey;
+
+    NodeWithUsers(Path directory, String... more) throws Exception {
+        flags = NodeFlags.of(directory.resolve("n1"));
+        start(more);
+        var enable = EnableAuthRequest.newBuilder().setRootPassword(ROOT_PASSWORD).build();
+        Await.until(
+                "users are on",
+                () ->
+                        UserCluster.reason(() -> AuthGrpc.newBlockingV2Stub(shared).enable(enable))
+                                == ErrorReason.ERROR_REASON_UNSPECIFIED);
+        rootKey = UserCluster.signIn(shared, "root", ROOT_PASSWORD);
+        rootKey = createKey("root");
+        Await.until("the HTTP port knows", () -> metric("auth_enabled") == 1);
+    }
+
+    private void start(String... more) throws Exception {
+        config = NodeFlags.config(Stream.concat(flags.stream(), Stream.of(more)).toList());
+        node = Node.start(config, fatal::add);
+        shared = connect();
+        Await.until("the node is ready", () -> get("/readyz", "").status() == 200);
+    }
+
+    void restart(String... more) throws Exception {
+        close();
+        start(more);
+    }
+
+    /** A connection of its own. */
+    ManagedChannel connect() {
+        channels.add(
+                NettyChannelBuilder.forTarget(config.addresses().clientListen().toString())
+                        .usePlaintext()
+                        .build());
+        return channels.getLast();
+    }
+
+    Channel anonymous() {
+        return shared;
+    }
+
+    Channel as(String secret) {
+        return as(shared, secret);
+    }
+
+    static Channel as(Channel connection, String secret) {
+        return UserCluster.with(connection, "authorization", AuthorizationHeader.text(secret));
+    }
+
+    String rootKey() {
+        return rootKey;
+    }
+
+    UsersGrpc.UsersBlockingV2Stub users() {
+        return UsersGrpc.newBlockingV2Stub(as(rootKey));
+    }
+
+    /** Adds a user with a role of its own name, and returns its API key. */
+    String add(String name, RoleGrant... grants) throws Exception {
+        var roles = RolesGrpc.newBlockingV2Stub(as(rootKey));
+        done(() -> roles.add(RoleRequest.newBuilder().setName(name).build()));
+        done(
+                () ->
+                        roles.grant(
+                                RoleGrantRequest.newBuilder()
+                                        .setName(name)
+                                        .addAllGrants(List.of(grants))
+                                        .build()));
+        done(() -> users().add(AddUserRequest.newBuilder().setName(name).addRoles(name).build()));
+        return createKey(name);
+    }
+
+    private String createKey(String name) throws Exception {
+        return done(() ->
+                        users().createKey(
+                                        ApiKeyRequest.newBuilder()
+                                                .setName(name)
+                                                .setKeyName("key")
+                                                .build()))
+                .getApiKey();
+    }
+
+    void revokeRole(String user, String role) throws Exception {
+        done(
+                () ->
+                        users().revokeRole(
+                                        UserRoleRequest.newBuilder()
+                                                .setName(user)
+                                                .setRole(role)
+                                                .build()));
+    }
+
+    /** Sends a request as the console's page does. An empty secret is none. */
+    Socket send(String from, String line, String secret, String body) throws IOException {
+        Address to = config.addresses().httpListen();
+        var socket = new Socket(to.host(), to.port(), InetAddress.getByName(from), 0);
+        String head =
+                line
+                        + " HTTP/1.1\r\nhost: localhost\r\norigin: http://localhost\r\nconnection:"
+                        + " close\r\n"
+                        + (secret.isEmpty() ? "" : "authorization: Bearer " + secret + "\r\n")
+                        + "content-type: application/octet-stream\r\ncontent-length: "
+                        + body.length()
+                        + "\r\n\r\n";
+        socket.getOutputStream().write((head + body).getBytes(UTF_8));
+        return socket;
+    }
+
+    Reply http(String from, String line, String secret, String body) throws IOException {
+        try (Socket socket = send(from, line, secret, body)) {
+            String[] parts =
+                    new String(socket.getInputStream().readAllBytes(), UTF_8).split("\r\n\r\n", 2);
+            return new Reply(Integer.parseInt(parts[0].substring(9, 12)), parts[0], parts[1]);
+        }
+    }
+
+    Reply get(String path, String secret) throws IOException {
+        return http("127.0.0.1", "GET " + path, secret, "");
+    }
+
+    double metric(String series) throws IOException {
+        String prefix = "quorate_" + series + " ";
+        return get("/metrics", rootKey)
+                .body()
+                .lines()
+                .filter(line -> line.startsWith(prefix))
+                .mapToDouble(line -> Double.parseDouble(line.substring(prefix.length())))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    double refusals(String reason) throws IOException {
+        return metric("auth_refusals_total{reason=\"" + reason + "\"}");
+    }
+
+    @Override
+    public void close() {
+        channels.forEach(ManagedChannel::shutdownNow);
+        node.close();
+        assertEquals(List.of(), fatal);
+    }
+}

@@ -1,0 +1,163 @@
+package io.quorate.boot;
+
+import static io.quorate.boot.UserCluster.get;
+import static io.quorate.boot.UserCluster.put;
+import static io.quorate.boot.UserCluster.reason;
+import static io.quorate.boot.UserCluster.right;
+import static io.quorate.v1.Right.RIGHT_LEASE;
+import static io.quorate.v1.Right.RIGHT_READ;
+import static io.quorate.v1.Right.RIGHT_WRITE;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+
+import io.grpc.Channel;
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.StatusException;
+import io.quorate.adapter.tls.Await;
+import io.quorate.v1.ErrorDetail;
+import io.quorate.v1.ErrorReason;
+import io.quorate.v1.GetResponse;
+import io.quorate.v1.GrantLeaseRequest;
+import io.quorate.v1.KeepLeaseRequest;
+import io.quorate.v1.KvGrpc;
+import io.quorate.v1.LeasesGrpc;
+import io.quorate.v1.OperationOutcome;
+import io.quorate.v1.PipelineOperation;
+import io.quorate.v1.PipelineRequest;
+import io.quorate.v1.RangeRequest;
+import io.quorate.v1.WatchGrpc;
+import io.quorate.v1.WatchRequest;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.util.Collections;
+
+/** The limits for each user, at a whole node. */
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
+final class UserLimitsTest {
+
+    private static final WatchRequest WATCH =
+            WatchRequest.newBuilder().setKey(UserCluster.bytes("k")).build();
+
+    @TempDir Path directory;
+
+    private static String add(NodeWithUsers node, String name) throws Exception {
+        return node.add(name, right(RIGHT_READ), right(RIGHT_WRITE), right(RIGHT_LEASE));
+    }
+
+    private static GetResponse read(Channel channel) throws StatusException {
+        return KvGrpc.newBlockingV2Stub(channel).get(get("", "k").build());
+    }
+
+    private static void assertOverloaded(String what, UserCluster.Call<?> call) {
+        StatusException refusal = UserCluster.refusal(call);
+        assertEquals(Status.Code.RESOURCE_EXHAUSTED, refusal.getStatus().getCode());
+        assertEquals(
+                "too many " + what + " of this user at this member; not done",
+                refusal.getStatus().getDescription());
+        ErrorDetail detail = UserCluster.detail(refusal);
+        assertEquals(ErrorReason.OVERLOADED, detail.getReason());
+        assertEquals(OperationOutcome.NOT_DONE, detail.getOutcome());
+        assertTrue(detail.getRetryAfterMs() > 0);
+    }
+
+    private static void awaitServed(UserCluster.Call<?> call) throws Exception {
+        Await.until(
+                "the call is served", () -> reason(call) == ErrorReason.ERROR_REASON_UNSPECIFIED);
+    }
+
+    @Test
+    void aPipelineBeyondTheRateIsAnsweredAsFarAsItWasLetIn() throws Exception {
+        try (var node = new NodeWithUsers(directory, "--user-request-rate=5")) {
+            Channel greedy = node.as(add(node, "greedy"));
+            var leases = LeasesGrpc.newBlockingV2Stub(greedy);
+            leases.grant(GrantLeaseRequest.newBuilder().setLease(7).setTtlMs(600_000).build());
+            var operation = PipelineOperation.newBuilder().setPut(put("", "k")).build();
+            var batch =
+                    PipelineRequest.newBuilder()
+                            .addAllOperations(Collections.nCopies(1_000, operation))
+                            .build();
+            var pipeline = KvGrpc.newBlockingV2Stub(greedy).pipeline();
+            pipeline.write(batch);
+            pipeline.write(batch);
+            for (int results = 0; results < 1_000; ) results += pipeline.read().getResultsCount();
+            assertOverloaded("requests a second", pipeline::read);
+            assertOverloaded("requests a second", () -> read(greedy));
+            assertEquals(2, node.refusals("user_requests"));
+
+            leases.keepOnce(KeepLeaseRequest.newBuilder().setLease(7).build());
+            assertEquals(1_000, read(node.as(add(node, "modest"))).getKv().getVersion());
+            for (int i = 0; i < 100; i++) read(node.as(node.rootKey()));
+        }
+    }
+
+    @Test
+    void bytesWatchesAndConnectionsAreLimited() throws Exception {
+        try (var node =
+                new NodeWithUsers(
+                        directory,
+                        "--user-byte-rate=64KiB",
+                        "--user-watches-max=1",
+                        "--user-connections-max=2")) {
+            String key = add(node, "app");
+            var watches = WatchGrpc.newBlockingV2Stub(node.as(key));
+            var first = watches.watch(WATCH);
+            first.read();
+            assertOverloaded("watches", () -> watches.watch(WATCH).read());
+            first.cancel("enough", null);
+            awaitServed(() -> watches.watch(WATCH).read());
+
+            ManagedChannel second = node.connect();
+            Channel third = NodeWithUsers.as(node.connect(), key);
+            read(NodeWithUsers.as(second, key));
+            assertOverloaded("connections", () -> read(third));
+            second.shutdownNow();
+            awaitServed(() -> read(third));
+
+            var root = KvGrpc.newBlockingV2Stub(node.as(node.rootKey()));
+            for (int i = 0; i < 4; i++)
+                root.put(
+                        put("", "large" + i)
+                                .setValue(ByteString.copyFrom(new byte[1_000_000]))
+                                .build());
+            var pages = KvGrpc.newBlockingV2Stub(third).range(RangeRequest.getDefaultInstance());
+            while (pages.hasNext()) pages.read();
+            assertOverloaded("bytes a second", () -> read(third));
+        }
+    }
+
+    @Test
+    void unreadResponsesHoldTheShareOfTheirUserAlone() throws Exception {
+        try (var node = new NodeWithUsers(directory, "--user-memory-percent=1")) {
+            String lazy = add(node, "lazy");
+            var root = KvGrpc.newBlockingV2Stub(node.as(node.rootKey()));
+            for (int i = 0; i < 8; i++)
+                root.put(
+                        put("", "large" + i)
+                                .setValue(ByteString.copyFrom(new byte[1_000_000]))
+                                .build());
+            ManagedChannel connection = node.connect();
+            Await.until(
+                    "the share is used up",
+                    () -> {
+                        var _ =
+                                KvGrpc.newBlockingV2Stub(NodeWithUsers.as(connection, lazy))
+                                        .range(RangeRequest.getDefaultInstance());
+                        return reason(() -> read(node.as(lazy))) == ErrorReason.OVERLOADED;
+                    });
+            assertTrue(node.refusals("user_memory") > 0);
+            read(node.as(add(node, "keen")));
+            connection.shutdownNow();
+            awaitServed(() -> read(node.as(lazy)));
+        }
+    }
+}
