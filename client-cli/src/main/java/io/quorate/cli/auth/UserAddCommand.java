@@ -17,7 +17,7 @@ import java.util.List;
         footer = {
             "",
             "Examples:",
-            "  kvctl user add alice --roles readers",
+            "  kvctl user add alice --role readers",
             "  kvctl user add app --no-password"
         })
 final class UserAddCommand extends AccountsCommand {
@@ -26,8 +26,8 @@ final class UserAddCommand extends AccountsCommand {
     private String user;
 
     @Option(
-            names = "--roles",
-            paramLabel = "A,B",
+            names = "--role",
+            paramLabel = "ROLE,...",
             split = ",",
             hideParamSyntax = true,
             description = "The roles of the user. Default: none")

@@ -27,8 +27,8 @@ import picocli.CommandLine.Command;
             "yourself out.",
             "",
             "Examples:",
-            "  kvctl --user root user add alice --roles readers",
-            "  kvctl --user root user add app --no-password --roles orders",
+            "  kvctl --user root user add alice --role readers",
+            "  kvctl --user root user add app --no-password --role orders",
             "  (umask 077; kvctl --user root user create-key app first > app.key)"
         })
 public final class UserCommand extends CommandGroup {}
