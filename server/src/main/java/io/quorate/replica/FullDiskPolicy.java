@@ -27,7 +27,7 @@ final class FullDiskPolicy {
     static final int DELETES_IN_FLIGHT_MAX = 8;
 
     private enum Need {
-        /** It frees space at no cost. */
+        /** It frees space at no cost, or such commands need it. */
         NOTHING,
         /** A row, to keep a client or a lease, or to change rights. */
         ROW,
@@ -83,8 +83,9 @@ final class FullDiskPolicy {
                     Command.KeepAliveLease _,
                     Command.LeaseTimeToLive _ ->
                     Need.ROW;
-            // A right can be taken, and the deletes that follow need the group's copy.
-            case Command.ChangeAccounts _, Command.SetRights _ -> Need.ROW;
+            // No command may overtake the copy of the rights that has to judge it.
+            case Command.SetRights _ -> Need.NOTHING;
+            case Command.ChangeAccounts _ -> Need.ROW;
             case Command.By by -> need(by.command());
             case Command.RevokeLease _ -> Need.HISTORY;
             case Command.Once once -> need(CommandCodec.decodeWrite(once.change()));

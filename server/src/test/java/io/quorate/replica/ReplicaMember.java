@@ -2,6 +2,7 @@ package io.quorate.replica;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.access.Accounts;
 import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Version;
 import io.quorate.core.engine.Effect;
@@ -363,6 +364,10 @@ final class ReplicaMember implements JournalPort, ReplicaObserver {
 
     boolean isDivided() {
         return replica.isDiverged();
+    }
+
+    Accounts accounts() {
+        return state.accounts();
     }
 
     int clusterVersion() {

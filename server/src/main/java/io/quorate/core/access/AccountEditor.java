@@ -69,8 +69,14 @@ public final class AccountEditor {
     public Optional<AccountRefusal> apply(AccountChange change) {
         if (!isEnabled && !(change instanceof AccountChange.Enable))
             return Optional.of(AccountRefusal.USERS_OFF);
-        return edit(change)
-                .or(() -> change instanceof AccountChange.AddSigningKey ? DONE : whyTooLarge());
+        return edit(change).or(() -> alwaysFits(change) ? DONE : whyTooLarge());
+    }
+
+    /** These add only a bounded number of bytes in all, and nothing could replace them. */
+    private static boolean alwaysFits(AccountChange change) {
+        return change instanceof AccountChange.Enable
+                || change instanceof AccountChange.SignOut
+                || change instanceof AccountChange.AddSigningKey;
     }
 
     private Optional<AccountRefusal> whyTooLarge() {

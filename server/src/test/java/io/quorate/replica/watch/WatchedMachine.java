@@ -1,5 +1,7 @@
 package io.quorate.replica.watch;
 
+import static io.quorate.core.access.TestAccounts.key;
+
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
@@ -88,7 +90,11 @@ final class WatchedMachine {
             log.add(Entry.command(1, log.size() + 1, CommandCodec.encode(command)));
         }
         var ahead = new KeyValueMachine(elsewhere, CACHE_BYTES);
-        assertTrue(ahead.apply(log.subList((int) ahead.applied().index(), log.size())).isPresent());
+        while (ahead.applied().index() < log.size()) {
+            assertTrue(
+                    ahead.apply(log.subList((int) ahead.applied().index(), log.size()))
+                            .isPresent());
+        }
         assertTrue(elsewhere.flush());
         state.switchStore(elsewhere.reopened());
         elsewhere = elsewhere.reopened();
