@@ -11,6 +11,7 @@ import io.quorate.simulation.fault.SuspendFaults;
 import io.quorate.simulation.fault.WriteQuorumOperator;
 import io.quorate.simulation.node.SimulatedHost;
 import io.quorate.simulation.workload.CrossGroupWorkload;
+import io.quorate.simulation.workload.UserWorkload;
 import io.quorate.simulation.world.CoverageCounts;
 import io.quorate.simulation.world.Scheduler;
 import io.quorate.simulation.world.SimulatedBackup;
@@ -87,6 +88,7 @@ final class ClusterRun {
         for (SimulatedHost host : cluster.hosts()) host.start();
         groups.first().begin(cluster);
         if (world.swarm().hasGroups()) beginGroups();
+        if (plan.hasUsers()) new UserWorkload(groups, cluster, healer).begin();
         new Nemesis(world, cluster, healer, groups::begun).begin();
         new SuspendFaults(
                         world, cluster, healer, groups.first().responseCheck(), plan.suspensions())

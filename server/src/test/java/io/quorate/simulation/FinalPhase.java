@@ -10,6 +10,7 @@ import io.quorate.simulation.client.SimulatedClient;
 import io.quorate.simulation.fault.DivergenceOperator;
 import io.quorate.simulation.fault.FaultHealer;
 import io.quorate.simulation.fault.MembershipOperator;
+import io.quorate.simulation.model.UsersModel;
 import io.quorate.simulation.node.SimulatedHost;
 import io.quorate.simulation.node.SimulatedReplica;
 import io.quorate.simulation.world.SimulatedCluster;
@@ -135,6 +136,7 @@ final class FinalPhase {
         if (world.swarm().hasGroups()) shrink();
         waiter.until("nodes that follow the directory", this::isDirectoryFollowed);
         each(this::requireMembers);
+        each(this::requireRights);
         for (SimulatedRing ring : groups.liveRings()) convergence(ring).requireConverged();
         each(group -> settling(group).requireConverged());
 
@@ -292,6 +294,14 @@ final class FinalPhase {
         return !own.isChanging()
                 && own.ids().equals(wanted.ids())
                 && own.voters().equals(wanted.voters());
+    }
+
+    /** Also a quiet group gets the last change of rights. */
+    private void requireRights(SimulatedGroup group) {
+        UsersModel own = group.world().history().state().users();
+        UsersModel first = world.history().state().users();
+        new ProgressWaiter(group, cluster)
+                .until("the rights of group 1", () -> own.now().version() == first.now().version());
     }
 
     private void requireMembers(SimulatedGroup group) {

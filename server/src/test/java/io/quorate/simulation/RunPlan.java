@@ -15,6 +15,8 @@ import java.util.SplittableRandom;
  * @param engine that of group 1. Under Paxos, the other groups have either engine
  * @param backupAtOperation when the operator takes a backup, to restore it after the run
  * @param switchedOff guarantees that sessions are promised, but do not ask for
+ * @param hasUsers whether users come and rights change. A negative seed has them, and several
+ *     groups
  */
 public record RunPlan(
         EngineKind engine,
@@ -22,7 +24,8 @@ public record RunPlan(
         SwarmConfig swarm,
         SuspendFaults.Kind suspensions,
         OptionalInt backupAtOperation,
-        Set<Guarantee> switchedOff) {
+        Set<Guarantee> switchedOff,
+        boolean hasUsers) {
 
     /** One seed of this many restores a backup. That doubles its cost. */
     private static final int SEEDS_PER_RESTORE = 10;
@@ -32,7 +35,11 @@ public record RunPlan(
 
     public static RunPlan of(EngineKind engine, long seed) {
         var randomness = new Randomness(seed);
-        int groups = seed % SEEDS_PER_GROUPED_RUN == 0 ? randomness.of("groups").nextInt(2, 6) : 1;
+        boolean hasUsers = seed < 0;
+        int groups =
+                hasUsers || seed % SEEDS_PER_GROUPED_RUN == 0
+                        ? randomness.of("groups").nextInt(2, 6)
+                        : 1;
         SwarmConfig swarm = SwarmConfig.draw(randomness.of("swarm"), groups);
         SplittableRandom random = randomness.of("plan");
         OptionalInt backup =
@@ -45,24 +52,33 @@ public record RunPlan(
                 swarm,
                 SuspendFaults.Kind.draw(random, swarm),
                 backup,
-                Set.of());
+                Set.of(),
+                hasUsers);
     }
 
     /** The restored cluster has the same settings and kinds of faults, but other luck. */
     RunPlan afterRestore() {
         var other = new Randomness(randomness.of("restored").nextLong());
-        return new RunPlan(engine, other, swarm, suspensions, OptionalInt.empty(), switchedOff);
+        return new RunPlan(
+                engine, other, swarm, suspensions, OptionalInt.empty(), switchedOff, hasUsers);
     }
 
     /** A control: one run whose sessions do not ask for a guarantee. */
     public RunPlan without(Guarantee guarantee) {
         return new RunPlan(
-                engine, randomness, swarm, suspensions, OptionalInt.empty(), Set.of(guarantee));
+                engine,
+                randomness,
+                swarm,
+                suspensions,
+                OptionalInt.empty(),
+                Set.of(guarantee),
+                hasUsers);
     }
 
     /** A control: one run with suspensions of this kind. */
     public RunPlan with(SuspendFaults.Kind kind) {
-        return new RunPlan(engine, randomness, swarm, kind, OptionalInt.empty(), switchedOff);
+        return new RunPlan(
+                engine, randomness, swarm, kind, OptionalInt.empty(), switchedOff, hasUsers);
     }
 
     /** The lowest rate of a node's clock that the checks excuse. */

@@ -92,7 +92,7 @@ public final class SimulationMain {
         }
         boolean metAll =
                 seeds < SEEDS_FOR_EVERY_SITUATION
-                        || stride > 1
+                        || stride != 1
                         || result.counts().missed(engine).isEmpty();
         if (!metAll) System.out.println("never met: " + result.counts().missed(engine));
         return result.failures().isEmpty() && metAll;

@@ -31,6 +31,7 @@ final class SimulationTest {
     private static final int SEEDS = 1_500;
 
     private static final int PAXOS_SEEDS = 500;
+    private static final int SEEDS_WITH_USERS = 50;
     private static final int REPEATED_SEEDS = 100;
 
     /** Not more than four, because each run needs its own part of the heap. */
@@ -86,6 +87,11 @@ final class SimulationTest {
         assertEquals(
                 result.hashes().subList(0, 5),
                 CampaignRunner.run(EngineKind.PAXOS, FIRST_SEED, 5, 1).hashes());
+    }
+
+    @Test
+    void withUsersEverySeedKeepsEveryPromise() {
+        UsersSimulationTest.meetEverySituation(-FIRST_SEED, SEEDS_WITH_USERS, THREADS);
     }
 
     /** Enough has happened for the seeds to mean something. */

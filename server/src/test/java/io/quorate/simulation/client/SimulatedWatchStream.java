@@ -142,6 +142,7 @@ final class SimulatedWatchStream implements SimulatedHost.Caller, ReadCallback, 
                     case WatchEnd.TooMany() -> Reason.OVERLOADED;
                     case WatchEnd.Corrupt() -> Reason.STATE_UNSOUND;
                     case WatchEnd.Stopping() -> Reason.SHUTTING_DOWN;
+                    case WatchEnd.Forbidden _ -> throw new AssertionError("anonymous meets " + why);
                 };
         if (reason == Reason.NO_LEADER) link.hit(Situation.WATCH_SENT_ELSEWHERE);
         back(() -> end(new WatchInput.Refused<>(reason, why.toString())));

@@ -75,6 +75,7 @@ public final class WireFailures {
             case Rejection.Compacted _ -> notDone(Reason.COMPACTED, 0);
             case Rejection.FutureRevision _ -> notDone(Reason.FUTURE_REVISION, 0);
             case Rejection.TooManyKeys _, Rejection.TooManyBytes _ -> notDone(Reason.TOO_LARGE, 0);
+            case Rejection.OfUsers _ -> throw new AssertionError("anonymous meets " + objection);
         };
     }
 

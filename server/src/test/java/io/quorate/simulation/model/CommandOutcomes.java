@@ -16,9 +16,15 @@ import java.util.Set;
 public final class CommandOutcomes {
 
     private final Map<Command, Set<Outcome>> outcomes = new LinkedHashMap<>();
+    private Outcome last = new Outcome.Nothing();
 
     public void addOutcome(Command command, Outcome outcome) {
         outcomes.computeIfAbsent(command, none -> new LinkedHashSet<>()).add(outcome);
+        last = outcome;
+    }
+
+    Outcome last() {
+        return last;
     }
 
     /** A node says what a command came to. */

@@ -66,7 +66,7 @@ public final class CommittedHistory {
                 savedIndex);
         Map<LogId, Command> saved = new LinkedHashMap<>(old.commands);
         saved.keySet().removeIf(id -> id.index() > savedIndex);
-        state.restore(saved, gap);
+        state.restore(saved, gap, old.state);
         committed = base;
         applied = base;
         chains = new long[old.chains.length];
@@ -196,6 +196,23 @@ public final class CommittedHistory {
                 index,
                 digest,
                 before);
+    }
+
+    /**
+     * If all entries since the last known digest were denied, the digest at an index must be the
+     * same.
+     *
+     * @return whether they were
+     */
+    public boolean requireUnchangedIfDenied(String name, long index) {
+        Map.Entry<Long, Digest> before = digests.lowerEntry(index);
+        if (before == null || !state.users().areAllDenied(before.getKey(), index)) return false;
+        InvariantViolation.require(
+                before.getValue().equals(digests.get(index)),
+                "%s changes a row for a denied command, up to entry %d",
+                name,
+                index);
+        return true;
     }
 
     /** The operations that put something by the entry at an index. */

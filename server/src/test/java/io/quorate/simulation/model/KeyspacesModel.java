@@ -162,7 +162,7 @@ public final class KeyspacesModel {
     }
 
     /** Since when a key is there; 0 if it is not. */
-    long created(Keys.One key) {
+    public long created(Keys.One key) {
         Space space = now.get(key.keyspace());
         Held held = space == null ? null : space.keys().get(key.key());
         return held == null ? 0 : held.created();

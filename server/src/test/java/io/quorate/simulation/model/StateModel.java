@@ -2,6 +2,7 @@ package io.quorate.simulation.model;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.access.Accounts;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Compare;
@@ -38,6 +39,7 @@ public final class StateModel {
     private final CompactionModel past = new CompactionModel();
     private final FenceModel fences = new FenceModel();
     private final KeyspacesModel keyspaces = new KeyspacesModel(leases);
+    private final UsersModel users = new UsersModel(this);
     private ClientTableModel clients = new ClientTableModel();
     private CommandOutcomes commands = new CommandOutcomes();
     private ModelListeners listeners;
@@ -54,16 +56,17 @@ public final class StateModel {
     }
 
     /** Begins as the group of a home, which has a range of ids of its own. */
-    public void found(KeyspaceLocation home) {
+    public void found(KeyspaceLocation home, StateModel first) {
+        users.follow(first.users);
         keyspaces.found(home.keyspace());
         idBase = (home.group().value() + 1L) << 38;
     }
 
     /** Begins with the commands that a backup contains, and does what a restore does. */
-    void restore(Map<LogId, Command> saved, RestoreGap gap) {
+    void restore(Map<LogId, Command> saved, RestoreGap gap, StateModel old) {
         ModelListeners present = listeners;
         listeners = ModelListeners.NONE;
-        saved.forEach(this::apply);
+        users.restore(old.users, () -> saved.forEach(this::apply));
         listeners = present;
         revision = gap.end();
         clients = new ClientTableModel();
@@ -73,6 +76,20 @@ public final class StateModel {
 
     public long revision() {
         return revision;
+    }
+
+    /** A change of rights makes a revision. */
+    void nextRevision() {
+        revision++;
+    }
+
+    /** The time of the log. */
+    long time() {
+        return time;
+    }
+
+    public UsersModel users() {
+        return users;
     }
 
     /** The operations that the last command has put something for. */
@@ -110,8 +127,19 @@ public final class StateModel {
 
     /** The next command is carried out. */
     void apply(LogId id, Command command) {
-        if (KeyspacesModel.areMeant(command)) inKeyspaces(id, command);
+        lastWrites = List.of();
+        if (command instanceof Command.By request) users.apply(id, request);
+        else if (command instanceof Command.SetRights(Accounts copy)) users.copy(id, copy);
+        else if (KeyspacesModel.areMeant(command)) inKeyspaces(id, command);
         else inDefault(id, command);
+    }
+
+    /**
+     * Carries out a command that changes no key of the default keyspace, and says what came of it.
+     */
+    Outcome outcome(LogId id, Command command) {
+        apply(id, command);
+        return commands.last();
     }
 
     private void inKeyspaces(LogId id, Command command) {
@@ -122,7 +150,6 @@ public final class StateModel {
                         : keyspaces.apply(command, id, time, revision);
         commands.addOutcome(command, outcome);
         revision = Math.max(revision, KeyspacesModel.revision(outcome));
-        lastWrites = List.of();
     }
 
     private void inDefault(LogId id, Command command) {

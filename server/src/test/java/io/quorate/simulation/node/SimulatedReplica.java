@@ -263,6 +263,8 @@ public final class SimulatedReplica
     public void applied(int entries, long appliedIndex) {
         if (isWitness && !disk.wasCorrupt()) {
             world.history().comesTo(host.id().name(), appliedIndex, state.digest());
+            if (world.history().requireUnchangedIfDenied(host.id().name(), appliedIndex))
+                world.hit(Situation.DENIAL_LEFT_THE_DIGEST);
         }
         host.crashPoint();
     }

@@ -109,14 +109,14 @@ public final class SimulatedGroup {
     }
 
     /** The group of a home. In a restored cluster it begins with the cluster's first members. */
-    SimulatedGroup(Stage stage, KeyspaceLocation home, Members first) {
+    SimulatedGroup(Stage stage, KeyspaceLocation home, Members first, SimulatedGroup firstGroup) {
         var route = (Route.InGroup) home.route();
         this(
                 stage,
                 home.group(),
                 route.founders().isEmpty() ? new Route.InGroup(route.engine(), first) : route);
         keyspace = home.keyspace().id();
-        world.history().state().found(home);
+        world.history().state().found(home, firstGroup.world.history().state());
         world.hit(Situation.GROUP_MADE);
     }
 
@@ -169,6 +169,7 @@ public final class SimulatedGroup {
         tenancy = old.tenancy;
         world.history().state().leases().all().keySet().stream()
                 .filter(lease -> lease <= savedIndex)
+                .filter(lease -> !history.state().users().leases().contains(lease))
                 .forEach(leases::granted);
         SimulatedClient client = guest(cluster);
         participants.add(

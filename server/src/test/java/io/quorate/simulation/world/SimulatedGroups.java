@@ -75,7 +75,8 @@ public final class SimulatedGroups {
         List<KeyspaceLocation> locations = directory().ever();
         while (all.size() + rings.size() <= locations.size()) {
             KeyspaceLocation home = locations.get(all.size() + rings.size() - 1);
-            if (home.ring().isEmpty()) all.add(new SimulatedGroup(stage, home, firstMembers));
+            if (home.ring().isEmpty())
+                all.add(new SimulatedGroup(stage, home, firstMembers, first()));
             else rings.add(new SimulatedRing(stage, first().world(), home));
         }
         return all;

@@ -2,7 +2,9 @@ package io.quorate.simulation.world;
 
 import io.quorate.core.engine.EngineKind;
 
+import java.util.EnumSet;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The coverage points: situations that can occur in a run. A campaign counts them; each that is
@@ -245,7 +247,19 @@ public enum Situation {
     GROUP_RESTORED,
     SOLE_SURVIVOR,
     SOLE_SURVIVOR_HAD_ALL,
-    SOLE_SURVIVOR_SERVED_A_RING;
+    SOLE_SURVIVOR_SERVED_A_RING,
+
+    COMMAND_ALLOWED_AT_APPLY(false),
+    COMMAND_DENIED_AT_APPLY(false),
+    DENIAL_LEFT_THE_DIGEST(false),
+    RIGHT_TAKEN_BEFORE_APPLY(false),
+    RIGHT_TAKEN_BEFORE_APPLY_IN_A_GROUP(false),
+    NEW_RIGHT_COPIED_BEFORE_ITS_USE(false),
+    RESPONSE_WITHHELD(false),
+    LEASE_OF_ANOTHER_USER_HIDDEN(false),
+    CLIENT_OF_ANOTHER_USER_HIDDEN(false),
+    WATCH_DENIED_AFTER_A_SNAPSHOT(false),
+    WATCH_DENIED_AFTER_ITS_EVENTS(false);
 
     private final boolean isWanted;
     private final Optional<EngineKind> onlyUnder;
@@ -262,6 +276,11 @@ public enum Situation {
     Situation(EngineKind engine) {
         isWanted = true;
         onlyUnder = Optional.of(engine);
+    }
+
+    /** Those that only seeds with users meet. */
+    public static Set<Situation> ofUsers() {
+        return EnumSet.range(COMMAND_ALLOWED_AT_APPLY, WATCH_DENIED_AFTER_ITS_EVENTS);
     }
 
     /** Whether a large campaign must meet it. */
