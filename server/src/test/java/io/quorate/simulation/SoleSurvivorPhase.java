@@ -14,6 +14,7 @@ import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
+import io.quorate.core.state.KeyValueMachine;
 import io.quorate.simulation.client.ClientLink;
 import io.quorate.simulation.model.CommittedHistory;
 import io.quorate.simulation.node.SimulatedHost;
@@ -123,6 +124,7 @@ public final class SoleSurvivorPhase {
         if (groups.all().size() > 1) makeSoleMember(survivor);
         for (SimulatedGroup group : groups.all()) requireWrite(survivor, group);
         checks.forEach(Runnable::run);
+        for (SimulatedGroup group : groups.all()) requireRights(survivor, group);
         for (SimulatedRing ring : groups.liveRings()) requireService(survivor, ring);
     }
 
@@ -203,6 +205,20 @@ public final class SoleSurvivorPhase {
                     if (isTimeToAsk()) survivor.propose(group.id(), put, () -> isDone.set(true));
                     return isDone.get() || survivor.replica(group.id()).isEmpty();
                 });
+    }
+
+    /** Also if the group had a copy of changes that the survivor's group 1 has lost. */
+    private void requireRights(SimulatedHost survivor, SimulatedGroup group) {
+        KeyValueMachine first = survivor.replica(GroupId.FIRST).orElseThrow().state();
+        waiter.until(
+                "a sole survivor with the rights of group 1 in " + group.id(),
+                () ->
+                        first.accounts().version() == 0
+                                || survivor.replica(group.id()).stream()
+                                        .allMatch(
+                                                its ->
+                                                        its.state().accounts().version()
+                                                                == first.accounts().version()));
     }
 
     private boolean isTimeToAsk() {

@@ -92,6 +92,11 @@ public record Accounts(
         return kept;
     }
 
+    /** The same, as older than any others. */
+    public Accounts withoutVersion() {
+        return new Accounts(0, isEnabled, lastUser, users, roles, revokedCertificates, signingKeys);
+    }
+
     /** Those of a restored cluster, in which no earlier token is good. */
     public Accounts restored() {
         return new Accounts(

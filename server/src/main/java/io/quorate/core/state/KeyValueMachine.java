@@ -354,7 +354,11 @@ public final class KeyValueMachine {
     private Outcome outcome(Entry entry) {
         return switch (entry.kind()) {
             case NO_OP -> NOTHING;
-            case MEMBERSHIP -> members.change(entry.payload());
+            case MEMBERSHIP -> {
+                Outcome outcome = members.change(entry.payload());
+                if (!isOfFirstGroup() && members.now().ids().size() == 1) accounts.expireCopy();
+                yield outcome;
+            }
             case COMMAND -> {
                 ApplyRules rules = CommandCodec.rules(entry.payload());
                 yield switch (authorizer.judge(CommandCodec.decode(entry.payload()))) {

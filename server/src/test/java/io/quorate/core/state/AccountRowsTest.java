@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
 import io.quorate.core.access.Access;
 import io.quorate.core.access.AccountChange;
 import io.quorate.core.access.Accounts;
@@ -23,6 +24,7 @@ import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Previous;
 import io.quorate.core.command.Rejection;
 import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.Members;
 
 import org.junit.jupiter.api.Test;
 
@@ -88,6 +90,23 @@ final class AccountRowsTest {
         List<String> rows = other.rows();
         other.apply(new Command.SetRights(older));
         assertEquals(rows, other.rows());
+    }
+
+    @Test
+    void theCopyOfASoleSurvivorJudgesUntilAnOlderOneReplacesIt() {
+        cluster.setUpUsers();
+        Accounts survived = other.state.accounts();
+        cluster.change(new AccountChange.DeleteUser("ann"));
+        Members alone = Members.withoutAddresses(List.of(new NodeId("n1")), List.of());
+        for (UsersFixture.Group group : List.of(first, other)) {
+            group.state.apply(List.of(alone.entry(1, group.state.applied().index() + 1)));
+        }
+        assertEquals(first.state.revision(), first.state.accounts().version());
+        assertEquals(
+                new Outcome.Refused(new Rejection.Forbidden(Access.UNAUTHENTICATED)),
+                other.apply(by(ANN, put(cluster.keyspace))));
+        other.apply(new Command.SetRights(survived));
+        assertEquals(survived, other.state.accounts());
     }
 
     @Test

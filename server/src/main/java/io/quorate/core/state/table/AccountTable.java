@@ -69,6 +69,14 @@ public final class AccountTable implements StateTable {
         return copy.version() > pending.version() ? set(copy) : new Outcome.Nothing();
     }
 
+    /**
+     * Lets any copy replace this one, which judges until then. A sole survivor's group 1 may have
+     * lost the changes that the copy has, and gives their revisions again.
+     */
+    public void expireCopy() {
+        if (pending.version() > 0) set(pending.withoutVersion());
+    }
+
     private Outcome set(Accounts next) {
         pending = next;
         isChanged = true;
