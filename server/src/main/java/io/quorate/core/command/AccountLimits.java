@@ -7,16 +7,15 @@ import io.quorate.core.access.Grant;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Limits on changes of users and roles, which are checked before the proposal. */
 final class AccountLimits {
 
     /** No such name needs quoting in a log, a header or markup, and no two look the same. */
-    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@-]{0,63}");
+    private static final String NAME = "[A-Za-z0-9][A-Za-z0-9._@-]{0,63}";
 
-    private static final Pattern FINGERPRINT = Pattern.compile("[0-9a-f]{64}");
+    private static final String FINGERPRINT = "[0-9a-f]{64}";
 
     /** An Ed25519 key has 44. */
     private static final int SIGNING_KEY_BYTES_MAX = 64;
@@ -41,7 +40,7 @@ final class AccountLimits {
             case AccountChange.AddKey(String user, String key, _) -> names(user, key);
             case AccountChange.DeleteKey(String user, String key) -> names(user, key);
             case AccountChange.RevokeCertificate(String fingerprint) ->
-                    FINGERPRINT.matcher(fingerprint).matches()
+                    fingerprint.matches(FINGERPRINT)
                             ? Optional.empty()
                             : Optional.of("a fingerprint has 64 lower-case hexadecimal digits");
             case AccountChange.AddRole(String role) -> names(role);
@@ -58,10 +57,11 @@ final class AccountLimits {
     }
 
     private static Optional<String> names(String... names) {
-        return Stream.of(names).allMatch(NAME.asMatchPredicate())
+        return Stream.of(names).allMatch(name -> name.matches(NAME))
                 ? Optional.empty()
                 : Optional.of(
-                        "the name of a user, role or API key has 1 to 64 of A-Z, a-z, 0-9, '.', '_', '@' and '-', and begins with a letter or a digit");
+                        "the name of a user, role or API key has 1 to 64 of A-Z, a-z, 0-9, '.',"
+                                + " '_', '@' and '-', and begins with a letter or a digit");
     }
 
     private static Optional<String> grants(List<Grant> grants) {

@@ -91,7 +91,8 @@ final class UserCommandCodecTest {
                 change(new AccountChange.AddSigningKey(secret), "10 0173"),
                 arguments(
                         new Command.SetRights(accounts),
-                        "012b00 09 01 04 01 02 0175 03 0168 01 016b 0173 01 0172 01 0172 01 02 07 0161 0162 01 0166 01 0173"));
+                        "012b00 09 01 04 01 02 0175 03 0168 01 016b 0173 01 0172"
+                                + " 01 0172 01 02 07 0161 0162 01 0166 01 0173"));
     }
 
     private static Bytes bytes(String hex) {
