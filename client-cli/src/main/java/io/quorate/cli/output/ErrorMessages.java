@@ -173,7 +173,7 @@ public final class ErrorMessages {
             case SIBLINGS_FULL -> "the key has as many values as it may";
             case CONFLICT -> "writes are in conflict";
             case UNAUTHENTICATED -> "the cluster wants a valid credential";
-            case PERMISSION_DENIED -> "permission denied";
+            case PERMISSION_DENIED -> "the user lacks a right";
             case USERS_OFF -> "users are off";
             case ACCOUNT_NOT_FOUND -> "the user, role, key or grant does not exist";
             case ACCOUNT_EXISTS -> "that exists already";
