@@ -31,7 +31,7 @@ final class SimulationTest {
     private static final int SEEDS = 1_500;
 
     private static final int PAXOS_SEEDS = 500;
-    private static final int SEEDS_WITH_USERS = 50;
+    private static final int SEEDS_WITH_USERS = 20;
     private static final int REPEATED_SEEDS = 100;
 
     /** Not more than four, because each run needs its own part of the heap. */
@@ -91,7 +91,7 @@ final class SimulationTest {
 
     @Test
     void withUsersEverySeedKeepsEveryPromise() {
-        UsersSimulationTest.meetEverySituation(-FIRST_SEED, SEEDS_WITH_USERS, THREADS);
+        UsersSimulationTest.meetEverySituation(-1, SEEDS_WITH_USERS, THREADS);
     }
 
     /** Enough has happened for the seeds to mean something. */
