@@ -74,14 +74,16 @@ final class AccessPoliciesTest {
     private static final Map<String, String> DEMANDS =
             table(
                     """
-            Health OPEN, Peer MEMBER, Clients SIGNED_IN, Leases LEASE, Digests OBSERVE, History OPERATE,
+            Health OPEN, Peer MEMBER, Clients SIGNED_IN, Leases LEASE,
+                    Digests OBSERVE, History OPERATE,
             Maintenance BACKUP, Roles ROOT, Groups SIGNED_IN_OR_NODE, Watch READ, Locks LOCK,
             Kv WRITE, Kv/Get READ, Kv/Range READ,
             Elections LOCK, Elections/Leader READ, Elections/Observe READ,
             Cluster OPERATE, Cluster/Status SIGNED_IN_OR_NODE,
             Keyspaces OPERATE, Keyspaces/List SIGNED_IN, Keyspaces/Describe VISIBLE,
             Users ROOT, Users/SetPassword ROOT_OR_SELF, Users/SignOut ROOT_OR_SELF,
-            Auth MEMBER, Auth/SignIn OPEN, Auth/Status SIGNED_IN, Auth/Enable FIRST_USER, Auth/Disable ROOT""");
+            Auth MEMBER, Auth/SignIn OPEN, Auth/Status SIGNED_IN,
+                    Auth/Enable FIRST_USER, Auth/Disable ROOT""");
 
     private static final Set<ErrorReason> REFUSED =
             EnumSet.of(ErrorReason.PERMISSION_DENIED, ErrorReason.UNAUTHENTICATED);

@@ -380,7 +380,8 @@ final class RightsTest {
         }
         assertEquals(
                 Set.of(
-                        "PERMISSION_DENIED: permission denied; not done reason: PERMISSION_DENIED\noutcome: NOT_DONE\n"),
+                        "PERMISSION_DENIED: permission denied; not done"
+                                + " reason: PERMISSION_DENIED\noutcome: NOT_DONE\n"),
                 answers);
         var listed =
                 done(

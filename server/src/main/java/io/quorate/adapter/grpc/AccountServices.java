@@ -111,7 +111,8 @@ final class AccountServices {
             throw GrpcErrors.unsupported(
                     "users need cluster version "
                             + ClusterVersion.WITH_USERS
-                            + ", which comes when all members are upgraded and connected; not done");
+                            + ", which comes when all members are"
+                            + " upgraded and connected; not done");
         }
         surveyor.survey(
                 call,
@@ -120,11 +121,13 @@ final class AccountServices {
                         if (!survey.responders().contains(member))
                             throw unsafe(
                                     member
-                                            + " does not answer, so it may take peers in plain text: start or remove it");
+                                            + " does not answer, so it may take peers"
+                                            + " in plain text: start or remove it");
                         if (survey.takesPlainPeers(member))
                             throw unsafe(
                                     member
-                                            + " takes peers in plain text beyond loopback: restart it with --peer-tls only");
+                                            + " takes peers in plain text beyond"
+                                            + " loopback: restart it with --peer-tls only");
                     }
                     then.run();
                 });

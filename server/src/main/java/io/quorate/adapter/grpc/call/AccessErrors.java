@@ -41,7 +41,8 @@ public final class AccessErrors {
     public static StatusRuntimeException notConfirmed() {
         return GrpcErrors.status(
                 Code.UNAVAILABLE,
-                "no majority of group 1 has confirmed the users and rights that this member knows; not done",
+                "no majority of group 1 has confirmed the users"
+                        + " and rights that this member knows; not done",
                 GrpcErrors.notDone(ErrorReason.NOT_CONFIRMED));
     }
 
@@ -68,7 +69,8 @@ public final class AccessErrors {
             case Rejection.ResponseWithheld() ->
                     GrpcErrors.status(
                             Code.OUT_OF_RANGE,
-                            "the write was done before, and the user has since lost a right that it needs",
+                            "the write was done before, and the user"
+                                    + " has since lost a right that it needs",
                             ErrorDetail.newBuilder()
                                     .setReason(ErrorReason.ANSWER_NOT_KEPT)
                                     .setOutcome(OperationOutcome.DONE));
