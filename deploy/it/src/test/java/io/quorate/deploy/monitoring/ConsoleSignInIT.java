@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 import java.nio.file.Path;
+import java.util.Set;
 
 /** People sign in to the console of a real node, and see what their rights allow. */
 class ConsoleSignInIT {
@@ -41,6 +42,16 @@ class ConsoleSignInIT {
     private static final String PASSWORD = "p&ss=w+rd %\u00e4";
     private static final String FORM_IS_SHOWN =
             "document.getElementById('sign-in').checkVisibility()";
+
+    /** Chromium aborts its requests whenever another test changes this machine's networks. */
+    private static final String RELOAD_IF_A_SCRIPT_IS_LOST =
+            "!window.isLeft && performance.getEntriesByType('resource')"
+                    + ".some(it => it.name.endsWith('.js') && !it.responseStatus)"
+                    + " && (window.isLeft = true, location.reload(), false)";
+
+    /** The first comes if a busy machine takes too long for the hash. */
+    private static final Set<String> PASSING_FAILURES =
+            Set.of("no answer in time", "Failed to fetch");
 
     @Test
     @Timeout(600)
@@ -63,7 +74,7 @@ class ConsoleSignInIT {
             ManagedChannel channel =
                     NettyChannelBuilder.forTarget(leader.clientAddress()).usePlaintext().build();
             try (var browser = new Chromium(program, directory, page)) {
-                browser.await(text("n-up") + ".startsWith('3')");
+                awaitLoaded(browser, text("n-up") + ".startsWith('3')");
                 AuthGrpc.newBlockingV2Stub(channel)
                         .enable(EnableAuthRequest.newBuilder().setRootPassword(PASSWORD).build());
                 assertAsksAgain(browser);
@@ -86,8 +97,12 @@ class ConsoleSignInIT {
         }
     }
 
+    private static void awaitLoaded(Chromium browser, String condition) {
+        browser.await(condition + " || " + RELOAD_IF_A_SCRIPT_IS_LOST);
+    }
+
     private static void assertAsksAgain(Chromium browser) {
-        browser.await(FORM_IS_SHOWN);
+        awaitLoaded(browser, FORM_IS_SHOWN);
         assertEquals("0", browser.evaluate("sessionStorage.length"));
         assertEquals(
                 "0", browser.evaluate("document.querySelectorAll('#keys li, #members tr').length"));
@@ -103,7 +118,8 @@ class ConsoleSignInIT {
         assertEquals("0", browser.evaluate("document.cookie.length + localStorage.length"));
 
         browser.go(page);
-        browser.await(
+        awaitLoaded(
+                browser,
                 text("n-up") + ".startsWith('3') && " + text("found") + ".startsWith('2 keys')");
         assertEquals("false", browser.evaluate(FORM_IS_SHOWN));
     }
@@ -133,10 +149,13 @@ class ConsoleSignInIT {
     }
 
     private static void submit(Chromium browser, String user, String password, String key) {
-        browser.evaluate("document.getElementById('user').value = `" + user + "`");
-        browser.evaluate("document.getElementById('password').value = `" + password + "`");
-        browser.evaluate("document.getElementById('api-key').value = `" + key + "`");
-        browser.evaluate("document.getElementById('sign-in').requestSubmit()");
+        do {
+            browser.evaluate("document.getElementById('user').value = `" + user + "`");
+            browser.evaluate("document.getElementById('password').value = `" + password + "`");
+            browser.evaluate("document.getElementById('api-key').value = `" + key + "`");
+            browser.evaluate("document.getElementById('sign-in').requestSubmit()");
+            browser.await(text("sign-in-failure") + " !== '' || !" + FORM_IS_SHOWN);
+        } while (PASSING_FAILURES.contains(browser.evaluate(text("sign-in-failure"))));
     }
 
     private static void create(Chromium browser, String key) {

@@ -33,6 +33,6 @@ final class Rate {
 
     void take(long units, long nowNanos) {
         double debt = Math.max(0, fullNanos - nowNanos) + Math.ceil(units * nanosPerUnit);
-        fullNanos = nowNanos + (long) Math.min(debt, DEBT_NANOS_MAX);
+        fullNanos = nowNanos + (long) Math.min(debt, (double) DEBT_NANOS_MAX);
     }
 }
