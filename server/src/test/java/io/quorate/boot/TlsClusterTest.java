@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import com.google.protobuf.ByteString;
 
 import io.grpc.ManagedChannel;
@@ -38,6 +40,9 @@ final class TlsClusterTest {
 
     private static final List<Integer> ALL = List.of(1, 2, 3);
     private static final int SILENT = 2_000;
+
+    /** A connection that finds the kernel's queue full tries again only after a second. */
+    private static final int BACKLOG = 100;
 
     @TempDir Path directory;
     private TlsNodes nodes;
@@ -124,6 +129,14 @@ final class TlsClusterTest {
         }
     }
 
+    /** Each port ends a request in plain text, once it has accepted all connections before it. */
+    private static void awaitAccepted(Address port) throws IOException {
+        try (var socket = new Socket(port.host(), port.port())) {
+            socket.getOutputStream().write("GET / HTTP/1.0\r\n\r\n".getBytes(US_ASCII));
+            assertTrue(socket.getInputStream().read() > 0);
+        }
+    }
+
     @Test
     void silentConnectionsAtEveryPortEndAndKeepNobodyOut() throws Exception {
         start("only", "only", "only");
@@ -133,7 +146,10 @@ final class TlsClusterTest {
         try {
             for (Address port :
                     List.of(ports.httpListen(), ports.clientListen(), ports.peerListen())) {
-                for (int i = 0; i < SILENT; i++) silent.add(new Socket(port.host(), port.port()));
+                for (int i = 1; i <= SILENT; i++) {
+                    silent.add(new Socket(port.host(), port.port()));
+                    if (i % BACKLOG == 0) awaitAccepted(port);
+                }
             }
             nodes.start(3, "only");
             awaitDatagrams();

@@ -162,8 +162,8 @@ final class TlsNodeTest {
     }
 
     @Test
-    void theConsoleAsksItsNodeOverTlsAndTakesOnlyItsOwnScheme() throws Exception {
-        String request = "GET /console/keyspaces HTTP/1.1\r\nOrigin: %s://localhost";
+    void theConsoleAsksItsNodeOverTlsAndTakesAnyNameButOnlyItsOwnScheme() throws Exception {
+        String request = "GET /console/keyspaces HTTP/1.1\r\nOrigin: %s://kv.example";
         Await.until(
                 "the console lists the keyspaces",
                 () ->

@@ -104,7 +104,7 @@ final class TlsNodes implements AutoCloseable {
 
     private static String exchange(Socket connected, String request) throws IOException {
         try (var socket = connected) {
-            String end = "\r\nHost: localhost\r\nConnection: close\r\n\r\n";
+            String end = "\r\nHost: kv.example\r\nConnection: close\r\n\r\n";
             socket.getOutputStream().write((request + end).getBytes(UTF_8));
             return new String(socket.getInputStream().readAllBytes(), UTF_8);
         }

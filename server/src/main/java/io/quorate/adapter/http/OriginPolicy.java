@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
  * Checks the Host and Origin headers of console requests against the names of this server. A
  * foreign page could have its own name resolved to this address (DNS rebinding) and then read the
  * console's data, but its requests carry that name. Addresses cannot be misused in this way, so
- * they are accepted.
+ * they are accepted. So is any name over TLS, because the browser has found it in the certificate.
  */
 final class OriginPolicy {
 
@@ -47,7 +47,10 @@ final class OriginPolicy {
         var matcher = HOST.matcher(caller.host().toLowerCase(Locale.ROOT));
         if (!matcher.matches()) return false;
         String name = matcher.group(1);
-        boolean isOwn = names.contains(name) || ADDRESS.matcher(name).matches();
+        boolean isOwn =
+                caller.scheme().equals("https")
+                        || names.contains(name)
+                        || ADDRESS.matcher(name).matches();
         return isOwn && (caller.origin().isEmpty() || isOwnOrigin(caller));
     }
 

@@ -59,6 +59,7 @@ final class Handshaker implements AutoCloseable {
                             else result.setFailure(done.cause());
                         });
         after.pipeline().addAfter(after.name(), null, tls);
+        after.pipeline().addAfter(after.name(), null, new UnreadRecordLimit());
         return result;
     }
 

@@ -28,7 +28,7 @@ final class PendingHandshakes {
     static final long BYTES_MAX = 32 << 20;
 
     /** Each takes some 20 KiB of the heap, and their thread ends no more within the timeout. */
-    private static final int COUNT_MAX = 4_096;
+    static final int COUNT_MAX = 4_096;
 
     private final TlsFailures failures;
     private final Duration timeout;

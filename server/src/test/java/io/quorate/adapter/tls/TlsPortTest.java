@@ -16,6 +16,7 @@ import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.ServerChannel;
 import io.quorate.adapter.grpc.transport.ConnectionTracker;
 import io.quorate.adapter.grpc.transport.Sockets;
@@ -314,19 +315,35 @@ final class TlsPortTest {
         assertEquals(1, connections.refused());
     }
 
+    /** In TLS 1.3, each further handshake of the JDK is a KeyUpdate that demands an answer. */
     @Test
     @Tag("slow")
-    void aStrangerMaySendOnlySoMuch() throws Exception {
-        listen(Port.PEER, TlsMode.ONLY);
-        Socket user = secure(CA.client(CA.user("app").keyManagers()));
-        String block = "x".repeat(1 << 16);
+    void aClientThatDemandsNewKeysAndReadsNoneIsClosed() throws Exception {
+        listen(Port.CLIENT, TlsMode.ONLY);
+        SSLSocket client = secure(CA.client());
+        echo(client, "hello");
+        loop.run(
+                () -> connections.open().getFirst().config().setOption(ChannelOption.SO_SNDBUF, 1));
         assertThrows(
                 IOException.class,
                 () -> {
-                    for (long sent = 0; sent <= PendingHandshakes.BYTES_MAX; sent += block.length())
-                        echo(user, block);
+                    while (connections.count() > 0) client.startHandshake();
+                    echo(client, "hello");
                 });
-        awaitFailures(HandshakeFailure.EVICTED, 1);
+    }
+
+    @Test
+    void aClientOfTls12GetsNoSecondHandshake() throws Exception {
+        listen(Port.CLIENT, TlsMode.ONLY);
+        SSLSocket client = secure(CA.client());
+        client.setEnabledProtocols(new String[] {"TLSv1.2"});
+        echo(client, "hello");
+        assertThrows(
+                IOException.class,
+                () -> {
+                    client.startHandshake();
+                    echo(client, "hello");
+                });
     }
 
     /** A connection that this test has opened, and "tls", "plain" or why it failed. */

@@ -1,0 +1,25 @@
+package io.quorate.adapter.tls;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+
+/**
+ * Closes a connection whose other end reads nothing, and still makes TLS write. TLS answers each
+ * KeyUpdate by itself (RFC 8446, section 4.6.3), so no limit of a higher protocol sees these
+ * records pile up. One for each connection, between the socket and TLS.
+ */
+final class UnreadRecordLimit extends ChannelOutboundHandlerAdapter {
+
+    /** HTTP/2 holds data back at a full socket, but may write two headers for each open call. */
+    static final int RECORDS_MAX = 20_000;
+
+    private int records;
+
+    @Override
+    public void write(ChannelHandlerContext context, Object record, ChannelPromise promise) {
+        records = context.channel().isWritable() ? 0 : records + 1;
+        var _ = context.write(record, promise);
+        if (records == RECORDS_MAX) context.executor().execute(context::close);
+    }
+}
