@@ -89,7 +89,6 @@
     <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
-      <version>1.84</version>
       <scope>test</scope>
     </dependency>
     <!-- Planted bugs are looked for in processes of their own. -->

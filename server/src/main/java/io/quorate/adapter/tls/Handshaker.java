@@ -15,7 +15,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 
 /**
@@ -85,15 +84,6 @@ final class Handshaker implements AutoCloseable {
                     });
         } catch (RejectedExecutionException _) {
             var _ = connection.close(); // The node is stopping.
-        }
-    }
-
-    /** Loads the classes of a handshake now, so that no event loop has to. */
-    void warmUp() {
-        try {
-            store.current().newEngine(TrustedCas.Usage.CLIENT, Protocol.HTTP_2).beginHandshake();
-        } catch (SSLException noCipher) {
-            throw new IllegalStateException(noCipher);
         }
     }
 

@@ -56,7 +56,6 @@ public final class NodeTls implements AutoCloseable {
     public static NodeTls open(TlsSettings settings, Owner owner) throws CertificateFileException {
         var tls = new NodeTls(settings, owner, PendingHandshakes.TIMEOUT);
         if (tls.stores.isEmpty()) return tls;
-        tls.handshakers.stream().findFirst().ifPresent(Handshaker::warmUp);
         // A periodic task that throws never runs again. One that is executed is logged.
         Runnable reload = () -> tls.reloader.execute(tls::reload);
         var _ =

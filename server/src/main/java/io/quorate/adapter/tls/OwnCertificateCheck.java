@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks that a node's certificate has the names that others will look for.
+ * Checks that a node's certificate has the names that others will look for, and works.
  *
  * @param clientHost the host that clients are told to dial, if they may speak TLS
  */
@@ -32,6 +32,7 @@ record OwnCertificateCheck(CertificateNames names, NodeId node, Optional<String>
                                     names.uriOf(node),
                                     uris.isEmpty() ? "no URI" : String.join(", ", uris)));
         }
+        TrialHandshake.run(next);
         if (clientHost.isEmpty() || hasHost(next)) return;
         CertificateFileException missing =
                 file.problem(

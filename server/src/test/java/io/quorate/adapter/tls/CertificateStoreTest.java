@@ -159,6 +159,15 @@ final class CertificateStoreTest {
     }
 
     @Test
+    void aCertificateThatOnlyTlsRefusesIsNamed() throws IOException {
+        N1.writeTo(directory, CA);
+        write("tls.crt", N1.pem() + CA.pem().repeat(10));
+        String why = assertThrows(CertificateFileException.class, this::open).getMessage();
+        assertTrue(
+                why.startsWith(directory.resolve("tls.crt") + ": a handshake with it fails"), why);
+    }
+
+    @Test
     void aCertificateMustNameThisNodeAndNoOther() throws IOException {
         String must =
                 "tls.crt: the certificate must name the URI quorate://quorate/node/n1 and no other"
