@@ -9,6 +9,7 @@ import io.netty.channel.ChannelPromise;
  * KeyUpdate by itself (RFC 8446, section 4.6.3), so no limit of a higher protocol sees these
  * records pile up. One for each connection, between the socket and TLS.
  */
+@SuppressWarnings("FutureReturnValueIgnored") // A channel that fails to close is closed.
 final class UnreadRecordLimit extends ChannelOutboundHandlerAdapter {
 
     /** HTTP/2 holds data back at a full socket, but may write two headers for each open call. */

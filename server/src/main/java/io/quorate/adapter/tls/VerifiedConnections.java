@@ -27,7 +27,7 @@ final class VerifiedConnections {
     private static final Logger LOG = LoggerFactory.getLogger(VerifiedConnections.class);
 
     /** How long calls in flight may go on, and a link has to move to a new connection. */
-    private static final long GRACE_MILLIS = 2_000;
+    private static final long GRACE_MILLIS = 5_000;
 
     private record Proof(List<X509Certificate> chain, TrustedCas.Usage usage, TlsContext by) {}
 
