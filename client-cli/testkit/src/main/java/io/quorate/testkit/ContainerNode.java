@@ -12,6 +12,7 @@ import org.testcontainers.containers.startupcheck.StartupCheckStrategy;
 import org.testcontainers.containers.wait.strategy.WaitAllStrategy;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
@@ -34,10 +35,20 @@ final class ContainerNode extends Node {
     private final Runnable leaveNetwork;
 
     private ContainerNode(
-            String id, String cluster, String image, Network network, Runnable leaveNetwork) {
+            String id,
+            String cluster,
+            String image,
+            Network network,
+            Runnable leaveNetwork,
+            Optional<Certificates> tls) {
         super(id);
         this.leaveNetwork = leaveNetwork;
-        List<String> flags = Settings.of(id, cluster, "--advertise-client=" + clientAddress());
+        List<String> flags =
+                Settings.of(
+                        id,
+                        cluster,
+                        tls.map(its -> ImageCertificates.INSIDE),
+                        "--advertise-client=" + clientAddress());
         var ports =
                 List.of(
                         PortBinding.parse(clientAddress() + ":" + CLIENT_PORT),
@@ -51,6 +62,7 @@ final class ContainerNode extends Node {
                                 create -> create.getHostConfig().withPortBindings(ports))
                         .withStartupCheckStrategy(new NoCheck())
                         .waitingFor(new WaitAllStrategy());
+        tls.ifPresent(its -> ImageCertificates.copy(its.of(id), container));
     }
 
     /** The cluster waits for all members together, and shows the log of one that ends. */
@@ -63,8 +75,9 @@ final class ContainerNode extends Node {
     }
 
     /** The members of a new cluster, on a network that ends with the last one. Nothing runs yet. */
-    static List<Node> cluster(int size, String image) {
+    static List<Node> cluster(int size, String image, Optional<Certificates> tls) {
         List<String> ids = IntStream.rangeClosed(1, size).mapToObj(i -> "n" + i).toList();
+        tls.ifPresent(its -> ImageCertificates.issue(image, ids, its));
         String cluster =
                 ids.stream().map(id -> id + "=" + id + ":" + PEER_PORT).collect(joining(","));
         Network network = Network.newNetwork();
@@ -74,7 +87,7 @@ final class ContainerNode extends Node {
                     if (members.decrementAndGet() == 0) network.close();
                 };
         return ids.stream()
-                .<Node>map(id -> new ContainerNode(id, cluster, image, network, leave))
+                .<Node>map(id -> new ContainerNode(id, cluster, image, network, leave, tls))
                 .toList();
     }
 

@@ -16,16 +16,16 @@ final class DistributionLocator {
 
     private DistributionLocator() {}
 
-    /** The members of a new cluster. Nothing runs yet. */
-    static List<Node> cluster(int size) {
+    /** The members of a new cluster, whose certificates it issues. Nothing runs yet. */
+    static List<Node> cluster(int size, Optional<Certificates> tls) {
         return setting("quorate.image", "QUORATE_IMAGE")
-                .map(image -> containers(size, image))
-                .orElseGet(() -> processes(size));
+                .map(image -> containers(size, image, tls))
+                .orElseGet(() -> processes(size, tls));
     }
 
-    private static List<Node> containers(int size, String image) {
+    private static List<Node> containers(int size, String image, Optional<Certificates> tls) {
         try {
-            return ContainerNode.cluster(size, image);
+            return ContainerNode.cluster(size, image, tls);
         } catch (NoClassDefFoundError missing) {
             throw new IllegalStateException(
                     "To run an image, add the test dependency org.testcontainers:testcontainers.",
@@ -33,7 +33,7 @@ final class DistributionLocator {
         }
     }
 
-    private static List<Node> processes(int size) {
+    private static List<Node> processes(int size, Optional<Certificates> tls) {
         Path home =
                 setting("quorate.home", "QUORATE_HOME")
                         .map(named -> Path.of(named).toAbsolutePath())
@@ -41,7 +41,7 @@ final class DistributionLocator {
         if (!Files.isExecutable(home.resolve("bin/kvd"))) {
             throw new IllegalStateException("There is no bin/kvd in " + home + ". " + ADVICE);
         }
-        return ProcessNode.cluster(size, home);
+        return ProcessNode.cluster(size, home, tls);
     }
 
     private static Optional<String> setting(String property, String variable) {

@@ -6,6 +6,7 @@ import io.quorate.testkit.process.NodeProcess;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -23,20 +24,22 @@ final class ProcessNode extends Node {
     }
 
     /** The members of a new cluster. Nothing runs yet. */
-    static List<Node> cluster(int size, Path distribution) {
-        List<ProcessNode> nodes =
-                IntStream.rangeClosed(1, size).mapToObj(i -> new ProcessNode("n" + i)).toList();
+    static List<Node> cluster(int size, Path distribution, Optional<Certificates> tls) {
+        List<String> ids = IntStream.rangeClosed(1, size).mapToObj(i -> "n" + i).toList();
+        tls.ifPresent(its -> its.issue(distribution, ids));
+        List<ProcessNode> nodes = ids.stream().map(ProcessNode::new).toList();
         String cluster =
                 nodes.stream().map(n -> n.id() + "=" + n.peerAddress).collect(joining(","));
-        nodes.forEach(node -> node.command = node.command(distribution, cluster));
+        nodes.forEach(node -> node.command = node.command(distribution, cluster, tls));
         return List.copyOf(nodes);
     }
 
-    private List<String> command(Path distribution, String cluster) {
+    private List<String> command(Path distribution, String cluster, Optional<Certificates> tls) {
         List<String> flags =
                 Settings.of(
                         id(),
                         cluster,
+                        tls.map(its -> its.of(id()).toString()),
                         "--data-dir=" + directory.path().resolve("data"),
                         "--client-listen=" + clientAddress(),
                         "--peer-listen=" + peerAddress,

@@ -3,7 +3,9 @@ package io.quorate.testkit;
 import io.quorate.client.KvClient;
 import io.quorate.client.MemberStatus.Role;
 import io.quorate.client.RequestOptions;
+import io.quorate.client.Tls;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -34,25 +36,49 @@ public final class QuorateCluster implements AutoCloseable {
     private final List<Node> nodes;
     private final Set<Node> paused = new HashSet<>();
     private final KvClient client;
+    private final Optional<Certificates> certificates;
 
-    private QuorateCluster(List<Node> nodes) {
+    private QuorateCluster(List<Node> nodes, Optional<Certificates> certificates) {
         this.nodes = nodes;
+        this.certificates = certificates;
         var options = RequestOptions.defaults().withTimeout(CALL_TIMEOUT);
-        client = KvClient.builder().endpoints(endpoints()).options(options).build();
+        var builder = KvClient.builder().endpoints(endpoints()).options(options);
+        if (certificates.isPresent()) builder.tls(Tls.fromDirectory(tlsDirectory()));
+        client = builder.build();
     }
 
     /** Starts one member, and waits until it is ready. */
     public static QuorateCluster ofOne() {
-        return started(1);
+        return started(1, Optional.empty());
     }
 
     /** Starts three members, and waits until they are ready. */
     public static QuorateCluster ofThree() {
-        return started(3);
+        return started(3, Optional.empty());
     }
 
-    private static QuorateCluster started(int size) {
-        var cluster = new QuorateCluster(DistributionLocator.cluster(size));
+    /** As {@link #ofOne}, with mutual TLS: a client needs the files in {@link #tlsDirectory}. */
+    public static QuorateCluster ofOneWithTls() {
+        return startedWithTls(1);
+    }
+
+    /** As {@link #ofThree}, with mutual TLS: a client needs the files in {@link #tlsDirectory}. */
+    public static QuorateCluster ofThreeWithTls() {
+        return startedWithTls(3);
+    }
+
+    private static QuorateCluster startedWithTls(int size) {
+        var certificates = new Certificates();
+        try {
+            return started(size, Optional.of(certificates));
+        } catch (Throwable failed) {
+            certificates.close();
+            throw failed;
+        }
+    }
+
+    private static QuorateCluster started(int size, Optional<Certificates> tls) {
+        var cluster = new QuorateCluster(DistributionLocator.cluster(size, tls), tls);
         try {
             cluster.nodes.forEach(Node::start);
             MemberWaiter.awaitPage("/readyz", cluster.nodes);
@@ -66,6 +92,18 @@ public final class QuorateCluster implements AutoCloseable {
     /** Where clients reach the members: host:port of each, in the order of their numbers. */
     public List<String> endpoints() {
         return nodes.stream().map(Node::clientAddress).toList();
+    }
+
+    /**
+     * The certificate of the user {@code root}, for {@link Tls#fromDirectory} and {@code kvctl
+     * --tls-dir}.
+     *
+     * @throws IllegalStateException if the cluster has no TLS
+     */
+    public Path tlsDirectory() {
+        return certificates
+                .orElseThrow(() -> new IllegalStateException("the cluster has no TLS"))
+                .of(Certificates.USER);
     }
 
     /**
@@ -149,6 +187,7 @@ public final class QuorateCluster implements AutoCloseable {
         try {
             client.close();
             nodes.forEach(Node::close);
+            certificates.ifPresent(Certificates::close);
         } finally {
             if (wasInterrupted) Thread.currentThread().interrupt();
         }

@@ -1,6 +1,7 @@
 package io.quorate.testkit;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The flags of {@code kvd} that all members have, in a process or in a container. */
@@ -12,9 +13,11 @@ final class Settings {
      * The long timeouts suit a machine that is busy with tests.
      *
      * @param cluster id=host:port of each member, with commas between them
+     * @param tlsDirectory where the member finds its certificate, if it has one
      * @param more the flags that depend on where the member runs
      */
-    static List<String> of(String id, String cluster, String... more) {
+    static List<String> of(
+            String id, String cluster, Optional<String> tlsDirectory, String... more) {
         var shared =
                 Stream.of(
                         "--id=" + id,
@@ -22,6 +25,7 @@ final class Settings {
                         "--journal-segment-size=8MiB",
                         "--election-timeout=1s",
                         "--heartbeat=100ms");
-        return Stream.concat(shared, Stream.of(more)).toList();
+        var tls = tlsDirectory.map(Certificates::flags).orElse(List.of());
+        return Stream.of(shared, tls.stream(), Stream.of(more)).flatMap(all -> all).toList();
     }
 }

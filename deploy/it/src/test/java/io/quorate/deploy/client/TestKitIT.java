@@ -13,6 +13,7 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.KvClient;
 import io.quorate.client.NotDoneException;
 import io.quorate.client.RequestOptions;
+import io.quorate.client.Tls;
 import io.quorate.deploy.container.Image;
 import io.quorate.deploy.container.WithDocker;
 import io.quorate.deploy.harness.Distribution;
@@ -74,6 +75,27 @@ final class TestKitIT {
             assertThrows(IllegalStateException.class, cluster::leader);
             for (int number = 1; number <= 3; number++) cluster.restart(number);
             assertAllHave("hello again", revision, cluster);
+        }
+    }
+
+    @Test
+    void aClusterWithTlsServesOnlyClientsWithItsCertificate() {
+        try (var cluster = QuorateCluster.ofThreeWithTls()) {
+            assertDemandsTls(cluster);
+        }
+    }
+
+    private static void assertDemandsTls(QuorateCluster cluster) {
+        cluster.client().exactlyOnce().put(KEY, Bytes.utf8("hello"));
+        var builder = KvClient.builder().endpoints(cluster.endpoints());
+        Path directory = cluster.tlsDirectory();
+        builder.options(cluster.client().options()).tls(Tls.fromDirectory(directory));
+        try (var own = builder.build()) {
+            assertTrue(own.get(KEY).kv().isPresent());
+        }
+        builder.options(RequestOptions.defaults().withTimeout(Duration.ofMillis(500)));
+        try (var nameless = builder.tls(Tls.fromFiles(directory.resolve("ca.crt"))).build()) {
+            assertThrows(NotDoneException.class, () -> nameless.get(KEY));
         }
     }
 
@@ -174,6 +196,14 @@ final class TestKitIT {
         @AfterAll
         static void forgetTheImage() {
             System.clearProperty(IMAGE);
+        }
+
+        @Test
+        void theImageMakesTheCertificatesOfItsContainers() {
+            System.setProperty(IMAGE, Image.tag());
+            try (var cluster = QuorateCluster.ofOneWithTls()) {
+                assertDemandsTls(cluster);
+            }
         }
 
         @Test

@@ -1,0 +1,57 @@
+package io.quorate.testkit;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The certificates of one cluster, as {@code kvctl cert dev} writes them. Empty at first. */
+final class Certificates implements AutoCloseable {
+
+    static final String USER = "root";
+    static final List<String> FILES = List.of("ca.crt", "tls.crt", "tls.key");
+
+    private final TemporaryDirectory directory = new TemporaryDirectory();
+
+    /** The arguments with which {@code kvctl} writes those of some members to a directory. */
+    static List<String> command(String into, List<String> ids) {
+        List<String> words = new ArrayList<>(List.of("cert", "dev", into));
+        for (String id : ids) words.add(id + "=127.0.0.1,localhost");
+        return words;
+    }
+
+    /** The flags of a member that speaks only TLS, and serves only clients with a certificate. */
+    static List<String> flags(String itsDirectory) {
+        return List.of("--tls-dir=" + itsDirectory, "--client-certs=demand");
+    }
+
+    /** Has the {@code kvctl} of a distribution write them. */
+    void issue(Path distribution, List<String> ids) {
+        List<String> command = command(directory.path().toString(), ids);
+        command.add(0, distribution.resolve("bin/kvctl").toString());
+        try {
+            Process kvctl = new ProcessBuilder(command).redirectErrorStream(true).start();
+            String output = new String(kvctl.getInputStream().readAllBytes(), UTF_8);
+            if (kvctl.onExit().join().exitValue() != 0) throw failure(output);
+        } catch (IOException cannotRun) {
+            throw new UncheckedIOException(cannotRun);
+        }
+    }
+
+    static IllegalStateException failure(String output) {
+        return new IllegalStateException("No certificates; TLS needs Quorate 0.3.0:\n" + output);
+    }
+
+    /** The directory of a member or of the user. */
+    Path of(String name) {
+        return directory.path().resolve(name);
+    }
+
+    @Override
+    public void close() {
+        directory.close();
+    }
+}
