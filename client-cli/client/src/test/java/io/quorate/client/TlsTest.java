@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 
 import io.grpc.netty.shaded.io.netty.handler.ssl.OpenSsl;
-import io.quorate.client.SslContexts.Provider;
 import io.quorate.client.core.Reason;
 import io.quorate.fake.FakeMember;
 import io.quorate.fake.OpensslCa;
@@ -61,7 +60,7 @@ final class TlsTest extends ClientCases {
         user = ca.issue("user", USER);
     }
 
-    private static Tls tls(Path directory, Provider provider) {
+    private static Tls tls(Path directory, SslContexts.Provider provider) {
         var identity =
                 new TlsFiles.Identity(directory.resolve("tls.crt"), directory.resolve("tls.key"));
         var files =
@@ -102,7 +101,7 @@ final class TlsTest extends ClientCases {
 
     @ParameterizedTest
     @EnumSource
-    void aClientFollowsAHintToTheLeader(Provider provider) throws IOException {
+    void aClientFollowsAHintToTheLeader(SslContexts.Provider provider) throws IOException {
         for (FakeMember each : cluster.members()) each.demandTls(node);
         cluster.elect(cluster.member(2));
         assertEquals("n2", open(tls(user, provider)).put(KEY, VALUE).header().node());
@@ -110,7 +109,7 @@ final class TlsTest extends ClientCases {
 
     @ParameterizedTest
     @EnumSource
-    void aFailedHandshakeNamesItsCause(Provider provider) throws IOException {
+    void aFailedHandshakeNamesItsCause(SslContexts.Provider provider) throws IOException {
         assertFails("TLS: the port speaks plain text", open(tls(user, provider)));
         member.demandTls(ca.issueExpired("expired", LOOPBACK));
         assertFails("TLS: the server's certificate has expired", open(tls(user, provider)));
@@ -142,7 +141,8 @@ final class TlsTest extends ClientCases {
 
     @ParameterizedTest
     @EnumSource
-    void renewedFilesNeedNoRestartAndHalfRenewedOnesDoNoHarm(Provider provider) throws IOException {
+    void renewedFilesNeedNoRestartAndHalfRenewedOnesDoNoHarm(SslContexts.Provider provider)
+            throws IOException {
         member.demandTls(node);
         copy(user, "ca.crt", "tls.crt", "tls.key");
         Tls tls = tls(own, provider);
@@ -171,7 +171,8 @@ final class TlsTest extends ClientCases {
         writeAsWindows("tls.key", Files.readString(own.resolve("curve")) + key);
         writeAsWindows("tls.crt", OpensslCa.run(issued, "x509 -text -in tls.crt") + trusted);
         writeAsWindows("ca.crt", other + trusted);
-        for (Provider provider : Provider.values()) open(tls(own, provider)).put(KEY, VALUE);
+        for (SslContexts.Provider provider : SslContexts.Provider.values())
+            open(tls(own, provider)).put(KEY, VALUE);
         assertEquals(2, cluster.revision.get());
     }
 

@@ -21,6 +21,7 @@ import io.quorate.deploy.harness.InProcessKvctl;
 import io.quorate.deploy.harness.KvdProcess;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.ProgramResult;
+import io.quorate.deploy.harness.TestCertificates;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -82,7 +83,7 @@ class SessionIT {
 
     private KvClient client(String endpoints, Duration timeout) {
         var made =
-                KvClient.builder()
+                TestCertificates.clientBuilder()
                         .endpoints(List.of(endpoints.split(",")))
                         .options(RequestOptions.defaults().withTimeout(timeout))
                         .build();

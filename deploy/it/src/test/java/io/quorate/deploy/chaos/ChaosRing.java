@@ -11,6 +11,7 @@ import io.quorate.client.QuorumSettings;
 import io.quorate.client.RequestOptions;
 import io.quorate.client.Siblings;
 import io.quorate.client.core.Reason;
+import io.quorate.deploy.harness.TestCertificates;
 
 import java.time.Duration;
 import java.util.HashMap;
@@ -94,7 +95,7 @@ final class ChaosRing implements AutoCloseable {
 
     private KvClient open(ChaosMember member) {
         var options = RequestOptions.defaults().withKeyspace(keyspace).withTimeout(CALL_TIMEOUT);
-        return KvClient.builder()
+        return TestCertificates.clientBuilder()
                 .endpoints(List.of(member.clientAddress()))
                 .options(options)
                 .build();

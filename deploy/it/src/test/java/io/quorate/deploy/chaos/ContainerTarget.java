@@ -14,6 +14,7 @@ import com.github.dockerjava.api.model.Volume;
 import io.quorate.deploy.container.Image;
 import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.NodeHttpClient;
+import io.quorate.deploy.harness.TestCertificates;
 import io.quorate.testkit.process.FreePorts;
 
 import org.testcontainers.DockerClientFactory;
@@ -46,6 +47,7 @@ final class ContainerTarget implements ChaosTarget {
 
     private static final int STOP_SECONDS = 30;
     private static final String DATA = "/var/lib/quorate";
+    private static final String TLS = "/etc/quorate/tls";
 
     /** A round asks for readiness itself, and is spared new processes every two seconds. */
     private static final HealthCheck NO_HEALTH_CHECK = new HealthCheck().withTest(List.of("NONE"));
@@ -147,6 +149,7 @@ final class ContainerTarget implements ChaosTarget {
                                     create -> create.withHealthcheck(NO_HEALTH_CHECK))
                             .withCreateContainerCmdModifier(
                                     create -> asInProduction(create.getHostConfig()));
+            if (TestCertificates.isOn()) container.withEnv(TestCertificates.kvdVariables(TLS));
         }
 
         private void asInProduction(HostConfig host) {
@@ -158,7 +161,14 @@ final class ContainerTarget implements ChaosTarget {
             disk.ifPresent(its -> binds.add(bind(its.directory(), DATA, AccessMode.rw)));
             Map<Path, String> ofClock = clock.map(WallClock::mounts).orElse(Map.of());
             ofClock.forEach((from, to) -> binds.add(bind(from, to, AccessMode.ro)));
+            if (TestCertificates.isOn()) binds.add(bind(certificates(), TLS, AccessMode.ro));
             host.withBinds(binds);
+        }
+
+        private Path certificates() {
+            Path link = logs.resolve(id + "-tls");
+            TestCertificates.get().issueToNode(link, "quorate", id, id);
+            return TestCertificates.readableByAll(link);
         }
 
         private static Bind bind(Path from, String to, AccessMode mode) {

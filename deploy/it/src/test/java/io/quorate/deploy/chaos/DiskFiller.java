@@ -1,9 +1,9 @@
 package io.quorate.deploy.chaos;
 
 import io.quorate.client.Bytes;
-import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.RequestOptions;
+import io.quorate.deploy.harness.TestCertificates;
 
 import java.time.Duration;
 import java.util.List;
@@ -32,7 +32,8 @@ final class DiskFiller {
     static void fill(List<String> addresses, ChaosMember full) {
         var options = RequestOptions.defaults().withTimeout(CALL_TIMEOUT);
         int refusals = 0;
-        try (var client = KvClient.builder().endpoints(addresses).options(options).build()) {
+        try (var client =
+                TestCertificates.clientBuilder().endpoints(addresses).options(options).build()) {
             for (int i = 0; full.hasFreeSpace() && refusals < REFUSALS_MAX; i++) {
                 if (i == PUTS_MAX) throw new AssertionError(full.id() + " writes to a full disk");
                 try {

@@ -11,6 +11,7 @@ import io.quorate.client.RangeQuery;
 import io.quorate.client.RequestOptions;
 import io.quorate.deploy.harness.LoadThrottle;
 import io.quorate.deploy.harness.LongTimeoutClient;
+import io.quorate.deploy.harness.TestCertificates;
 import io.quorate.verify.HistoryRecorder;
 import io.quorate.verify.Invocation;
 import io.quorate.verify.Outcome;
@@ -62,7 +63,8 @@ final class DurabilityWorkload implements AutoCloseable {
 
     private void write(int writer, List<String> endpoints) {
         var options = RequestOptions.defaults().withTimeout(CALL_TIMEOUT);
-        try (var client = KvClient.builder().endpoints(endpoints).options(options).build()) {
+        try (var client =
+                TestCertificates.clientBuilder().endpoints(endpoints).options(options).build()) {
             int sequence = 0;
             do put(client, writer, sequence++);
             while (!stopped.await(PACE_MILLIS, TimeUnit.MILLISECONDS));

@@ -8,6 +8,7 @@ import io.quorate.cli.verify.WorkloadRun;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.RequestOptions;
+import io.quorate.deploy.harness.TestCertificates;
 
 import java.time.Duration;
 import java.util.List;
@@ -35,7 +36,7 @@ final class RingWorkload implements AutoCloseable {
     /** Returns when they work. */
     RingWorkload(List<String> addresses, long seed) {
         var options = RequestOptions.defaults().withTimeout(TIMEOUT);
-        client = KvClient.builder().endpoints(addresses).options(options).build();
+        client = TestCertificates.clientBuilder().endpoints(addresses).options(options).build();
         // Only a stop ends them: a run that ended by itself would judge in the middle of a fault.
         var settings =
                 new WorkloadRun.Settings(

@@ -2,6 +2,7 @@ package io.quorate.deploy.chaos;
 
 import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.RequiredTools;
+import io.quorate.deploy.harness.TestCertificates;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -29,6 +30,9 @@ final class WallClock {
     /** By how much the wall clocks are off: each member's is another one. */
     private static final List<String> USUAL = List.of("+0", "-3y", "+2y");
 
+    /** Certificates are valid from a day ago. */
+    private static final List<String> USUAL_WITH_TLS = List.of("+0", "-20h", "+2y");
+
     private final Path directory;
     private final String usual;
 
@@ -48,7 +52,8 @@ final class WallClock {
     static Optional<WallClock> ofMember(String round, int number) {
         if (!isFakeable()) return Optional.empty();
         Path directory = Distribution.freshDirectory(round + "-clock-" + number);
-        return Optional.of(new WallClock(directory, USUAL.get(number % USUAL.size())));
+        List<String> offsets = TestCertificates.isOn() ? USUAL_WITH_TLS : USUAL;
+        return Optional.of(new WallClock(directory, offsets.get(number % offsets.size())));
     }
 
     /** Whether clocks can be made wrong on this machine. */

@@ -30,7 +30,18 @@ public final class InProcessKvctl {
     public static ProgramResult kvctl(
             Map<String, String> variables, String input, StringWriter err, String... arguments) {
         var environment = new HashMap<>(LongTimeoutClient.KVCTL_VARIABLES);
+        environment.putAll(TestCertificates.kvctlVariables());
         environment.putAll(variables);
+        return run(environment, input, err, arguments);
+    }
+
+    /** Runs it with no other variables than these. */
+    static ProgramResult withExactly(Map<String, String> variables, String... arguments) {
+        return run(variables, "", new StringWriter(), arguments);
+    }
+
+    private static ProgramResult run(
+            Map<String, String> environment, String input, StringWriter err, String... arguments) {
         var in = new ByteArrayInputStream(input.getBytes(UTF_8));
         var out = new ByteArrayOutputStream();
         var streams = new Streams(in, out, new PrintWriter(err), false, false, false, environment);

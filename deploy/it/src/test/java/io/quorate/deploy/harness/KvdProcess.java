@@ -9,8 +9,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * One node: a data directory and addresses that stay, and the {@code kvd} process that runs on
@@ -20,6 +23,7 @@ public final class KvdProcess implements AutoCloseable {
 
     private static final Duration START_DEADLINE = Duration.ofMinutes(2);
     private static final Duration PAUSE_MAX = Duration.ofMillis(400);
+    private static final Pattern CLUSTER_NAME = Pattern.compile("--cluster-name[= ](\\S+)");
 
     private final String id;
     private final Path dataDir;
@@ -31,6 +35,9 @@ public final class KvdProcess implements AutoCloseable {
     private volatile long killedPid = -1;
     private Path distribution = Distribution.home();
     private boolean hasLongElectionTimeout;
+
+    /** The cluster that its certificate names; empty while it has none. */
+    private Optional<String> certifiedFor = Optional.empty();
 
     /** A node that keeps its data and log under a directory. Nothing runs yet. */
     public KvdProcess(String id, Path directory, String... moreFlags) {
@@ -164,12 +171,35 @@ public final class KvdProcess implements AutoCloseable {
         command.add(Distribution.program(distribution, "kvd").toString());
         command.addAll(flags);
         command.addAll(moreFlags);
+        Map<String, String> tls = TestCertificates.isOn() ? prepareTls(command) : Map.of();
         process.start(
                 command,
                 variables -> {
                     variables.put("KVD_ENGINE", Distribution.engine());
+                    variables.putAll(tls);
                     variables.putAll(environment.environment());
                 });
+    }
+
+    private Map<String, String> prepareTls(List<String> command) {
+        Matcher named = CLUSTER_NAME.matcher(String.join(" ", command));
+        var cluster = Optional.of(named.find() ? named.group(1) : "quorate");
+        if (!cluster.equals(certifiedFor)) {
+            certifiedFor = cluster;
+            renewCertificate();
+        }
+        return TestCertificates.kvdVariables(tlsDirectory().toString());
+    }
+
+    /** Where its certificate is, if the tests run with TLS. */
+    public Path tlsDirectory() {
+        return log.resolveSibling(id + "-tls");
+    }
+
+    /** It must have started with TLS. */
+    public void renewCertificate() {
+        TestCertificates.get()
+                .issueToNode(tlsDirectory(), certifiedFor.orElseThrow(), id, environment.host());
     }
 
     /** The process that runs, or ran last. */

@@ -34,7 +34,7 @@ public final class LongTimeoutClient {
     }
 
     private static KvClient of(String endpoints, RequestOptions options) {
-        return KvClient.builder()
+        return TestCertificates.clientBuilder()
                 .endpoints(List.of(endpoints.split(",", -1)))
                 .options(options.withTimeout(CALL_TIMEOUT))
                 .build();

@@ -48,7 +48,7 @@ public final class RecordingWriter implements AutoCloseable {
 
     /** Begins to write to the cluster at these endpoints, with commas between. */
     public RecordingWriter(String endpoints) {
-        this(KvClient.of(endpoints), LANES);
+        this(TestCertificates.clientBuilder().endpoints(List.of(endpoints)).build(), LANES);
     }
 
     /** Begins to write to the keyspace of a client, so many keys at a time, and closes it later. */

@@ -22,12 +22,21 @@ public final class RequiredTools {
      * @param debian the Debian package that has it
      */
     public static Path find(String program, String debian) {
+        return onPath(program, "apt-get install " + debian);
+    }
+
+    /** The same for one that Debian lacks. */
+    public static Path findFromConda(String program) {
+        return onPath(program, ".ci/run installs it from conda-forge");
+    }
+
+    private static Path onPath(String program, String advice) {
         Optional<Path> found =
                 Arrays.stream(System.getenv("PATH").split(":"))
                         .map(directory -> Path.of(directory, program))
                         .filter(Files::isExecutable)
                         .findFirst();
-        require(found.isPresent(), "%s (apt-get install %s)".formatted(program, debian));
+        require(found.isPresent(), program + " (" + advice + ")");
         return found.orElseThrow();
     }
 

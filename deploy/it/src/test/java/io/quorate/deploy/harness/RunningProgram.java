@@ -33,6 +33,7 @@ public final class RunningProgram {
         builder.redirectOutput(out.toFile()).redirectError(err.toFile());
         builder.environment().put("KVD_ENGINE", Distribution.engine());
         builder.environment().putAll(LongTimeoutClient.KVCTL_VARIABLES);
+        builder.environment().putAll(TestCertificates.kvctlVariables());
         builder.environment().putAll(environment);
         process = builder.start();
     }

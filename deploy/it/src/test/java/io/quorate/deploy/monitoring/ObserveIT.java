@@ -9,6 +9,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.KvdProcess;
 import io.quorate.deploy.harness.LocalCluster;
+import io.quorate.deploy.harness.Prometheus;
 import io.quorate.deploy.harness.RecordingWriter;
 import io.quorate.deploy.harness.RequiredTools;
 

@@ -41,6 +41,7 @@ final class BalancedCluster implements AutoCloseable {
     private final List<OperatedMember> machines = new ArrayList<>();
     private int disks;
     private int ids;
+    private String clusterName = "";
 
     /** Nothing runs yet. */
     BalancedCluster(String name, BalancerNetwork.Access access) {
@@ -66,12 +67,18 @@ final class BalancedCluster implements AutoCloseable {
     /** Starts a new cluster, with flags for the first start, and waits until it is ready. */
     void bootstrap(List<String> ids, String... once) {
         ids.forEach(id -> addMember(provision(id)));
+        clusterName = "c" + disks;
         String initial = joined(member -> member.process().member());
         for (OperatedMember member : members) {
-            member.addClusterFlags("--initial-cluster=" + initial, "--cluster-name=c" + disks);
+            member.addClusterFlags("--initial-cluster=" + initial, nameFlag());
             member.start(once);
         }
         members.forEach(member -> member.process().awaitReady());
+    }
+
+    /** A restored cluster has a new name. */
+    String nameFlag() {
+        return "--cluster-name=" + clusterName;
     }
 
     void addMember(OperatedMember member) {

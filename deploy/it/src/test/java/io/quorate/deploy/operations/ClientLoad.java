@@ -6,6 +6,7 @@ import io.quorate.client.RequestOptions;
 import io.quorate.deploy.chaos.Polling;
 import io.quorate.deploy.harness.LoadThrottle;
 import io.quorate.deploy.harness.LongTimeoutClient;
+import io.quorate.deploy.harness.TestCertificates;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -136,7 +137,10 @@ final class ClientLoad implements AutoCloseable {
 
     private KvClient connect() {
         var options = RequestOptions.defaults().withTimeout(CALL_TIMEOUT);
-        return KvClient.builder().endpoints(List.of(address)).options(options).build();
+        return TestCertificates.clientBuilder()
+                .endpoints(List.of(address))
+                .options(options)
+                .build();
     }
 
     @Override

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.client.core.Reason;
 import io.quorate.deploy.chaos.SmallDisk;
 import io.quorate.deploy.harness.RequiredTools;
+import io.quorate.deploy.harness.WithTls;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import java.util.stream.LongStream;
 /**
  * Every kind of keyspace survives what operators do. docs/internals/testing.md has the properties.
  */
+@WithTls
 class OperationsIT {
 
     private static final long FIRST_SEED = Long.getLong("quorate.seed", 1);

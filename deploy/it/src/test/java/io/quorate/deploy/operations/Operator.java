@@ -94,6 +94,7 @@ final class Operator {
 
     private void join(OperatedMember added) {
         added.addClusterFlags("--join=" + cluster.network.address() + "," + cluster.endpoints());
+        added.addClusterFlags(cluster.nameFlag());
         added.start();
         added.process().awaitReady();
         Eventually.holds(
@@ -176,6 +177,10 @@ final class Operator {
                     assertRefused("put key value --keyspace " + name, "KEYSPACE_NOT_FOUND", name);
                     create(cluster, kind);
                 });
+    }
+
+    void rotateCa() {
+        new CaRotation(cluster).run();
     }
 
     void kill() {

@@ -1,6 +1,7 @@
 package io.quorate.deploy.operations;
 
 import io.quorate.client.core.Reason;
+import io.quorate.deploy.harness.TestCertificates;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -22,7 +23,8 @@ enum Procedure {
     KILL(Operator::kill),
     LOST_DISK(Operator::loseDisk),
     FULL_DISK(Operator::fillDisk, Reason.NO_SPACE),
-    HUNG_DISK(Operator::hangDisk);
+    HUNG_DISK(Operator::hangDisk),
+    ROTATE_CA(Operator::rotateCa);
 
     final Consumer<Operator> procedure;
 
@@ -38,15 +40,21 @@ enum Procedure {
         return valueOf(name.toUpperCase(Locale.ROOT).replace('-', '_'));
     }
 
-    /** No operation comes twice before all have come. So a cluster keeps four to six members. */
+    /**
+     * No operation comes twice before all have come. So a cluster keeps four to six members. With
+     * TLS, the CA changes half way, as one more step.
+     */
     static List<Procedure> draw(Random random, int steps) {
         List<Procedure> drawn = new ArrayList<>();
         while (drawn.size() < steps) {
             List<Procedure> all = new ArrayList<>(List.of(values()));
+            all.remove(ROTATE_CA);
             Collections.shuffle(all, random);
             drawn.addAll(all);
         }
-        return List.copyOf(drawn.subList(0, steps));
+        drawn.subList(steps, drawn.size()).clear();
+        if (TestCertificates.isOn()) drawn.add(steps / 2, ROTATE_CA);
+        return List.copyOf(drawn);
     }
 
     @Override

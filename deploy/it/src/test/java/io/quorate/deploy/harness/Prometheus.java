@@ -1,8 +1,7 @@
-package io.quorate.deploy.monitoring;
+package io.quorate.deploy.harness;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorate.deploy.harness.KvdProcess;
 import io.quorate.testkit.process.FreePorts;
 import io.quorate.testkit.process.Orphans;
 
@@ -21,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /** A Prometheus of the system's that scrapes a cluster every second. Used by one thread. */
-final class Prometheus implements AutoCloseable {
+public final class Prometheus implements AutoCloseable {
 
     private static final Duration END_DEADLINE = Duration.ofSeconds(30);
 
@@ -30,7 +29,13 @@ final class Prometheus implements AutoCloseable {
     private final Process process;
 
     /** Starts it; does not wait until it is ready. */
-    Prometheus(Path program, Path directory, List<KvdProcess> nodes, Path rules) {
+    public Prometheus(Path program, Path directory, List<KvdProcess> nodes, Path rules) {
+        this(program, directory, nodes, rules, "");
+    }
+
+    /** The same with more lines for its job. */
+    public Prometheus(
+            Path program, Path directory, List<KvdProcess> nodes, Path rules, String job) {
         String targets =
                 nodes.stream()
                         .map(node -> "\"" + node.httpAddress() + "\"")
@@ -43,7 +48,8 @@ final class Prometheus implements AutoCloseable {
                   - job_name: quorate
                     static_configs: [{targets: [%s]}]
                 """
-                        .formatted(rules, targets);
+                                .formatted(rules, targets)
+                        + job.indent(4);
         try {
             Path file = Files.writeString(directory.resolve("prometheus.yml"), config);
             process =
@@ -62,22 +68,22 @@ final class Prometheus implements AutoCloseable {
     }
 
     /** Whether it answers. */
-    boolean isReady() {
+    public boolean isReady() {
         return page("/-/ready").startsWith("Prometheus Server is Ready");
     }
 
     /** The API's response to a query; empty if there is none. */
-    String query(String expression) {
+    public String query(String expression) {
         return page("/api/v1/query?query=" + URLEncoder.encode(expression, UTF_8));
     }
 
     /** Whether an expression has a result now. */
-    boolean hasResponse(String expression) {
+    public boolean hasResponse(String expression) {
         return query(expression).contains("\"value\":[");
     }
 
     /** The alert rules and their states, as its API returns them. */
-    String rules() {
+    public String rules() {
         return page("/api/v1/rules?type=alert");
     }
 
