@@ -30,6 +30,7 @@ import java.util.Locale;
             EtcdComparison.class,
             ReleaseComparison.class,
             EngineComparison.class,
+            TlsComparison.class,
             RollingRestart.class,
             SnapshotLatency.class,
             CompactionLatency.class,

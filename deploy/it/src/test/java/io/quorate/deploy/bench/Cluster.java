@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.ProcessStats;
+import io.quorate.deploy.harness.SystemCommands;
 import io.quorate.testkit.process.FreePorts;
 import io.quorate.testkit.process.NodeProcess;
 
@@ -21,6 +22,9 @@ final class Cluster implements AutoCloseable {
     private static final Duration START_DEADLINE = Duration.ofMinutes(2);
     private static final Duration METRIC_DEADLINE = Duration.ofMinutes(10);
     private static final Duration METRIC_PAUSE_MAX = Duration.ofMillis(100);
+
+    /** In a flag, it stands for the id of each node. */
+    private static final String OWN_ID = "{id}";
 
     private final Path directory;
     private final String readyPage;
@@ -49,11 +53,20 @@ final class Cluster implements AutoCloseable {
                                     "--peer-listen=" + cluster.peerAddresses.get(i),
                                     "--http-listen=" + httpAddresses.get(i),
                                     "--initial-cluster=" + cluster.members("")));
-            command.addAll(flags);
+            for (String flag : flags) command.add(flag.replace(OWN_ID, "n" + i));
             cluster.add(httpAddresses.get(i), command);
         }
         ALL.forEach(cluster::awaitReady);
         return cluster;
+    }
+
+    /** Writes the certificates of the nodes and of root, and returns the flag that names them. */
+    static String issueCertificates(Path into) {
+        String kvctl = Distribution.program("kvctl").toString();
+        var command = new ArrayList<>(List.of(kvctl, "cert", "dev", into.toString()));
+        for (int i : ALL) command.add("n" + i + "=127.0.0.1");
+        SystemCommands.run(command);
+        return "--tls-dir=" + into.resolve(OWN_ID);
     }
 
     /** Starts the {@code etcd} of the path, and waits until all are ready. */
