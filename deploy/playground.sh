@@ -4,7 +4,7 @@ set -eu
 
 usage() {
     cat <<'TEXT'
-Usage: playground.sh [--fresh] [--detach] [--relay] [--port P]
+Usage: playground.sh [--fresh] [--detach] [--relay | --tls] [--port P]
        playground.sh --status | --stop  [--port P]
        playground.sh --end N | --start N | --pause N | --resume N  [--port P]
        playground.sh --isolate N | --cut N M | --heal  [--port P]
@@ -21,6 +21,7 @@ running nodes alone, so you can also use it to restart a node that you killed.
   --relay    connect the nodes through a proxy, which is slower but can partition them:
              --isolate N cuts node N off from both others, --cut N M cuts one link, and
              --heal cuts none. Each of them heals the other links. Clients reach all nodes.
+  --tls      use mutual TLS, with certificates that it makes for the nodes and for you
   --fresh    begin with empty data
   --port P   use the ports P+1 to P+3 for clients, P+101 to P+103 for members, and P+201 to
              P+203 for HTTP (default 7100)
@@ -45,7 +46,7 @@ else # in the source tree's deploy/
     root=$here/target/playground
 fi
 
-action=run fresh=no relay=no base=7100 node='' other=''
+action=run fresh=no relay=no tls=no base=7100 node='' other=''
 while (($#)); do
     case $1 in
         --detach) action=detach ;;
@@ -53,6 +54,7 @@ while (($#)); do
         --stop) action=stop ;;
         --fresh) fresh=yes ;;
         --relay) relay=yes ;;
+        --tls) tls=yes ;;
         --heal) action=heal ;;
         --cut)
             action='cut' node=${2-} other=${3-}
@@ -83,6 +85,7 @@ while (($#)); do
     esac
     shift
 done
+[[ $relay == no || $tls == no ]] || fail "--relay cannot tell the links of --tls apart; give one of them"
 again=$0
 if [[ $base != 7100 ]]; then
     root=$root-$base
@@ -195,8 +198,25 @@ partition() {
     done
 }
 
+# All nodes use TLS if the first one did. This file says so.
+uses_tls() { [[ -e $root/uses-tls ]]; }
+
+choose_tls() {
+    rm -f -- "$root/uses-tls"
+    [[ $tls == yes ]] || return 0
+    if ! [[ -e $root/certs/root/tls.crt ]]; then
+        rm -rf -- "$root/certs"
+        "$home/bin/kvctl" cert dev "$root/certs" --days 3650 \
+            --cluster-name "${KVD_CLUSTER_NAME:-quorate}" n{1,2,3}=127.0.0.1,localhost >/dev/null ||
+            fail "the certificates could not be made"
+    fi
+    touch -- "$root/uses-tls"
+}
+
 start_node() {
-    local i=$1 peer
+    local i=$1 peer security=()
+    # HTTP takes plain text too: for this script, and for a browser that does not know the CA.
+    if uses_tls; then security=(--tls-dir "$root/certs/n$i" --client-certs demand --http-tls both); fi
     peer=(--peer-listen "127.0.0.1:$(peer_port "$i")")
     require_free "$(client_port "$i")" "$(http_port "$i")"
     if running "$RELAY" >/dev/null; then
@@ -207,7 +227,7 @@ start_node() {
     # The node runs in its own session, so that Ctrl-C reaches only this script, which then ends the nodes.
     setsid "$home/bin/kvd" --id "n$i" --data-dir "$root/n$i" \
         --client-listen "127.0.0.1:$(client_port "$i")" \
-        "${peer[@]}" \
+        "${peer[@]}" "${security[@]}" \
         --http-listen "127.0.0.1:$(http_port "$i")" \
         --history-keep "${KVD_HISTORY_KEEP:-24h}" \
         --initial-cluster "$members" </dev/null >>"$root/n$i.log" 2>&1 9>&- &
@@ -298,6 +318,7 @@ announce() {
     if [[ $base != 7100 || -n ${KVCTL_CONTEXT-}${KVCTL_ENDPOINTS-} || -e $contexts ]]; then
         options=" --endpoints $endpoints"
     fi
+    if uses_tls; then options+=" --tls-dir $(printf %q "$root/certs/root")"; fi
     echo
     echo "Three nodes are running; data and logs are in $root"
     status || true
@@ -310,6 +331,14 @@ Paste these:
   kvctl range --prefix greet
   kvctl status
   kvctl bench put --clients 64 --value-size 256 --keys 10000 --seconds 5
+
+TEXT
+    uses_tls || return 0
+    cat <<TEXT
+The nodes demand TLS and a client certificate. You have that of the user 'root':
+  kvctl cert user $(printf %q "$root/certs") app    # makes one for a program
+  curl --cacert $(printf %q "$root/certs/ca.crt") https://127.0.0.1:$(http_port 1)/metrics
+In Java: KvClient.builder().endpoints(...).tls(Tls.fromDirectory(Path.of("$root/certs/root")))
 
 TEXT
 }
@@ -363,10 +392,12 @@ done
 ((up < 3)) || fail "already running; see --status, end it with --stop"
 [[ $fresh == no || $up == 0 ]] || fail "--fresh while nodes are running; end them first with --stop"
 [[ $relay == no || $up == 0 ]] || fail "--relay while nodes are running; end them first with --stop"
+[[ $tls == no || $up == 0 ]] || uses_tls || fail "--tls while nodes are running; end them first with --stop"
 ((up > 0)) || stop_nodes "$RELAY"
 
 build_if_needed
 if [[ $fresh == yes ]]; then rm -rf -- "$root"/n[123] "$root"/n[123].log; fi
+((up > 0)) || choose_tls
 
 started=()
 # When this script ends, it ends the nodes that it started, except with --detach.

@@ -21,7 +21,7 @@ import java.util.concurrent.Callable;
 @Command(
         name = "playground",
         customSynopsis = {
-            "kvctl playground [--detach | --status | --stop] [--fresh] [--port P]",
+            "kvctl playground [--detach | --status | --stop] [--fresh] [--tls] [--port P]",
             "       kvctl playground --end N | --start N | --pause N | --resume N [--port P]",
             "       kvctl playground --isolate N | --cut N M | --heal [--port P]"
         },
@@ -33,6 +33,7 @@ import java.util.concurrent.Callable;
             "  kvctl playground --detach           leave the nodes running in the background",
             "  kvctl playground --stop             stop them",
             "  kvctl playground --fresh            begin with empty data",
+            "  kvctl playground --tls              use mutual TLS, and show how to connect",
             "  kvctl playground --pause 3          freeze node 3 until --resume 3",
             "  kvctl playground --relay            allow partitions: --isolate, --cut, --heal",
             "  kvctl playground --port 8100        clients connect to ports 8101 to 8103"

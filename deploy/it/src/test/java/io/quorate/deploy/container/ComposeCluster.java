@@ -23,7 +23,8 @@ final class ComposeCluster implements AutoCloseable {
     private static final CountDownLatch NEVER = new CountDownLatch(1);
 
     private final String project;
-    private final Path file = Image.CONTEXT.resolveSibling("docker-compose.yml");
+    private final List<Path> files =
+            new ArrayList<>(List.of(Image.CONTEXT.resolveSibling("docker-compose.yml")));
     private final Map<String, String> environment = new TreeMap<>();
     private final List<String> nodes;
 
@@ -38,6 +39,18 @@ final class ComposeCluster implements AutoCloseable {
 
     /** The same, from the image of another version. */
     ComposeCluster(String name, String version) {
+        this(name, version, List.of());
+    }
+
+    /** The same with mutual TLS. Its metrics can still be read in plain text. */
+    static ComposeCluster withTls(String name) {
+        return new ComposeCluster(
+                name, Image.VERSION, List.of(Image.CONTEXT.resolve("compose/tls.yml")));
+    }
+
+    private ComposeCluster(String name, String version, List<Path> overrides) {
+        files.addAll(overrides);
+        environment.put("KVD_HTTP_TLS", "both");
         project = Image.tag().replaceFirst(":it-", "-it-") + "-" + name;
         nodes = List.of("n1", "n2", "n3");
         environment.put("QUORATE_VERSION", version);
@@ -80,7 +93,8 @@ final class ComposeCluster implements AutoCloseable {
     /** Runs {@code docker-compose} on this cluster. */
     Docker.Result compose(String... arguments) {
         List<String> command = new ArrayList<>(List.of("docker-compose"));
-        command.addAll(List.of("--project-name", project, "--file", file.toString()));
+        command.addAll(List.of("--project-name", project));
+        for (Path file : files) command.addAll(List.of("--file", file.toString()));
         command.addAll(List.of(arguments));
         return Docker.run(environment, command);
     }

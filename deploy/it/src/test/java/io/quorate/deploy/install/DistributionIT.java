@@ -1,6 +1,7 @@
 package io.quorate.deploy.install;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -8,6 +9,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.deploy.harness.RunsAlone;
+import io.quorate.deploy.harness.SystemCommands;
 import io.quorate.testkit.process.FreePorts;
 
 import org.junit.jupiter.api.Test;
@@ -247,6 +249,26 @@ class DistributionIT {
     }
 
     /** They would take each other's nodes for their own, and leave some running. */
+    @Test
+    void thePlaygroundWithTlsSaysHowToConnect() throws IOException, InterruptedException {
+        String port = String.valueOf(FreePorts.take());
+        String script = Distribution.program("playground.sh").toString();
+        try {
+            String said =
+                    SystemCommands.run(script, "--tls", "--detach", "--fresh", "--port", port);
+            String kvctl = said.replaceFirst("(?s).*alias kvctl='(.*?)'.*", "$1");
+            assertEquals(0, playground("--end", "1", "--port", port));
+            assertEquals(0, playground("--start", "1", "--port", port));
+            assertEquals(0, playground("--end", "2", "--port", port));
+            SystemCommands.run("bash", "-c", kvctl + " --timeout 60s range --prefix k");
+            String plain =
+                    kvctl.replaceFirst(" --tls-dir \\S+", "") + " --timeout 1s range --prefix k";
+            assertFalse(SystemCommands.succeeds(List.of("bash", "-c", plain)));
+        } finally {
+            assertEquals(0, playground("--stop", "--port", port));
+        }
+    }
+
     @Test
     void ofTwoPlaygroundsAtOnceOneStartsTheNodes() throws IOException, InterruptedException {
         String port = String.valueOf(FreePorts.take());

@@ -105,7 +105,7 @@ final class ControlPlane implements AutoCloseable {
                 "/bin/bash", variables, new byte[0], "-eo", "pipefail", "-c", kubectl + script);
     }
 
-    private static Path program(String name) {
+    static Path program(String name) {
         Path path = Path.of(System.getenv().getOrDefault("K8S_BIN", "/usr/local/bin"), name);
         RequiredTools.require(Files.isExecutable(path), name + " in K8S_BIN (.ci/run installs it)");
         return path;
