@@ -20,11 +20,15 @@ final class Reconnector {
     /** A balancer accepts connections for a member that is paused. Doubles each time. */
     private static final long HANDSHAKE_NANOS = 1_000_000_000L;
 
+    /** TLS takes longer on a busy member, and a handshake that is given up adds to its work. */
+    private static final long TLS_HANDSHAKE_NANOS = 2 * HANDSHAKE_NANOS;
+
     private static final long HANDSHAKE_NANOS_MAX = 8 * HANDSHAKE_NANOS;
 
     private final ClientContext core;
     private final Endpoint endpoint;
     private final ManagedChannel channel;
+    private final long handshakeNanos;
     private long reconnectedNanos;
     private long paidUntilNanos;
     private boolean isWatching;
@@ -33,6 +37,7 @@ final class Reconnector {
         this.core = core;
         this.endpoint = endpoint;
         this.channel = channel;
+        this.handshakeNanos = core.security().isEncrypted() ? TLS_HANDSHAKE_NANOS : HANDSHAKE_NANOS;
         this.reconnectedNanos = nowNanos;
         this.paidUntilNanos = nowNanos;
     }
@@ -52,7 +57,7 @@ final class Reconnector {
     void connecting() {
         if (isWatching || !core.routing().mayBeBalanced(endpoint)) return;
         isWatching = true;
-        watch(HANDSHAKE_NANOS, reconnectedNanos);
+        watch(handshakeNanos, reconnectedNanos);
     }
 
     private void watch(long nanos, long sinceNanos) {
@@ -62,7 +67,7 @@ final class Reconnector {
                     isWatching = is(ConnectivityState.CONNECTING);
                     if (!isWatching) return;
                     if (sinceNanos != reconnectedNanos) {
-                        watch(HANDSHAKE_NANOS, reconnectedNanos);
+                        watch(handshakeNanos, reconnectedNanos);
                         return;
                     }
                     channel.enterIdle();
