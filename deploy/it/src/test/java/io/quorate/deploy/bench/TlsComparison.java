@@ -13,9 +13,9 @@ import java.util.List;
         header = "Throughput and processor time with mutual TLS, next to plain text.",
         description =
                 """
-        Runs 'kvctl bench put' and 'kvctl bench get' on three nodes with mutual TLS, among
-        them and to the client, and on three without. The two sides take turns of 0.4 s.
-        Each has half of the time, so compare the rates only with each other.
+        Runs 'kvctl bench put' and 'kvctl bench get' on three nodes with mutual TLS,
+        among them and to the client, and on three without. The two sides take turns
+        of 0.4 s. Each has half of the time, so compare the rates only with each other.
         """)
 final class TlsComparison extends PairComparison {
 

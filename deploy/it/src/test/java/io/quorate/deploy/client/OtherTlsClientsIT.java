@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.deploy.harness.Distribution;
+import io.quorate.deploy.harness.InProcessKvctl;
 import io.quorate.deploy.harness.KvdProcess;
 import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.deploy.harness.Prometheus;
@@ -129,11 +130,13 @@ class OtherTlsClientsIT {
         assertKvctlSays("not from a CA that this client trusts", " --tls-dir " + others);
     }
 
-    /** On a busy machine the time may end before the first handshake does. */
+    /** On a busy machine the time may end before a handshake does, so each attempt gets more. */
     private static void assertKvctlSays(String cause, String options) {
-        node.await(
-                Duration.ofMinutes(1),
-                "makes kvctl say: " + cause,
-                () -> kvctl("put k v --timeout 2s" + options).expect(3).err().contains(cause));
+        for (int millis = 500; ; millis *= 2) {
+            String[] words = ("put k v --timeout " + millis + "ms" + options).split(" ");
+            String said = InProcessKvctl.kvctl(node.clientAddress(), words).expect(3).err();
+            if (said.contains(cause)) return;
+            assertTrue(millis < 60_000, said);
+        }
     }
 }
