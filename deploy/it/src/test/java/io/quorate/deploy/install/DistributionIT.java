@@ -250,6 +250,7 @@ class DistributionIT {
 
     /** They would take each other's nodes for their own, and leave some running. */
     @Test
+    @Timeout(300)
     void thePlaygroundWithTlsSaysHowToConnect() throws IOException, InterruptedException {
         String port = String.valueOf(FreePorts.take());
         String script = Distribution.program("playground.sh").toString();
