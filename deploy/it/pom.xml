@@ -134,6 +134,7 @@
             <!-- These run at night, or if they are named. The full tier has chaos on containers. -->
             <exclude>**/ChaosIT.java</exclude>
             <exclude>**/BuilderImageIT.java</exclude>
+            <exclude>**/TurnOnTlsIT.java</exclude>
             <exclude>**/*$*</exclude>
           </excludes>
           <workingDirectory>${deploy.dir}</workingDirectory>

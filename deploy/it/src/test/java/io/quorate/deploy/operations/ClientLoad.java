@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Supplier;
 
 /**
  * Clients that know only the balancer's address. Each goes through all kinds of keyspaces in turn,
@@ -39,6 +40,7 @@ final class ClientLoad implements AutoCloseable {
     private static final String KEYS = "key/";
 
     private final String address;
+    private final Supplier<KvClient.Builder> clients;
     private final List<Caller> callers = new ArrayList<>();
 
     /** A caller holds the read lock for a turn. The fields below change under the write lock. */
@@ -50,6 +52,16 @@ final class ClientLoad implements AutoCloseable {
 
     /** Begins at once. All keyspaces must exist. */
     ClientLoad(String address, long seed) {
+        this(address, TestCertificates::clientBuilder, seed);
+    }
+
+    /**
+     * The same with other clients.
+     *
+     * @param address may be several, with commas between
+     */
+    ClientLoad(String address, Supplier<KvClient.Builder> clients, long seed) {
+        this.clients = clients;
         this.address = address;
         for (KeyspaceKind kind : KeyspaceKind.values())
             workloads.put(kind, new CheckedWorkload(kind, KEYS));
@@ -76,6 +88,17 @@ final class ClientLoad implements AutoCloseable {
                     before.run();
                     caller.client = connect();
                     caller.client.statusAsync(address).join();
+                });
+    }
+
+    /** Gives each caller a new client. */
+    void reconnectAll() {
+        paused(
+                () -> {
+                    for (Caller caller : callers) {
+                        caller.client.close();
+                        caller.client = connect();
+                    }
                 });
     }
 
@@ -114,8 +137,12 @@ final class ClientLoad implements AutoCloseable {
     /** Checks that no acknowledged write is lost, and that every answer so far was right. */
     void audit() {
         try (var client = LongTimeoutClient.of(address)) {
-            paused(() -> workloads.values().forEach(workload -> workload.audit(client)));
+            audit(client);
         }
+    }
+
+    void audit(KvClient client) {
+        paused(() -> workloads.values().forEach(workload -> workload.audit(client)));
     }
 
     /** Lets the calls end that were under way at a kill. Chance decides which kinds they are of. */
@@ -137,10 +164,7 @@ final class ClientLoad implements AutoCloseable {
 
     private KvClient connect() {
         var options = RequestOptions.defaults().withTimeout(CALL_TIMEOUT);
-        return TestCertificates.clientBuilder()
-                .endpoints(List.of(address))
-                .options(options)
-                .build();
+        return clients.get().endpoints(List.of(address.split(",", -1))).options(options).build();
     }
 
     @Override
