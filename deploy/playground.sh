@@ -21,7 +21,8 @@ running nodes alone, so you can also use it to restart a node that you killed.
   --relay    connect the nodes through a proxy, which is slower but can partition them:
              --isolate N cuts node N off from both others, --cut N M cuts one link, and
              --heal cuts none. Each of them heals the other links. Clients reach all nodes.
-  --tls      use mutual TLS, with certificates that it makes for the nodes and for you
+  --tls      use mutual TLS, with certificates that it makes for the nodes and for you,
+             and turn users on; you are the user 'root'
   --fresh    begin with empty data
   --port P   use the ports P+1 to P+3 for clients, P+101 to P+103 for members, and P+201 to
              P+203 for HTTP (default 7100)
@@ -213,6 +214,28 @@ choose_tls() {
     touch -- "$root/uses-tls"
 }
 
+# Turns users on, once for the nodes' data. The file with root's password says that they are on.
+enable_users() {
+    uses_tls && ! [[ -e $root/root.password ]] || return 0
+    local said deadline=$((SECONDS + 30))
+    local kvctl=(env KVCTL_CONTEXT= KVCTL_USER= KVCTL_PASSWORD_FILE= KVCTL_KEY_FILE= "$home/bin/kvctl"
+        --endpoints "$endpoints" --tls-dir "$root/certs/root" --timeout 30s)
+    (umask 077 && head -c 15 /dev/urandom | base64 >"$root/new.password")
+    # A new cluster needs a moment to reach the version that has users.
+    until said=$("${kvctl[@]}" auth enable --new-password-file "$root/new.password" 2>&1); do
+        ((SECONDS <= deadline)) || fail "$said"
+        sleep 0.1
+    done
+    mv -- "$root/new.password" "$root/root.password"
+    # This script reads the metrics without a credential.
+    "${kvctl[@]}" shell --exit-on-failure >/dev/null <<'COMMANDS' || fail "the first roles could not be made; try --fresh"
+user revoke-role anonymous unrestricted
+role add visitors
+role grant visitors observe
+user grant-role anonymous visitors
+COMMANDS
+}
+
 start_node() {
     local i=$1 peer security=()
     # HTTP takes plain text too: for this script, and for a browser that does not know the CA.
@@ -335,8 +358,12 @@ Paste these:
 TEXT
     uses_tls || return 0
     cat <<TEXT
-The nodes demand TLS and a client certificate. You have that of the user 'root':
-  kvctl cert user $(printf %q "$root/certs") app    # makes one for a program
+The nodes demand TLS and a client certificate, and users are on. You have the certificate of 'root',
+whose password is in $root/root.password. Without a user, one can only observe.
+  kvctl role add greeters
+  kvctl role grant greeters read,write --prefix greet
+  kvctl user add app --no-password --role greeters
+  kvctl cert user $(printf %q "$root/certs") app    # makes the certificate of that user
   curl --cacert $(printf %q "$root/certs/ca.crt") https://127.0.0.1:$(http_port 1)/metrics
 In Java: KvClient.builder().endpoints(...).tls(Tls.fromDirectory(Path.of("$root/certs/root")))
 
@@ -396,7 +423,9 @@ done
 ((up > 0)) || stop_nodes "$RELAY"
 
 build_if_needed
-if [[ $fresh == yes ]]; then rm -rf -- "$root"/n[123] "$root"/n[123].log; fi
+if [[ $fresh == yes ]]; then rm -rf -- "$root"/n[123] "$root"/n[123].log "$root/root.password"; fi
+[[ $tls == yes || $up != 0 || ! -e $root/root.password ]] ||
+    fail "users are on in this data; give --tls, or begin again with --fresh"
 ((up > 0)) || choose_tls
 
 started=()
@@ -409,6 +438,7 @@ for i in "${nodes[@]}"; do
     if ! running "$i" >/dev/null; then start_node "$i"; fi
 done
 wait_ready
+enable_users
 exec 9>&-
 # From here on, nodes in the background live on even if nobody reads what follows, as with '| head'.
 if [[ $action == detach ]]; then trap - EXIT; fi

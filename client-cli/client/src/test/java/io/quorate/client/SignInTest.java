@@ -110,7 +110,7 @@ final class SignInTest extends ClientCases {
                 Reason.UNAUTHENTICATED,
                 () -> {
                     try (Pipeline pipeline = client.pipeline()) {
-                        var unused = pipeline.put(KEY, VALUE);
+                        var _ = pipeline.put(KEY, VALUE);
                     }
                 });
         assertEquals(0, cluster.member(1).requests());

@@ -15,6 +15,14 @@ final class Certificates implements AutoCloseable {
     static final List<String> FILES = List.of("ca.crt", "tls.crt", "tls.key");
 
     private final TemporaryDirectory directory = new TemporaryDirectory();
+    private final String ofClients;
+
+    /**
+     * @param ofClients whether members "demand" a client's certificate, or only "ask" for one
+     */
+    Certificates(String ofClients) {
+        this.ofClients = ofClients;
+    }
 
     /** The arguments with which {@code kvctl} writes those of some members to a directory. */
     static List<String> command(String into, List<String> ids) {
@@ -23,9 +31,9 @@ final class Certificates implements AutoCloseable {
         return words;
     }
 
-    /** The flags of a member that speaks only TLS, and serves only clients with a certificate. */
-    static List<String> flags(String itsDirectory) {
-        return List.of("--tls-dir=" + itsDirectory, "--client-certs=demand");
+    /** The flags of a member that speaks only TLS. */
+    List<String> flags(String itsDirectory) {
+        return List.of("--tls-dir=" + itsDirectory, "--client-certs=" + ofClients);
     }
 
     /** Has the {@code kvctl} of a distribution write them. */

@@ -47,7 +47,7 @@ final class ContainerNode extends Node {
                 Settings.of(
                         id,
                         cluster,
-                        tls.map(its -> ImageCertificates.INSIDE),
+                        tls.map(its -> its.flags(ImageCertificates.INSIDE)).orElse(List.of()),
                         "--advertise-client=" + clientAddress());
         var ports =
                 List.of(

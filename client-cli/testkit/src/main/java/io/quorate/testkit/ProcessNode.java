@@ -39,7 +39,7 @@ final class ProcessNode extends Node {
                 Settings.of(
                         id(),
                         cluster,
-                        tls.map(its -> its.of(id()).toString()),
+                        tls.map(its -> its.flags(its.of(id()).toString())).orElse(List.of()),
                         "--data-dir=" + directory.path().resolve("data"),
                         "--client-listen=" + clientAddress(),
                         "--peer-listen=" + peerAddress,

@@ -1,9 +1,12 @@
 package io.quorate.testkit;
 
+import io.quorate.client.AccountsResult;
 import io.quorate.client.KvClient;
 import io.quorate.client.MemberStatus.Role;
+import io.quorate.client.NotDoneException;
 import io.quorate.client.RequestOptions;
 import io.quorate.client.Tls;
+import io.quorate.client.core.Reason;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,8 +44,7 @@ public final class QuorateCluster implements AutoCloseable {
     private QuorateCluster(List<Node> nodes, Optional<Certificates> certificates) {
         this.nodes = nodes;
         this.certificates = certificates;
-        var options = RequestOptions.defaults().withTimeout(CALL_TIMEOUT);
-        var builder = KvClient.builder().endpoints(endpoints()).options(options);
+        KvClient.Builder builder = clientBuilder();
         if (certificates.isPresent()) builder.tls(Tls.fromDirectory(tlsDirectory()));
         client = builder.build();
     }
@@ -59,16 +61,52 @@ public final class QuorateCluster implements AutoCloseable {
 
     /** As {@link #ofOne}, with mutual TLS: a client needs the files in {@link #tlsDirectory}. */
     public static QuorateCluster ofOneWithTls() {
-        return startedWithTls(1);
+        return startedWithTls(1, "demand");
     }
 
     /** As {@link #ofThree}, with mutual TLS: a client needs the files in {@link #tlsDirectory}. */
     public static QuorateCluster ofThreeWithTls() {
-        return startedWithTls(3);
+        return startedWithTls(3, "demand");
     }
 
-    private static QuorateCluster startedWithTls(int size) {
-        var certificates = new Certificates();
+    /**
+     * As {@link #ofOne}, with TLS and users on. The user {@code anonymous} has no rights, and
+     * {@link #client} is {@code root}. Add users with it, and make their clients with {@link
+     * #clientBuilder}.
+     */
+    public static QuorateCluster ofOneWithUsers() {
+        return startedWithUsers(1);
+    }
+
+    /** As {@link #ofOneWithUsers}, with three members. */
+    public static QuorateCluster ofThreeWithUsers() {
+        return startedWithUsers(3);
+    }
+
+    private static QuorateCluster startedWithUsers(int size) {
+        QuorateCluster cluster = startedWithTls(size, "ask");
+        try {
+            MemberWaiter.await("users", cluster.nodes, cluster::enableUsers);
+            cluster.client.users().revokeRole("anonymous", "unrestricted");
+            return cluster;
+        } catch (Throwable failed) {
+            cluster.close();
+            throw failed;
+        }
+    }
+
+    /** Empty while the new cluster has not reached the version that has users. */
+    private Optional<AccountsResult> enableUsers() {
+        try {
+            return Optional.of(client.auth().enable(""));
+        } catch (NotDoneException why) {
+            if (why.reason() != Reason.UNSUPPORTED) throw why;
+            return Optional.empty();
+        }
+    }
+
+    private static QuorateCluster startedWithTls(int size, String clientCertificates) {
+        var certificates = new Certificates(clientCertificates);
         try {
             return started(size, Optional.of(certificates));
         } catch (Throwable failed) {
@@ -112,6 +150,17 @@ public final class QuorateCluster implements AutoCloseable {
      */
     public KvClient client() {
         return client.with(client.options());
+    }
+
+    /**
+     * Sets up another client like {@link #client}, which the caller closes. It trusts the cluster's
+     * CA, if there is one, and has neither a certificate nor credentials.
+     */
+    public KvClient.Builder clientBuilder() {
+        var options = RequestOptions.defaults().withTimeout(CALL_TIMEOUT);
+        var builder = KvClient.builder().endpoints(endpoints()).options(options);
+        if (certificates.isPresent()) builder.tls(Tls.fromFiles(tlsDirectory().resolve("ca.crt")));
+        return builder;
     }
 
     /** The number of the member that leads. Waits for an election if one is in progress. */

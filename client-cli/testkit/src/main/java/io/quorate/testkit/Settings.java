@@ -1,7 +1,6 @@
 package io.quorate.testkit;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The flags of {@code kvd} that all members have, in a process or in a container. */
@@ -13,11 +12,10 @@ final class Settings {
      * The long timeouts suit a machine that is busy with tests.
      *
      * @param cluster id=host:port of each member, with commas between them
-     * @param tlsDirectory where the member finds its certificate, if it has one
+     * @param tls its flags for TLS, if it has any
      * @param more the flags that depend on where the member runs
      */
-    static List<String> of(
-            String id, String cluster, Optional<String> tlsDirectory, String... more) {
+    static List<String> of(String id, String cluster, List<String> tls, String... more) {
         var shared =
                 Stream.of(
                         "--id=" + id,
@@ -25,7 +23,6 @@ final class Settings {
                         "--journal-segment-size=8MiB",
                         "--election-timeout=1s",
                         "--heartbeat=100ms");
-        var tls = tlsDirectory.map(Certificates::flags).orElse(List.of());
         return Stream.of(shared, tls.stream(), Stream.of(more)).flatMap(all -> all).toList();
     }
 }
