@@ -33,7 +33,8 @@ abstract class AccountsCommand extends Subcommand {
     final int warnOfLag(AccountsResult result, Streams streams) throws IOException {
         if (!result.laggingKeyspaces().isEmpty()) {
             note(
-                    "the old rights may still hold in these keyspaces, whose groups have not stored the change yet: "
+                    "the old rights may still hold in these keyspaces,"
+                            + " whose groups have not stored the change yet: "
                             + String.join(", ", result.laggingKeyspaces())
                             + ". See 'kvctl group list'.",
                     streams);

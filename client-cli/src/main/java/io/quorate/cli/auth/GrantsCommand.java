@@ -32,7 +32,8 @@ abstract class GrantsCommand extends AccountsCommand {
             index = "1",
             paramLabel = "RIGHTS",
             description =
-                    "With commas between them. Of keys: read, write, lock. Of the cluster: lease, observe, operate, backup, root.")
+                    "With commas between them. Of keys: read, write, lock."
+                            + " Of the cluster: lease, observe, operate, backup, root.")
     private String rights;
 
     @Parameters(

@@ -22,8 +22,10 @@ import picocli.CommandLine.Command;
         description = "Manages users, their passwords and their API keys.",
         footer = {
             "",
-            "A name has 1 to 64 ASCII letters, digits, '.', '_', '-' and '@'. It begins with a letter or a",
-            "digit. These commands need the right root, except to change your own password and to sign",
+            "A name has 1 to 64 ASCII letters, digits, '.',"
+                    + " '_', '-' and '@'. It begins with a letter or a",
+            "digit. These commands need the right root,"
+                    + " except to change your own password and to sign",
             "yourself out.",
             "",
             "Examples:",

@@ -89,7 +89,8 @@ public final class GlobalOptions {
             scope = ScopeType.INHERIT,
             paramLabel = "NAME",
             description =
-                    "Take the endpoints and other settings from the section [NAME] of ~/.config/quorate/contexts.")
+                    "Take the endpoints and other settings from the"
+                            + " section [NAME] of ~/.config/quorate/contexts.")
     private Optional<String> context;
 
     @Option(

@@ -269,7 +269,8 @@ public final class ErrorMessages {
             case UNAUTHENTICATED ->
                     "Check --user and the password, --key-file, or the certificate in --tls-dir";
             case PERMISSION_DENIED ->
-                    "See your roles with 'kvctl auth status'; root grants rights with 'kvctl role grant'";
+                    "See your roles with 'kvctl auth status';"
+                            + " root grants rights with 'kvctl role grant'";
             case USERS_OFF -> "Turn them on with 'kvctl auth enable'";
             case ACCOUNT_NOT_FOUND, ACCOUNT_EXISTS -> "See 'kvctl user list' and 'kvctl role list'";
             case CANCELLED -> "Run the command again if you still want it";
