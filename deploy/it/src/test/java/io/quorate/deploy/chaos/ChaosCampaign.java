@@ -1,6 +1,8 @@
 package io.quorate.deploy.chaos;
 
 import io.quorate.deploy.harness.Distribution;
+import io.quorate.deploy.harness.LongTimeoutClient;
+import io.quorate.deploy.harness.TestCertificates;
 import io.quorate.verify.History;
 import io.quorate.verify.HistoryText;
 
@@ -52,6 +54,12 @@ final class ChaosCampaign {
         return totals;
     }
 
+    private static void turnUsersOn(ChaosTarget target) {
+        try (var root = LongTimeoutClient.of(String.join(",", target.addresses()))) {
+            TestUsers.turnOn(root);
+        }
+    }
+
     private void run(long seed) {
         String replay =
                 String.format(
@@ -62,6 +70,7 @@ final class ChaosCampaign {
         System.out.println(test + ", round of seed " + seed + ": " + replay);
         String name = test + "-" + seed;
         try (ChaosTarget target = factory.create(name, MEMBERS)) {
+            if (TestCertificates.isOn()) turnUsersOn(target);
             ChaosRound.Result result = new ChaosRound(seed, target).run();
             RoundStats of = RoundStats.of(result);
             Path page = pages.resolve(name + ".html");

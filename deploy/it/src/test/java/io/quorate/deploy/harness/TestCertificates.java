@@ -59,10 +59,22 @@ public final class TestCertificates {
         return isOn() ? Map.of("KVCTL_TLS_DIR", get().ofClients.toString()) : Map.of();
     }
 
-    /** The settings of a node. Tests go on reading its metrics in plain text. */
+    /**
+     * The settings of a node. Tests go on reading its metrics in plain text, and the clients'
+     * certificate names root in a cluster of any name.
+     */
     public static Map<String, String> kvdVariables(String directory) {
         return Map.of(
-                "KVD_TLS_DIR", directory, "KVD_CLIENT_CERTS", "demand", "KVD_HTTP_TLS", "both");
+                "KVD_TLS_DIR",
+                directory,
+                "KVD_CLIENT_CERTS",
+                "demand",
+                "KVD_HTTP_TLS",
+                "both",
+                "KVD_CERT_NAMES",
+                "cn",
+                "KVD_METRICS_OPEN",
+                "on");
     }
 
     public Path ofClients() {

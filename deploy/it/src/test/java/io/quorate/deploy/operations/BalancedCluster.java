@@ -36,6 +36,8 @@ final class BalancedCluster implements AutoCloseable {
     /** The operator's own, through the balancer. It lives as long as the cluster. */
     final KvClient client;
 
+    final ClusterUsers users;
+
     private final String name;
     private final List<OperatedMember> members = new ArrayList<>();
     private final List<OperatedMember> machines = new ArrayList<>();
@@ -49,6 +51,7 @@ final class BalancedCluster implements AutoCloseable {
         directory = Distribution.freshDirectory(name);
         network = new BalancerNetwork(access);
         client = LongTimeoutClient.of(network.address());
+        users = new ClusterUsers(client, network.address());
     }
 
     /** An id that the cluster has never had. */

@@ -6,7 +6,6 @@ import io.quorate.client.RequestOptions;
 import io.quorate.deploy.chaos.Polling;
 import io.quorate.deploy.harness.LoadThrottle;
 import io.quorate.deploy.harness.LongTimeoutClient;
-import io.quorate.deploy.harness.TestCertificates;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,13 +49,8 @@ final class ClientLoad implements AutoCloseable {
     private CallStats stats = new CallStats();
     private volatile boolean isClosed;
 
-    /** Begins at once. All keyspaces must exist. */
-    ClientLoad(String address, long seed) {
-        this(address, TestCertificates::clientBuilder, seed);
-    }
-
     /**
-     * The same with other clients.
+     * Begins at once. All keyspaces must exist.
      *
      * @param address may be several, with commas between
      */

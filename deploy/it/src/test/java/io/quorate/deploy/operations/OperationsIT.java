@@ -64,7 +64,7 @@ class OperationsIT {
 
         try (var cluster = new BalancedCluster("operations-" + seed, access)) {
             Operator.setUp(cluster);
-            try (var load = new ClientLoad(cluster.network.address(), seed);
+            try (var load = new ClientLoad(cluster.network.address(), cluster.users::app, seed);
                     var checks = new StepChecks(cluster, load)) {
                 load.awaitService();
                 load.resetStats();

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.client.GroupStatus;
 import io.quorate.deploy.harness.ProgramResult;
+import io.quorate.deploy.harness.TestCertificates;
 
 import tools.jackson.databind.JsonNode;
 
@@ -37,10 +38,11 @@ final class Operator {
         this.random = random;
     }
 
-    /** Starts the first members, and creates a keyspace of each kind. */
+    /** Starts the first members, creates a keyspace of each kind, and turns users on. */
     static void setUp(BalancedCluster cluster) {
         cluster.bootstrap(Stream.generate(cluster::newId).limit(BalancedCluster.SIZE).toList());
         for (KeyspaceKind kind : KeyspaceKind.values()) create(cluster, kind);
+        if (TestCertificates.isOn()) cluster.users.turnOn();
     }
 
     /** A new cluster refuses groups until its version has risen. */
@@ -177,6 +179,10 @@ final class Operator {
                     assertRefused("put key value --keyspace " + name, "KEYSPACE_NOT_FOUND", name);
                     create(cluster, kind);
                 });
+    }
+
+    void changeRights() {
+        cluster.users.changeRights();
     }
 
     void rotateCa() {

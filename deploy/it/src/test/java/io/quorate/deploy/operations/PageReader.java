@@ -6,6 +6,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -25,6 +26,12 @@ final class PageReader implements AutoCloseable {
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
+    private final Optional<String> apiKey;
+
+    PageReader(Optional<String> apiKey) {
+        this.apiKey = apiKey;
+    }
+
     Page get(OperatedMember member, String path) {
         return get(member, path, Long.MAX_VALUE);
     }
@@ -35,9 +42,10 @@ final class PageReader implements AutoCloseable {
 
     private Page get(OperatedMember member, String path, long linesMax) {
         var address = URI.create("http://" + member.process().http().address() + path);
-        var request = HttpRequest.newBuilder(address).timeout(TIMEOUT).build();
+        var request = HttpRequest.newBuilder(address).timeout(TIMEOUT);
+        apiKey.ifPresent(key -> request.header("Authorization", "Bearer " + key));
         try {
-            var response = client.send(request, BodyHandlers.ofLines());
+            var response = client.send(request.build(), BodyHandlers.ofLines());
             try (Stream<String> lines = response.body()) {
                 String body = lines.limit(linesMax).collect(Collectors.joining("\n"));
                 return new Page(response.statusCode(), body);

@@ -24,7 +24,10 @@ enum Procedure {
     LOST_DISK(Operator::loseDisk),
     FULL_DISK(Operator::fillDisk, Reason.NO_SPACE),
     HUNG_DISK(Operator::hangDisk),
-    ROTATE_CA(Operator::rotateCa);
+    ROTATE_CA(Operator::rotateCa),
+    CHANGE_RIGHTS(Operator::changeRights);
+
+    private static final List<Procedure> OF_SECURITY = List.of(ROTATE_CA, CHANGE_RIGHTS);
 
     final Consumer<Operator> procedure;
 
@@ -42,18 +45,18 @@ enum Procedure {
 
     /**
      * No operation comes twice before all have come. So a cluster keeps four to six members. With
-     * TLS, the CA changes half way, as one more step.
+     * TLS, the CA and some rights change half way, as two more steps.
      */
     static List<Procedure> draw(Random random, int steps) {
         List<Procedure> drawn = new ArrayList<>();
         while (drawn.size() < steps) {
             List<Procedure> all = new ArrayList<>(List.of(values()));
-            all.remove(ROTATE_CA);
+            all.removeAll(OF_SECURITY);
             Collections.shuffle(all, random);
             drawn.addAll(all);
         }
         drawn.subList(steps, drawn.size()).clear();
-        if (TestCertificates.isOn()) drawn.add(steps / 2, ROTATE_CA);
+        if (TestCertificates.isOn()) drawn.addAll(steps / 2, OF_SECURITY);
         return List.copyOf(drawn);
     }
 

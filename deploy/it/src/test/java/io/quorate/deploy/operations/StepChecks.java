@@ -26,17 +26,20 @@ final class StepChecks implements AutoCloseable {
 
     private final BalancedCluster cluster;
     private final ClientLoad load;
-    private final PageReader http = new PageReader();
-    private final Alerts alerts = new Alerts(http);
+    private final PageReader http;
+    private final Alerts alerts;
 
     StepChecks(BalancedCluster cluster, ClientLoad load) {
         this.cluster = cluster;
         this.load = load;
+        http = new PageReader(cluster.users.guestKey());
+        alerts = new Alerts(http);
     }
 
     void all() {
         load.awaitService();
         load.audit();
+        cluster.users.check();
         LoadThrottle.during(
                 () -> {
                     Eventually.holds(this::placement);
@@ -97,8 +100,13 @@ final class StepChecks implements AutoCloseable {
     private void readyz() {
         for (OperatedMember member : cluster.members()) {
             String response = http.get(member, "/readyz").toString();
+            // While users are on, a probe gives no reason.
+            String expected =
+                    cluster.users.guestKey().isPresent()
+                            ? member.condition.readyz.replaceFirst("503 .*", "503 no")
+                            : member.condition.readyz;
             assertTrue(
-                    response.matches(member.condition.readyz),
+                    response.matches(expected),
                     () -> "%s is %s. /readyz: %s".formatted(member.id, member.condition, response));
         }
     }

@@ -1,0 +1,127 @@
+package io.quorate.deploy.operations;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.quorate.client.Bytes;
+import io.quorate.client.Credentials;
+import io.quorate.client.Grant;
+import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
+import io.quorate.client.RequestOptions;
+import io.quorate.client.Right;
+import io.quorate.client.core.Reason;
+import io.quorate.deploy.chaos.TestUsers;
+import io.quorate.deploy.harness.TestCertificates;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The users of a cluster with TLS. The load is the user {@code app}, with a password or an API key.
+ * {@code guest} may only observe. The operator is root, by its certificate. For one thread.
+ */
+final class ClusterUsers {
+
+    private static final String APP = "app";
+    private static final String GUEST = "guest";
+    private static final String PASSWORD = "the password of app";
+
+    private final KvClient root;
+    private final String address;
+    private Optional<String> appKey = Optional.empty();
+    private Optional<String> guestKey = Optional.empty();
+    private int keys;
+    private int clients;
+
+    ClusterUsers(KvClient root, String address) {
+        this.root = root;
+        this.address = address;
+    }
+
+    void turnOn() {
+        TestUsers.turnOn(root);
+        appKey = Optional.of(add(APP, PASSWORD, onAllKeys(Grant.ALL_KEYSPACES)));
+        guestKey = Optional.of(add(GUEST, "", List.of(Grant.of(Right.OBSERVE))));
+    }
+
+    /** Returns an API key of the new user. One whose response is lost is of no use. */
+    private String add(String name, String password, List<Grant> grants) {
+        TestUsers.ensure(() -> root.roles().add(name));
+        grant(name, grants);
+        TestUsers.ensure(() -> root.users().add(name, password, List.of(name)));
+        List<String> secrets = new ArrayList<>();
+        TestUsers.ensure(() -> secrets.add(root.users().createKey(name, "key-" + ++keys).secret()));
+        return secrets.getFirst();
+    }
+
+    private void grant(String role, List<Grant> grants) {
+        TestUsers.ensure(() -> root.roles().grant(role, grants));
+    }
+
+    private static List<Grant> onAllKeys(String keyspace) {
+        return Stream.of(Right.READ, Right.WRITE)
+                .map(right -> Grant.of(right, keyspace, Grant.ALL_KEYS))
+                .toList();
+    }
+
+    /** For a client of the load. Every second one signs in with the password. */
+    KvClient.Builder app() {
+        var builder = TestCertificates.clientBuilder();
+        return appKey.map(
+                        key ->
+                                builder.credentials(
+                                        clients++ % 2 == 0
+                                                ? Credentials.password(APP, PASSWORD)
+                                                : Credentials.apiKey(key)))
+                .orElse(builder);
+    }
+
+    /** The API key for the console; empty while users are off. */
+    Optional<String> guestKey() {
+        return guestKey;
+    }
+
+    /** Ends the tokens of the load, and lets the guest into each keyspace for a moment. */
+    void changeRights() {
+        TestUsers.ensure(() -> root.users().signOut(APP));
+        try (var guest = guest()) {
+            for (KeyspaceKind kind : KeyspaceKind.values()) {
+                List<Grant> grants = onAllKeys(kind.keyspace());
+                grant(GUEST, grants);
+                put(guest, kind);
+                TestUsers.ensure(
+                        () -> root.roles().revoke(GUEST, grants), Reason.ACCOUNT_NOT_FOUND);
+                Eventually.holds(() -> assertDenied(guest, kind));
+            }
+        }
+    }
+
+    /** No operation may open a keyspace to the guest. */
+    void check() {
+        if (guestKey.isEmpty()) return;
+        try (var guest = guest()) {
+            for (KeyspaceKind kind : KeyspaceKind.values()) assertDenied(guest, kind);
+        }
+    }
+
+    private KvClient guest() {
+        return TestCertificates.clientBuilder()
+                .endpoints(List.of(address))
+                .options(RequestOptions.defaults().withTimeout(Duration.ofMinutes(1)))
+                .credentials(Credentials.apiKey(guestKey.orElseThrow()))
+                .build();
+    }
+
+    private static void assertDenied(KvClient guest, KeyspaceKind kind) {
+        var refused = assertThrows(KvException.class, () -> put(guest, kind), kind::keyspace);
+        assertEquals(Reason.PERMISSION_DENIED, refused.reason(), refused::getMessage);
+    }
+
+    private static void put(KvClient guest, KeyspaceKind kind) {
+        guest.keyspace(kind.keyspace()).put(Bytes.utf8("guest"), Bytes.utf8("was here"));
+    }
+}
