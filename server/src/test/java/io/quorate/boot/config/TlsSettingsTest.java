@@ -47,7 +47,8 @@ final class TlsSettingsTest {
                     --client-tls=both     | --client-tls: both needs --tls-dir
                     --http-tls=only       | --http-tls: only needs --tls-dir
                     --client-ca=f         | --client-ca: needs --tls-dir
-                    --client-certs=demand | --client-certs: demand needs --tls-dir, and TLS
+                    --client-certs=demand | --client-certs: demand needs --tls-dir, and TLS \
+                    for clients
                     --cert-names=dns      | --cert-names: 'dns' is none of uri, cn
                     """)
     void aFlagThatCannotWorkIsRefused(String flag, String message) {

@@ -37,7 +37,8 @@ final class UserSettingsTest {
                     """
                     --user-request-rate=0     | --user-request-rate: '0' is not a number from 1 to
                     --user-byte-rate=1KiB     | --user-byte-rate: '1KiB' is not from 64KiB to
-                    --user-memory-percent=101 | --user-memory-percent: '101' is not a number from
+                    --user-memory-percent=101 | --user-memory-percent: '101' is not a number \
+                    from 1 to 100
                     --metrics-open=yes        | --metrics-open: 'yes' is neither on nor off
                     """)
     void aBadValueIsRefused(String flag, String message) {
