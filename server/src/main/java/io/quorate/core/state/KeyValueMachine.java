@@ -425,7 +425,7 @@ public final class KeyValueMachine {
             case ClientTable.Verdict.Execute _ -> {
                 Command.Write write = CommandCodec.decodeWrite(applyOnce.change());
                 Outcome outcome = executor.execute(write, index, time.now(), rules, owner, batch);
-                clients.recordOutcome(applyOnce, outcome);
+                clients.recordOutcome(applyOnce, outcome, owner);
                 yield outcome;
             }
         };

@@ -214,6 +214,20 @@ final class AuthorizerTest {
     }
 
     @Test
+    void theAnswerInEverybodysClientIsOnlyForItsUser() {
+        cluster.change(new AccountChange.Disable());
+        long client = client(BOB);
+        cluster.change(new AccountChange.Enable(""));
+        Command.Once first = once(client, 1, put("a"));
+        done(by(BOB, first));
+        group.state = new KeyValueMachine(group.store);
+        done(by(BOB, first));
+        assertEquals(
+                new Outcome.Refused(new Rejection.UnknownClient(client)),
+                group.apply(by(ANN, first)));
+    }
+
+    @Test
     void aLeaseTakesItsKeysWhateverItsOwnerMayDoByThen() {
         done(by(BOB, put("a", lease(BOB), Previous.LEFT_OUT)));
         cluster.change(new AccountChange.DeleteUser("bob"));

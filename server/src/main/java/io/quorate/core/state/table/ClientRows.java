@@ -18,8 +18,15 @@ public final class ClientRows {
     private static final byte OUTCOME = 'o';
     private static final int UNORDERED = 1;
 
-    /** The cached outcome of an applied change, with a fingerprint of the change. */
-    record CachedOutcome(long fingerprint, Bytes outcome) {}
+    /** Stands before the user of a cached outcome. No outcome begins so. */
+    private static final int OF_USER = 0;
+
+    /**
+     * The cached outcome of an applied change, with a fingerprint of the change.
+     *
+     * @param user who has made it, if that is not the client's owner; else 0, which is not stored
+     */
+    record CachedOutcome(long fingerprint, long user, Bytes outcome) {}
 
     private ClientRows() {}
 
@@ -93,14 +100,16 @@ public final class ClientRows {
     static Bytes encode(CachedOutcome cached) {
         byte[] fingerprint = new byte[Long.BYTES];
         BigEndian.putLong(fingerprint, 0, cached.fingerprint());
-        return new RowWriter(Long.BYTES + cached.outcome().size())
-                .raw(Bytes.wrap(fingerprint))
-                .raw(cached.outcome())
-                .done();
+        var to = new RowWriter(Long.BYTES + cached.outcome().size()).raw(Bytes.wrap(fingerprint));
+        if (cached.user() != 0) to.unsignedByte(OF_USER).varint(cached.user());
+        return to.raw(cached.outcome()).done();
     }
 
     static CachedOutcome decodeOutcome(Bytes row) {
         RowReader reader = new RowReader(row, "a kept outcome");
-        return new CachedOutcome(reader.fixedLong(), reader.rest());
+        long fingerprint = reader.fixedLong();
+        boolean hasUser = row.at(Long.BYTES) == OF_USER;
+        if (hasUser) reader.unsignedByte();
+        return new CachedOutcome(fingerprint, hasUser ? reader.varint() : 0, reader.rest());
     }
 }

@@ -155,7 +155,7 @@ public final class ClientTable implements StateTable {
             return refused(new Rejection.AlreadyAcknowledged(client.lowest()));
         }
         Optional<ClientRows.CachedOutcome> cachedOutcome = cachedOutcome(once.client(), sequence);
-        if (cachedOutcome.isPresent()) return cachedResponse(once, cachedOutcome.get());
+        if (cachedOutcome.isPresent()) return cachedResponse(once, cachedOutcome.get(), owner);
         if (client.order() == Command.Order.BY_SEQUENCE && sequence != client.last() + 1) {
             return refused(new Rejection.SequenceSkipped(client.last() + 1));
         }
@@ -182,20 +182,26 @@ public final class ClientTable implements StateTable {
         return new Verdict.Respond(new Outcome.Refused(objection));
     }
 
+    /** A client from before users is everybody's, and a fingerprint can be forged. */
     private static Verdict cachedResponse(
-            Command.Once once, ClientRows.CachedOutcome cachedOutcome) {
+            Command.Once once, ClientRows.CachedOutcome cachedOutcome, Owner owner) {
+        if (!owner.sees(cachedOutcome.user()))
+            return refused(new Rejection.UnknownClient(once.client()));
         return cachedOutcome.fingerprint() == fingerprint(once.change())
                 ? new Verdict.Respond(OutcomeCodec.decode(cachedOutcome.outcome()))
                 : refused(new Rejection.SequenceReused(once.sequence()));
     }
 
     /** Records the outcome of a client's change, which was applied or refused. */
-    public void recordOutcome(Command.Once once, Outcome outcome) {
+    public void recordOutcome(Command.Once once, Outcome outcome, Owner owner) {
         RegisteredClient before = find(once.client()).orElseThrow();
         RegisteredClient after = before.afterWrite(once.sequence(), once.lowestUnanswered());
         removeOutcomes(once.client(), before, after.lowest());
         var cachedOutcome =
-                new ClientRows.CachedOutcome(fingerprint(once.change()), encodeForCache(outcome));
+                new ClientRows.CachedOutcome(
+                        fingerprint(once.change()),
+                        owner.user() == before.user() ? 0 : owner.user(),
+                        encodeForCache(outcome));
         outcomes.put(
                 ClientRows.outcomeKey(once.client(), once.sequence()),
                 Optional.of(ClientRows.encode(cachedOutcome)));
