@@ -11,6 +11,19 @@ record ChainVerifier(TrustedCas nodes, TrustedCas users) implements X509TrustMan
 
     void verify(List<X509Certificate> chain, TrustedCas.Usage usage) throws CertificateException {
         (CertificateNames.isOfNode(chain.getFirst()) ? nodes : users).verify(chain, usage);
+        if (CertificateNames.isOfNode(chain.getFirst())
+                && chain.stream().anyMatch(this::signsOnlyUsers)) {
+            throw new CertificateException(
+                    "a node's certificate comes from a CA in "
+                            + users.file()
+                            + ", which signs only users");
+        }
+    }
+
+    /** It may be an intermediate CA under the root of the nodes. */
+    private boolean signsOnlyUsers(X509Certificate ca) {
+        return List.of(users.verifier().getAcceptedIssuers()).contains(ca)
+                && !List.of(nodes.verifier().getAcceptedIssuers()).contains(ca);
     }
 
     @Override
