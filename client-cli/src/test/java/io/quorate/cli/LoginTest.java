@@ -98,6 +98,16 @@ final class LoginTest {
     }
 
     @Test
+    void aNamedContextTakesNoKeyOfAnotherCluster() throws IOException {
+        Files.writeString(
+                Files.createDirectory(directory.resolve("quorate")).resolve("contexts"),
+                "[prod]\nendpoints = %s\n".formatted(environment.remove("KVCTL_ENDPOINTS")));
+        environment.put("XDG_CONFIG_HOME", directory.toString());
+        environment.put("KVCTL_KEY_FILE", key);
+        assertFails(1, "UNAUTHENTICATED", "--context prod put k v -o json");
+    }
+
+    @Test
     void aShellSignsInOnce() {
         environment.put("KVCTL_KEY_FILE", key);
         assertSends("token", "--user " + USER + " --password-file " + password + " shell");

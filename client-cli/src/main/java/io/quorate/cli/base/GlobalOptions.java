@@ -233,7 +233,8 @@ public final class GlobalOptions {
                                 enter(found, isOpen);
                                 login =
                                         context.isPresent()
-                                                ? typed.over(found.login().over(ofVariables))
+                                                ? typed.over(
+                                                        found.login().withPasswordOf(ofVariables))
                                                 : login.over(found.login());
                             });
         } catch (IllegalArgumentException wrong) {

@@ -36,6 +36,13 @@ public record Login(Optional<String> user, Optional<Path> passwordFile, Optional
                 KEY_FILE, keyFile.map(Path::toString).orElse(""));
     }
 
+    /**
+     * A named context takes only its own user's password: other secrets are for another cluster.
+     */
+    Login withPasswordOf(Login variables) {
+        return user.isPresent() ? over(variables) : this;
+    }
+
     /** Completes this from a weaker source, but never with the secret of another user. */
     Login over(Login weaker) {
         if (keyFile.isPresent()) return this;
