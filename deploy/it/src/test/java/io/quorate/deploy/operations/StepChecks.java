@@ -100,9 +100,11 @@ final class StepChecks implements AutoCloseable {
     private void readyz() {
         for (OperatedMember member : cluster.members()) {
             String response = http.get(member, "/readyz").toString();
-            // While users are on, a probe gives no reason.
+            // While users are on, a probe gives no reason. A member on an empty disk cannot know
+            // that.
             String expected =
                     cluster.users.guestKey().isPresent()
+                                    && member.condition != MemberCondition.REFUSED
                             ? member.condition.readyz.replaceFirst("503 .*", "503 no")
                             : member.condition.readyz;
             assertTrue(

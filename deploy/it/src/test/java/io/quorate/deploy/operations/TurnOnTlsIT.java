@@ -16,7 +16,6 @@ import io.quorate.deploy.harness.TestCertificates;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -29,10 +28,6 @@ import java.util.regex.Pattern;
  * A cluster goes from plain text to mutual TLS member by member, and then changes its CA, under
  * load in every kind of keyspace. n3 runs release 0.2.0 until its turn comes.
  */
-@DisabledIfSystemProperty(
-        named = "quorate.tls",
-        matches = "true",
-        disabledReason = "It begins in plain text.")
 @RunsAlone
 class TurnOnTlsIT {
 
