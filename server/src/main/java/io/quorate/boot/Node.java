@@ -99,6 +99,7 @@ public final class Node implements AutoCloseable {
         AdvertisedAddresses.unknownMovedMembers(config, members).forEach(LOG::warn);
         try {
             node.openGroups(config);
+            requireClosedPeerPort(config, storage);
             node.listen(config);
         } catch (StartupException refused) {
             node.close();
@@ -160,6 +161,17 @@ public final class Node implements AutoCloseable {
     /** The status of group 1. */
     private ReplicaStatus status() {
         return groups.first().status();
+    }
+
+    /** Whoever reaches a peer port in plain text can pose as a member, and so as any user. */
+    private static void requireClosedPeerPort(KvdConfig config, NodeStorage storage)
+            throws StartupException {
+        if (storage.first().state().accounts().isEnabled()
+                && PlainTextPorts.exposed(config).contains(Port.PEER)) {
+            throw new StartupException(
+                    "users are on in this cluster, and the peer port would take plain text beyond"
+                            + " loopback: start with --tls-dir and --peer-tls only");
+        }
     }
 
     private void openGroups(KvdConfig config) throws StartupException {

@@ -24,9 +24,12 @@ import static io.quorate.v1.Right.RIGHT_WRITE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusException;
+import io.grpc.stub.ClientCalls;
 import io.quorate.adapter.tls.TestCertificate;
 import io.quorate.boot.UserCluster.Account;
 import io.quorate.v1.AddUserRequest;
@@ -554,6 +557,41 @@ final class RightsTest {
         assertEquals("UNAUTHENTICATED: wrong user name or password; not done", wrong);
         assertEquals(
                 wrong, refusal(() -> signIn(cluster.anonymous(1), "nobody", "first")).getMessage());
+    }
+
+    @Test
+    void aKeyMakesNoPasswordAndShowsNoDigest() throws Exception {
+        Account app = cluster.add(right(RIGHT_READ));
+        Channel member = cluster.as(cluster.follower(), app);
+        var own =
+                SetPasswordRequest.newBuilder().setName(app.name()).setPassword("for good").build();
+
+        assertDenied(() -> UsersGrpc.newBlockingV2Stub(member).setPassword(own));
+        assertTrue(
+                done(() ->
+                                ClusterGrpc.newBlockingV2Stub(member)
+                                        .status(StatusRequest.getDefaultInstance()))
+                        .getDigest()
+                        .isEmpty());
+    }
+
+    @Test
+    void aRequestThatIsHeldBackIsJudgedWhenItIsServed() throws Exception {
+        Account app = cluster.add(right(RIGHT_WRITE));
+        Channel member = to("carts", cluster.as(cluster.leader(), app));
+        var asStream =
+                KvGrpc.getPutMethod().toBuilder()
+                        .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
+                        .build();
+        var held = ClientCalls.blockingBidiStreamingCall(member, asStream, CallOptions.DEFAULT);
+        held.write(put("carts", "late").build());
+        // This one follows it on the same connection.
+        done(() -> KvGrpc.newBlockingV2Stub(member).put(put("carts", "early").build()));
+
+        cluster.revoke(app, right(RIGHT_WRITE));
+        held.halfClose();
+
+        assertDenied(held::read);
     }
 
     @Test

@@ -10,9 +10,13 @@ import static io.quorate.boot.UserCluster.signIn;
 import static io.quorate.boot.UserCluster.to;
 import static io.quorate.v1.Right.RIGHT_READ;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.grpc.StatusException;
 import io.quorate.adapter.tls.Await;
 import io.quorate.boot.UserCluster.Account;
+import io.quorate.boot.exit.StartupException;
 import io.quorate.v1.ClusterGrpc;
 import io.quorate.v1.ConsistencyLevel;
 import io.quorate.v1.ErrorReason;
@@ -71,6 +75,13 @@ final class UsersRestartTest {
                     () ->
                             ClusterGrpc.newBlockingV2Stub(cluster.as(3, token))
                                     .status(StatusRequest.getDefaultInstance()));
+
+            int port = cluster.nodes.config(1).addresses().peerListen().port();
+            var refused =
+                    assertThrows(
+                            StartupException.class,
+                            () -> cluster.nodes.start(1, "both", "--peer-listen=0.0.0.0:" + port));
+            assertTrue(refused.getMessage().endsWith("--peer-tls only"), refused::getMessage);
 
             cluster.start(1);
             cluster.start(2);

@@ -3,11 +3,14 @@ package io.quorate.adapter.grpc;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.quorate.adapter.grpc.access.GroupContext;
+import io.quorate.adapter.grpc.auth.Permit;
 import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.call.ResponseHeaders;
 import io.quorate.adapter.grpc.peer.GrpcPeers;
 import io.quorate.adapter.grpc.transport.Responses;
 import io.quorate.core.NodeId;
+import io.quorate.core.access.Access;
+import io.quorate.core.access.Right;
 import io.quorate.core.engine.MembershipChange;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.api.ChangeCallback;
@@ -67,12 +70,19 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void status(StatusRequest request, StreamObserver<StatusResponse> responses) {
+        Permit permit = Permit.ofCall();
         var callback =
                 new ReadCallback() {
                     @Override
                     public void serve(KeyValueMachine state, ReplicaPosition position) {
+                        StatusResponse status = description.of(mailbox.status(), state, position);
+                        // With the digest, one could test guesses of a value.
+                        boolean observes =
+                                permit.judge(state, user -> user.has(Right.OBSERVE))
+                                        == Access.ALLOWED;
                         Responses.send(
-                                responses, description.of(mailbox.status(), state, position));
+                                responses,
+                                observes ? status : status.toBuilder().clearDigest().build());
                     }
 
                     @Override

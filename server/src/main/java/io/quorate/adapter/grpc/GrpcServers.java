@@ -220,7 +220,9 @@ public final class GrpcServers {
                         .intercept(new NodeCertificateCheck())
                         .addService(
                                 ServerInterceptors.intercept(
-                                        peerService, new PeerReadAhead(peerConnections)));
+                                        peerService,
+                                        new PeerReadAhead(peerConnections),
+                                        access.linkGuard()));
         ServerInterceptor peerGuard =
                 access.guard(AccessControl.Port.PEERS, POLICIES, GroupRouter::groupOf);
         for (ServerServiceDefinition service : groups.services(AccessControl.Port.PEERS)) {

@@ -1,10 +1,10 @@
 package io.quorate.adapter.grpc.auth;
 
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorate.adapter.grpc.audit.AuditLog;
 import io.quorate.adapter.grpc.call.AccessErrors;
@@ -20,6 +20,7 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.v1.AccessPolicy;
+import io.quorate.wire.AuthorizationHeader;
 
 import java.time.Duration;
 import java.time.InstantSource;
@@ -60,6 +61,7 @@ public final class AccessControl {
     private volatile boolean areUsersOn;
     private long judgedVersion;
     private long ticks;
+    private long awaitedIndex;
 
     /**
      * @param firstGroup takes the requests to the replica of group 1
@@ -97,7 +99,8 @@ public final class AccessControl {
     }
 
     /**
-     * The guard of one port. It comes before everything that forwards or serves a call.
+     * The guard of one port. It comes before everything that forwards or serves a call. It guards
+     * while users are off too, because a call may still be open when they are turned on.
      *
      * @param groupOf the group that a call names; may throw the call's status
      */
@@ -117,21 +120,9 @@ public final class AccessControl {
                     return new ServerCall.Listener<>() {};
                 }
                 AccessPolicy policy = policies.of(call.getMethodDescriptor());
-                return needsGuard(call.getMethodDescriptor(), policy, group)
-                        ? guard(port, policy, group, call, headers, next)
-                        : next.startCall(call, headers);
+                return guard(port, policy, group, call, headers, next);
             }
         };
-    }
-
-    /** A stream may still be open when users are turned on. */
-    private boolean needsGuard(MethodDescriptor<?, ?> method, AccessPolicy policy, GroupId group) {
-        return rights.newest(group).isEnabled()
-                || audit.isPresent()
-                || method.getType() != MethodDescriptor.MethodType.UNARY
-                || policy == AccessPolicy.ACCESS_OPEN
-                || policy == AccessPolicy.ACCESS_FIRST_USER
-                || policy == AccessPolicy.ACCESS_MEMBER;
     }
 
     private <Q, A> ServerCall.Listener<Q> guard(
@@ -169,12 +160,48 @@ public final class AccessControl {
         var guarded = new GuardedCall<>(this, judge, call);
         Consumer<Credential> begin = credential -> guarded.begin(credential, headers, next);
         if (forwarded.isPresent()) begin.accept(new Credential.Forwarded(forwarded.get().caller()));
-        else if (port == Port.PEERS || policy == AccessPolicy.ACCESS_OPEN || !judge.areUsersOn())
+        else if (port == Port.PEERS || policy == AccessPolicy.ACCESS_OPEN)
             begin.accept(new Credential.None());
-        else
-            authenticator.read(
-                    headers, RemoteEnd.of(call), judge.permit().address(), guarded::refuse, begin);
+        else {
+            RemoteEnd remote = RemoteEnd.of(call);
+            Runnable authenticate =
+                    () -> {
+                        if (judge.areUsersOn())
+                            authenticator.read(
+                                    headers,
+                                    remote,
+                                    judge.permit().address(),
+                                    guarded::refuse,
+                                    begin);
+                        else begin.accept(Authenticator.certificate(remote));
+                    };
+            // A new member does not know yet that users are on, and must not ignore a secret.
+            boolean mayBeOn =
+                    !judge.areUsersOn()
+                            && !sync.hasCaughtUp()
+                            && headers.containsKey(AuthorizationHeader.KEY);
+            if (mayBeOn) sync.catchUp(_ -> authenticate.run());
+            else authenticate.run();
+        }
         return guarded;
+    }
+
+    /** Keeps links in plain text out while users are on: whoever opens one is a member. */
+    public ServerInterceptor linkGuard() {
+        return new ServerInterceptor() {
+            @Override
+            public <Q, A> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+                RemoteEnd remote = RemoteEnd.of(call);
+                if (!rights.first().isEnabled() || remote.isEncrypted() || isMember(remote))
+                    return next.startCall(call, headers);
+                call.close(
+                        Status.PERMISSION_DENIED.withDescription(
+                                "users are on, so members need TLS"),
+                        new Metadata());
+                return new ServerCall.Listener<>() {};
+            }
+        };
     }
 
     /**
@@ -204,7 +231,7 @@ public final class AccessControl {
      */
     public void tick() {
         boolean wasTooStale = sync.isTooStale();
-        sync.tick(cluster.flatMap(EngineView::leader).isPresent());
+        sync.tick(followsLeader());
         boolean isChanged =
                 rights.first().version() != judgedVersion || sync.isTooStale() != wasTooStale;
         judgedVersion = rights.first().version();
@@ -242,6 +269,14 @@ public final class AccessControl {
 
     public BrowserHeader browserHeader() {
         return browserHeader;
+    }
+
+    /** To hear a leader is not enough: the node must also apply what it has committed. */
+    private boolean followsLeader() {
+        if (cluster.flatMap(EngineView::leader).isEmpty() || rights.appliedIndex() < awaitedIndex)
+            return false;
+        awaitedIndex = cluster.orElseThrow().commitIndex();
+        return true;
     }
 
     public KnownRights rights() {

@@ -44,10 +44,7 @@ final class Authenticator {
             Consumer<Credential> then) {
         String header = headers.get(AuthorizationHeader.KEY);
         if (header == null) {
-            then.accept(
-                    remote.fingerprint()
-                            .<Credential>map(its -> new Credential.Certificate(remote.user(), its))
-                            .orElseGet(Credential.None::new));
+            then.accept(certificate(remote));
             return;
         }
         String secret = AuthorizationHeader.secret(header).orElse("");
@@ -61,6 +58,12 @@ final class Authenticator {
                     .ifPresentOrElse(
                             token -> verify(token, address, refused, then),
                             () -> then.accept(new Credential.Invalid()));
+    }
+
+    static Credential certificate(RemoteEnd remote) {
+        return remote.fingerprint()
+                .<Credential>map(its -> new Credential.Certificate(remote.user(), its))
+                .orElseGet(Credential.None::new);
     }
 
     private void verify(

@@ -13,6 +13,7 @@ import io.quorate.core.command.Demands;
 import io.quorate.core.engine.GroupId;
 import io.quorate.v1.AccessPolicy;
 import io.quorate.v1.PipelineRequest;
+import io.quorate.v1.SetPasswordRequest;
 
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -53,6 +54,8 @@ final class CallJudge {
     /** Whether a request was let in. From then on the caller stays who it is. */
     private boolean isBound;
 
+    private long judgedVersion;
+
     /** Whether the credential has proved the permit's caller. */
     private boolean isIdentified;
 
@@ -87,6 +90,13 @@ final class CallJudge {
 
     boolean hasExpired() {
         return credential instanceof Credential.Token token && node.tokens().hasExpired(token);
+    }
+
+    /** Whether the last decision may no longer hold. */
+    boolean isOutdated() {
+        return judgedVersion != node.rights().newest(group).version()
+                || hasExpired()
+                || node.sync().isTooStale();
     }
 
     /** A request was let in. */
@@ -134,6 +144,7 @@ final class CallJudge {
 
     /** Judges the call, and one of its requests if it has come. */
     Verdict judge(Optional<Object> request) {
+        judgedVersion = node.rights().newest(group).version();
         boolean isOfPeer = port == AccessControl.Port.PEERS;
         boolean isForwarded = credential instanceof Credential.Forwarded;
         boolean isAlwaysJudged =
@@ -171,7 +182,10 @@ final class CallJudge {
 
     private boolean isLocalOrRoot() {
         return remote.address().getAddress().isLoopbackAddress()
-                || remote.user().equals(Optional.of(User.ROOT));
+                || (remote.user().equals(Optional.of(User.ROOT))
+                        && remote.fingerprint()
+                                .filter(node.rights().first().revokedCertificates()::contains)
+                                .isEmpty());
     }
 
     private boolean hasOnlyNodeCertificate() {
@@ -188,6 +202,12 @@ final class CallJudge {
 
     /** The operations of a pipeline are refused one by one, and numbered writes by the log. */
     private Verdict ofRequest(Object request) {
+        // Else a stolen key or certificate could make a password that outlives its revocation.
+        boolean knowsPassword =
+                credential instanceof Credential.Token
+                        || credential instanceof Credential.Forwarded;
+        if (request instanceof SetPasswordRequest && !knowsPassword)
+            return ofUser(user -> user.has(Right.ROOT));
         Verdict verdict = ofUser(user -> demands(user).areMet(request));
         if (verdict instanceof Verdict.Allowed) return verdict;
         Verdict lenient =

@@ -31,11 +31,14 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
     private final Queue<Runnable> held = new ArrayDeque<>();
     private Optional<ServerCall.Listener<Q>> service = Optional.empty();
 
-    /** The request of a stream of responses, which has to stay allowed. */
+    /** The only request of a call, which has to stay allowed. */
     private Optional<Object> standingRequest = Optional.empty();
 
     /** Empty unless limits hold for the caller. */
     private volatile Optional<CallUsage> usage = Optional.empty();
+
+    /** It holds the waiting request, which a cancelled call must let go at once. */
+    private RightsSync.Listener afterCatchUp = _ -> {};
 
     private boolean isWaiting;
     private boolean isDraining;
@@ -76,7 +79,7 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
                             () -> {
                                 if (!isWithinLimits(request)) return;
                                 judge.admitted();
-                                if (type() == MethodDescriptor.MethodType.SERVER_STREAMING)
+                                if (type().clientSendsOneMessage())
                                     standingRequest = Optional.of(request);
                                 toService(its -> its.onMessage(request));
                             });
@@ -95,9 +98,15 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
         return excess.isEmpty();
     }
 
+    /** A single request is served only now, which its client may have put off for any time. */
     @Override
     public void onHalfClose() {
-        inOrder(this::halfClose);
+        inOrder(
+                () -> {
+                    if (standingRequest.isPresent() && judge.isOutdated())
+                        admit(standingRequest, this::halfClose);
+                    else halfClose();
+                });
     }
 
     private void halfClose() {
@@ -127,6 +136,7 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
         toService(last);
         isOver = true;
         held.clear();
+        afterCatchUp = _ -> {};
         node.closed(this);
         usage.ifPresent(CallUsage::ended);
     }
@@ -150,11 +160,14 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
             return;
         }
         isWaiting = true;
-        node.sync()
-                .catchUp(
-                        isCurrent -> {
-                            if (!isOver) conclude(judge.judge(request), isCurrent, then);
-                        });
+        afterCatchUp = isCurrent -> conclude(judge.judge(request), isCurrent, then);
+        node.sync().catchUp(this::caughtUp);
+    }
+
+    private void caughtUp(boolean isCurrent) {
+        RightsSync.Listener next = afterCatchUp;
+        afterCatchUp = _ -> {};
+        next.caughtUp(isCurrent);
     }
 
     private void conclude(CallJudge.Verdict verdict, boolean isCurrent, Runnable then) {

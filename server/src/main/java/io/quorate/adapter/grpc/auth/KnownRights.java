@@ -54,6 +54,10 @@ public final class KnownRights {
         return state == null ? Accounts.NONE : state.accounts();
     }
 
+    long appliedIndex() {
+        return states.get(GroupId.FIRST).applied().index();
+    }
+
     long epoch() {
         return states.get(GroupId.FIRST).epoch();
     }

@@ -28,12 +28,16 @@ public final class RightsSync {
         void caughtUp(boolean isCurrent);
     }
 
+    /** A cancelled call keeps its place, and with it its headers of up to 8 KiB. */
+    private static final int WAITING_MAX = 2_048;
+
     private final Executor loop;
     private final Consumer<ReplicaInput> firstGroup;
     private final LongSupplier clock;
     private final Optional<Duration> staleMax;
     private List<Listener> waiting = new ArrayList<>();
     private boolean isReading;
+    private boolean hasCaughtUp;
     private long leaderSeenNanos;
     private volatile boolean isTooStale;
 
@@ -57,6 +61,10 @@ public final class RightsSync {
      * mailbox.
      */
     public void catchUp(Listener listener) {
+        if (waiting.size() >= WAITING_MAX) {
+            listener.caughtUp(false);
+            return;
+        }
         waiting.add(listener);
         if (!isReading) read();
     }
@@ -85,15 +93,21 @@ public final class RightsSync {
         loop.execute(
                 () -> {
                     isReading = false;
+                    hasCaughtUp |= isCurrent;
                     if (isCurrent) tick(true);
                     if (!waiting.isEmpty()) read();
                     asked.forEach(listener -> listener.caughtUp(isCurrent));
                 });
     }
 
-    void tick(boolean hasLeader) {
+    /** Whether this process has ever caught up. */
+    boolean hasCaughtUp() {
+        return hasCaughtUp;
+    }
+
+    void tick(boolean followsLeader) {
         long now = clock.getAsLong();
-        if (hasLeader) leaderSeenNanos = now;
+        if (followsLeader) leaderSeenNanos = now;
         isTooStale = staleMax.isPresent() && now - leaderSeenNanos > staleMax.get().toNanos();
     }
 

@@ -20,6 +20,7 @@ import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.store.MemoryStore;
+import io.quorate.peer.v1.PeerGrpc;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.v1.AuthGrpc;
 import io.quorate.v1.WatchGrpc;
@@ -167,6 +168,25 @@ final class AccessControlTest {
         assertEquals(
                 Status.Code.PERMISSION_DENIED,
                 enable(AccessControl.Port.PEERS, "127.0.0.1", new Metadata()));
+    }
+
+    @Test
+    void whileUsersAreOnNoLinkComesInPlainTextFromAfar() {
+        change(new AccountChange.Enable(HASH));
+        List<Status.Code> ends = new ArrayList<>();
+
+        for (String address : List.of(AFAR, "127.0.0.1")) {
+            node.linkGuard()
+                    .interceptCall(
+                            new RecordingCall<>(PeerGrpc.getExchangeMethod(), address, ends::add),
+                            new Metadata(),
+                            (_, _) -> {
+                                ends.add(Status.Code.OK);
+                                return new ServerCall.Listener<>() {};
+                            });
+        }
+
+        assertEquals(List.of(Status.Code.PERMISSION_DENIED, Status.Code.OK), ends);
     }
 
     @Test
