@@ -45,6 +45,7 @@ final class JavaSeventeenIT {
             """
             import io.quorate.client.*;
             import io.quorate.client.core.Guarantee;
+            import java.nio.file.Path;
             import java.time.Duration;
             import java.util.EnumSet;
             import java.util.List;
@@ -113,15 +114,17 @@ final class JavaSeventeenIT {
                         Flow.Subscriber<WatchUpdate> changes,
                         Flow.Subscriber<RangePage> pages) { %12$s }
 
-                static void lock(KvClient client, Bytes key, Bytes value) { %15$s }
+                static void secure(Path directory, List<String> endpoints) { %15$s }
 
-                static void watch(KvClient client) { %16$s }
+                static void lock(KvClient client, Bytes key, Bytes value) { %16$s }
+
+                static void watch(KvClient client) { %17$s }
 
                 static void session(KvClient client, KvClient otherClient, Bytes key, Bytes value) {
-                    %17$s
+                    %18$s
                 }
 
-                static void quorum(KvClient client, Bytes key) { %18$s }
+                static void quorum(KvClient client, Bytes key) { %19$s }
 
                 static void apply(KeyChange change) {}
 
