@@ -258,8 +258,9 @@ final class Assemble {
             Path archive = home.resolve("lib/" + program + ".jsa");
             // A JVM loads all linked classes at once. kvd needs them all, and kvctl only some.
             String linking = program.equals("kvd") ? " -XX:+AOTClassLinking" : "";
+            // Without an argument the launcher of kvctl would add jars that only its shell needs.
             run(
-                    List.of(home.resolve("bin").resolve(program).toString()),
+                    List.of(home.resolve("bin").resolve(program).toString(), "--version"),
                     program.toUpperCase(Locale.ROOT) + "_JAVA_OPTS",
                     "-Xshare:dump"
                             + linking
