@@ -50,6 +50,9 @@ public final class UsersModel {
     private final Map<Long, Long> clientOwners = new TreeMap<>();
     private final Map<Command.Once, Outcome> cachedOutcomes = new HashMap<>();
 
+    /** The user who has made each write, by its client and sequence number. */
+    private final Map<List<Long>, Long> writers = new HashMap<>();
+
     /** Those of group 1, by version. All groups of a cluster share the map. */
     private Map<Long, RightsModel> versions = new TreeMap<>(Map.of(0L, now()));
 
@@ -159,6 +162,7 @@ public final class UsersModel {
                         && state.clients().all().containsKey(once.client())
                         && !isForeign(request, clientOwners, once.client())
                         && cachedOutcomes.containsKey(once)
+                        && !isOfAnotherUser(request, once)
                         && !(cachedOutcomes.get(once) instanceof Outcome.Refused);
         return wasDone && access == Access.DENIED
                 ? new Rejection.ResponseWithheld()
@@ -174,7 +178,7 @@ public final class UsersModel {
                     case Command.Once once ->
                             isForeign(request, clientOwners, once.client())
                                     ? unknownClient(once.client())
-                                    : once(id, request, once);
+                                    : once(id, request, once, owner);
                     case Command.KeepAliveClient(long client)
                             when isForeign(request, clientOwners, client) ->
                             unknownClient(client);
@@ -221,20 +225,30 @@ public final class UsersModel {
         return state.outcome(id, write);
     }
 
-    private Outcome once(LogId id, Command.By request, Command.Once once) {
+    private Outcome once(LogId id, Command.By request, Command.Once once, long owner) {
         return switch (state.clients().decide(once, state.time())) {
             case ClientTableModel.Verdict.Do _ -> {
                 cachedOutcomes.put(
                         once, write(id, request, CommandCodec.decodeWrite(once.change())));
                 state.clients().did(once);
+                writers.put(List.of(once.client(), once.sequence()), owner);
                 yield cachedOutcomes.get(once);
             }
+            case ClientTableModel.Verdict.Again _,
+                    ClientTableModel.Verdict.Refuse(Rejection.SequenceReused _)
+                    when isOfAnotherUser(request, once) ->
+                    unknownClient(once.client());
             case ClientTableModel.Verdict.Again _ -> cachedOutcomes.get(once);
             case ClientTableModel.Verdict.Refuse(Rejection why) -> new Outcome.Refused(why);
         };
     }
 
-    private boolean isForeign(Command.By request, Map<Long, Long> owners, long id) {
+    /** Several users may share a client. An outcome is only for the one who has made the write. */
+    private boolean isOfAnotherUser(Command.By request, Command.Once once) {
+        return isForeign(request, writers, List.of(once.client(), once.sequence()));
+    }
+
+    private <K> boolean isForeign(Command.By request, Map<K, Long> owners, K id) {
         return !now().sees(request.caller(), owners.getOrDefault(id, 0L));
     }
 

@@ -169,6 +169,7 @@ public final class ClientTable implements StateTable {
     public boolean wasDone(Command.Once once, Owner owner) {
         return find(once.client(), owner)
                 .flatMap(_ -> cachedOutcome(once.client(), once.sequence()))
+                .filter(cached -> owner.sees(cached.user()))
                 .filter(cached -> cached.fingerprint() == fingerprint(once.change()))
                 .map(cached -> OutcomeCodec.decode(cached.outcome()))
                 .filter(
