@@ -76,13 +76,13 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
                     @Override
                     public void serve(KeyValueMachine state, ReplicaPosition position) {
                         StatusResponse status = description.of(mailbox.status(), state, position);
-                        // With the digest, one could test guesses of a value.
+
                         boolean observes =
                                 permit.judge(state, user -> user.has(Right.OBSERVE))
                                         == Access.ALLOWED;
                         Responses.send(
                                 responses,
-                                observes ? status : status.toBuilder().clearDigest().build());
+                                observes ? status : StatusBuilder.withoutDetails(status));
                     }
 
                     @Override

@@ -80,6 +80,17 @@ final class StatusBuilder {
         return response.build();
     }
 
+    /**
+     * For a user who may not observe. With the digest, one could test guesses of a value. Problems
+     * name keyspaces.
+     */
+    static StatusResponse withoutDetails(StatusResponse status) {
+        StatusResponse.Builder plain = status.toBuilder().clearDigest().clearProblems();
+        if (status.getProblemsCount() > 0)
+            plain.addProblems("has a problem, which a user with the right observe can see");
+        return plain.build();
+    }
+
     private Member describe(io.quorate.core.engine.Member member, EngineStatus engine) {
         NodeId id = member.id();
         var description =
