@@ -30,6 +30,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.stub.ClientCalls;
+import io.quorate.adapter.grpc.call.AccessErrors;
 import io.quorate.adapter.tls.TestCertificate;
 import io.quorate.boot.UserCluster.Account;
 import io.quorate.v1.AddUserRequest;
@@ -532,6 +533,11 @@ final class RightsTest {
                                             with(channel, "quorate-caller", "1,0,127.0.0.1"))
                                     .get(get("", "k").build()));
         }
+        var ofOutsider =
+                KvGrpc.newBlockingV2Stub(with(outsider, "quorate-caller", "1,0,127.0.0.1"));
+        assertTrue(
+                AccessErrors.isNotMember(
+                        Status.fromThrowable(refusal(() -> ofOutsider.get(get("", "k").build())))));
     }
 
     @Test

@@ -150,7 +150,8 @@ final class CallJudge {
         boolean isAlwaysJudged =
                 policy == AccessPolicy.ACCESS_MEMBER || policy == AccessPolicy.ACCESS_FIRST_USER;
         if (!isAlwaysJudged && !areUsersOn()) return ALLOWED;
-        if (isOfPeer && !node.isMember(remote)) return refused(Access.DENIED);
+        if (isOfPeer && !node.isMember(remote))
+            return new Verdict.Refused(AccessErrors.notMember());
         if (isOfPeer && !isForwarded) return ofNode();
         return switch (policy) {
             case ACCESS_OPEN -> group.isFirst() ? ALLOWED : rejected(Access.UNAUTHENTICATED);

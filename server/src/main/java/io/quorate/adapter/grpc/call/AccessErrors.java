@@ -1,5 +1,6 @@
 package io.quorate.adapter.grpc.call;
 
+import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.quorate.core.access.Access;
@@ -14,6 +15,8 @@ public final class AccessErrors {
 
     private static final long AUDIT_RETRY_AFTER_MS = 1_000;
 
+    private static final String NOT_MEMBER = "only members may call the peer port; not done";
+
     private AccessErrors() {}
 
     /** The status for any decision but {@link Access#ALLOWED}. */
@@ -24,6 +27,20 @@ public final class AccessErrors {
                         "permission denied; not done",
                         GrpcErrors.notDone(ErrorReason.PERMISSION_DENIED))
                 : unauthenticated("this needs a valid token, API key or user's certificate");
+    }
+
+    /** The caller at the peer port is not a member, or not any more. */
+    public static StatusRuntimeException notMember() {
+        return GrpcErrors.status(
+                Code.PERMISSION_DENIED,
+                NOT_MEMBER,
+                GrpcErrors.notDone(ErrorReason.PERMISSION_DENIED));
+    }
+
+    /** Whether another node has refused this one, and not the user whose call it forwards. */
+    public static boolean isNotMember(Status status) {
+        return status.getCode() == Code.PERMISSION_DENIED
+                && NOT_MEMBER.equals(status.getDescription());
     }
 
     public static StatusRuntimeException wrongPassword() {

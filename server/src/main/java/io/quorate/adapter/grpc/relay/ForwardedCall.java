@@ -11,6 +11,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.netty.channel.EventLoop;
 import io.quorate.adapter.grpc.auth.Permit;
+import io.quorate.adapter.grpc.call.AccessErrors;
 import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.memory.CallMeter;
 import io.quorate.adapter.grpc.memory.MemoryLimiter;
@@ -186,6 +187,10 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
         connectTimer.cancel(false);
         if (status.isOk() && earlyEndCause.isPresent()) {
             refuse(failures.of(earlyEndCause.get()));
+        } else if (AccessErrors.isNotMember(status)) {
+            // This node was removed, and does not know it yet. Another member will serve the
+            // client.
+            refuse(unreachable.get());
         } else if (status.isOk() || isTyped(status, trailers)) {
             client.close(status, trailers);
         } else {

@@ -6,15 +6,21 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
+import io.quorate.adapter.grpc.call.AccessErrors;
 import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.peer.PeerDirectory;
 import io.quorate.adapter.grpc.transport.RecordingServerCall;
 import io.quorate.adapter.grpc.transport.TestEventLoop;
 import io.quorate.core.NodeId;
+import io.quorate.core.access.Access;
+import io.quorate.v1.ErrorReason;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.PutResponse;
 
@@ -25,11 +31,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** What a forwarded call must do so that gRPC frees the buffers of a call to the leader. */
+/** How a forwarded call ends: gRPC must free its buffers, and its client must learn the truth. */
 final class ForwardedCallTest {
 
     private final TestEventLoop loop = new TestEventLoop();
     private final List<String> toLeader = new ArrayList<>();
+    private ClientCall.Listener<?> fromLeader;
     private final ManagedChannel channel =
             NettyChannelBuilder.forAddress("127.0.0.1", 1)
                     .usePlaintext()
@@ -50,6 +57,34 @@ final class ForwardedCallTest {
     @Test
     void aCancelledCallSendsNoRequestAndTakesAllUnreadAnswers() {
         assertAfterARequest(ForwardedCall::onCancel, "cancel", "request " + Integer.MAX_VALUE);
+    }
+
+    @Test
+    void theClientOfARemovedMemberIsSentElsewhereAndNotDenied() {
+        assertEquals(ErrorReason.NOT_LEADER, reasonAfter(AccessErrors.notMember()));
+        assertEquals(ErrorReason.PERMISSION_DENIED, reasonAfter(AccessErrors.of(Access.DENIED)));
+    }
+
+    /** What the client learns if the leader ends the call so. */
+    private ErrorReason reasonAfter(StatusRuntimeException ofLeader) {
+        List<StatusRuntimeException> ends = new ArrayList<>();
+        var client =
+                new SimpleForwardingServerCall<PutRequest, PutResponse>(new RecordingServerCall()) {
+                    @Override
+                    public void close(Status status, Metadata trailers) {
+                        ends.add(status.asRuntimeException(trailers));
+                    }
+                };
+        var way = new ForwardingChannels.Target(new NodeId("n1"), channel);
+        loop.run(
+                () -> {
+                    var relay =
+                            new ForwardedCall<>(
+                                    loop.loop, client, way, new GrpcErrors(new PeerDirectory()), 1);
+                    relay.onHalfClose();
+                    fromLeader.onClose(ofLeader.getStatus(), ofLeader.getTrailers());
+                });
+        return GrpcErrors.detail(GrpcErrors.rpc(ends.getFirst())).getReason();
     }
 
     private void assertAfterARequest(
@@ -75,7 +110,9 @@ final class ForwardedCallTest {
                 MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
             return new ClientCall<>() {
                 @Override
-                public void start(Listener<A> responses, Metadata headers) {}
+                public void start(Listener<A> responses, Metadata headers) {
+                    fromLeader = responses;
+                }
 
                 @Override
                 public void request(int responses) {
