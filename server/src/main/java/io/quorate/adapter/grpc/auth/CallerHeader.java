@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 /**
  * The header with which a member tells another whose call it forwards. Only a member is believed.
  *
- * @param address the client's IP address; empty if the member has not looked at it
+ * @param address the client's IP address; empty for a call that the member has made itself
  */
 record CallerHeader(Caller caller, String address) {
 

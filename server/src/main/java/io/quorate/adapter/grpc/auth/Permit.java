@@ -30,8 +30,7 @@ public final class Permit {
     private static final KnownRights NO_RIGHTS = new KnownRights(() -> Directory.EMPTY);
 
     /**
-     * For calls that began while users were off. If they are on by the time of the read or the
-     * apply, the state judges the call as one of anonymous.
+     * For work outside of any call. While users are on, the state judges it as that of anonymous.
      */
     public static final Permit ANONYMOUS =
             new Permit(

@@ -8,14 +8,14 @@ import io.quorate.v1.AccessOptions;
 import io.quorate.v1.AccessPolicy;
 
 import java.util.Collection;
-import java.util.Collections;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
 /** The policy of each method, from the option {@code access} in its proto file. */
 public final class Policies {
 
-    private final Map<String, AccessPolicy> byMethod = new TreeMap<>();
+    private final Map<String, AccessPolicy> byMethod = new HashMap<>();
 
     /**
      * @throws IllegalStateException if a method has no policy
@@ -47,6 +47,6 @@ public final class Policies {
 
     /** The policies by the full names of their methods. */
     public Map<String, AccessPolicy> all() {
-        return Collections.unmodifiableMap(byMethod);
+        return new TreeMap<>(byMethod);
     }
 }

@@ -15,6 +15,7 @@ import io.quorate.adapter.grpc.transport.Responses;
 import io.quorate.core.access.AccountChange;
 import io.quorate.core.access.AccountRefusal;
 import io.quorate.core.access.Right;
+import io.quorate.core.access.User;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Limits;
@@ -66,7 +67,7 @@ public final class AccountChanges {
                 call,
                 () -> {
                     var command = new Command.ChangeAccounts(change);
-                    if (!(change instanceof AccountChange.Enable)) requireUsers(permit, command);
+                    requireUsers(permit, command);
                     group.writes()
                             .command(
                                     permit,
@@ -79,7 +80,8 @@ public final class AccountChanges {
     }
 
     /** The log trusts a change without a user, so none may leave a call that nobody has judged. */
-    private void requireUsers(Permit permit, Command command) {
+    private void requireUsers(Permit permit, Command.ChangeAccounts command) {
+        if (command.change() instanceof AccountChange.Enable) return;
         boolean isJudged = permit.caller().isEmpty() || permit.bind(command) instanceof Command.By;
         if (!isJudged || !access.rights().first().isEnabled())
             throw AccessErrors.of(AccountRefusal.USERS_OFF);
@@ -94,16 +96,19 @@ public final class AccountChanges {
         Responses.checked(
                 call,
                 () -> {
-                    AccountChange unhashed = change.apply("");
-                    var command = new Command.ChangeAccounts(unhashed);
+                    var command = new Command.ChangeAccounts(change.apply(""));
                     Requests.check(Limits.whyInvalid(command));
-                    if (!(unhashed instanceof AccountChange.Enable)) requireUsers(permit, command);
+                    requireUsers(permit, command);
                     access.passwords()
                             .hash(
                                     password,
                                     why -> Responses.fail(call, why),
                                     hash -> submit(permit, change.apply(hash), call));
                 });
+    }
+
+    void resetRoot(Permit permit, String password, StreamObserver<AccountsResponse> call) {
+        submit(permit, password, hash -> new AccountChange.SetPassword(User.ROOT, hash), call);
     }
 
     private StreamObserver<AccountsResponse> afterCopies(StreamObserver<AccountsResponse> call) {

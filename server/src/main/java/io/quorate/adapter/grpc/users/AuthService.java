@@ -168,10 +168,6 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
 
     @Override
     public void resetRoot(ResetRootRequest request, StreamObserver<AccountsResponse> call) {
-        changes.submit(
-                Permit.ofCall(),
-                request.getPassword(),
-                hash -> new AccountChange.SetPassword(User.ROOT, hash),
-                call);
+        changes.resetRoot(Permit.ofCall(), request.getPassword(), call);
     }
 }

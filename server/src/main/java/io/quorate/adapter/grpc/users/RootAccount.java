@@ -6,7 +6,6 @@ import io.quorate.adapter.grpc.audit.AuditLine;
 import io.quorate.adapter.grpc.auth.AccessControl;
 import io.quorate.adapter.grpc.auth.Permit;
 import io.quorate.adapter.grpc.call.AccessErrors;
-import io.quorate.core.access.AccountChange;
 import io.quorate.core.access.Accounts;
 import io.quorate.core.access.User;
 import io.quorate.v1.AccountsResponse;
@@ -107,14 +106,7 @@ public final class RootAccount {
                                                         .withDeadlineAfter(
                                                                 RESET_SECONDS_MAX, TimeUnit.SECONDS)
                                                         .resetRoot(request, observer),
-                                        () ->
-                                                changes.submit(
-                                                        Permit.NODE,
-                                                        password,
-                                                        hash ->
-                                                                new AccountChange.SetPassword(
-                                                                        User.ROOT, hash),
-                                                        observer)));
+                                        () -> changes.resetRoot(Permit.NODE, password, observer)));
         return result;
     }
 }
