@@ -53,6 +53,11 @@ public final class AccessControl {
     private final Tokens tokens;
     private final Passwords passwords;
     private final Authenticator authenticator;
+
+    /** Each change costs every group an entry and group 1 a flush, and needs no right. */
+    private final Throttle ownChanges =
+            new Throttle("sign-outs and new passwords of this user", System::nanoTime);
+
     private final Set<GuardedCall<?, ?>> streams = new LinkedHashSet<>();
     private Optional<EngineView> cluster = Optional.empty();
     private final BrowserHeader browserHeader = new BrowserHeader();
@@ -293,6 +298,10 @@ public final class AccessControl {
 
     public Passwords passwords() {
         return passwords;
+    }
+
+    Throttle ownChanges() {
+        return ownChanges;
     }
 
     Authenticator authenticator() {

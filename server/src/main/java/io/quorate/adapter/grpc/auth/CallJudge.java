@@ -126,6 +126,13 @@ final class CallJudge {
         return remote.user().filter(_ -> isByCertificate);
     }
 
+    /** Counts a change that a user makes to itself, or else returns its refusal. */
+    Optional<StatusRuntimeException> chargeOwnChange() {
+        if (policy != AccessPolicy.ACCESS_ROOT_OR_SELF) return Optional.empty();
+        return limitedCaller()
+                .flatMap(caller -> node.ownChanges().take(Long.toString(caller.user())));
+    }
+
     /** The caller, if the limits for each user hold for it. */
     Optional<Caller> limitedCaller() {
         if (port != AccessControl.Port.CLIENTS || !isIdentified) return Optional.empty();

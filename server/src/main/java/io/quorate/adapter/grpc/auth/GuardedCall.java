@@ -10,6 +10,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorate.adapter.grpc.call.AccessErrors;
 import io.quorate.adapter.grpc.limit.CallUsage;
+import io.quorate.adapter.grpc.limit.RequestCost;
 import io.quorate.v1.WatchRequest;
 
 import java.util.ArrayDeque;
@@ -88,14 +89,19 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
 
     /** Counts a request toward its user's limits, or else refuses it. */
     private boolean isWithinLimits(Q request) {
-        if (node.limiter().isEmpty()) return true;
+        Optional<StatusRuntimeException> excess =
+                judge.chargeOwnChange().or(() -> chargeUsage(request));
+        excess.ifPresent(this::refuse);
+        return excess.isEmpty();
+    }
+
+    private Optional<StatusRuntimeException> chargeUsage(Q request) {
+        if (node.limiter().isEmpty()) return Optional.empty();
         if (usage.isEmpty())
             usage =
                     judge.limitedCaller()
                             .map(caller -> node.limiter().orElseThrow().open(caller.user(), call));
-        Optional<StatusRuntimeException> excess = usage.flatMap(its -> its.admit(request));
-        excess.ifPresent(this::refuse);
-        return excess.isEmpty();
+        return usage.flatMap(its -> its.admit(request));
     }
 
     /** A single request is served only now, which its client may have put off for any time. */
@@ -161,7 +167,8 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
         }
         isWaiting = true;
         afterCatchUp = isCurrent -> conclude(judge.judge(request), isCurrent, then);
-        node.sync().catchUp(this::caughtUp);
+        int bytes = request.map(RequestCost::bytesOf).orElse(0);
+        node.sync().catchUp(bytes, this::caughtUp);
     }
 
     private void caughtUp(boolean isCurrent) {

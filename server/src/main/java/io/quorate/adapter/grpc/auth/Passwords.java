@@ -25,7 +25,7 @@ public final class Passwords {
     private static final int REMEMBERED_MAX = 4_096;
 
     private final CryptoWorker worker;
-    private final FailureThrottle throttle;
+    private final Throttle throttle;
 
     /** The right passwords, as HMACs under a key of this process, by their stored hashes. */
     private final RecentlyUsed<String, Bytes> remembered = new RecentlyUsed<>(REMEMBERED_MAX);
@@ -38,7 +38,7 @@ public final class Passwords {
 
     Passwords(Executor loop, LongSupplier clock) {
         this.worker = new CryptoWorker("passwords", WAITING_MAX, loop);
-        this.throttle = new FailureThrottle(clock);
+        this.throttle = Throttle.ofSignIns(clock);
     }
 
     /** Passes the hash of a new password on; an empty one for an empty password. */
@@ -63,12 +63,12 @@ public final class Passwords {
             String address,
             Consumer<StatusRuntimeException> refused,
             Consumer<User> then) {
-        Optional<StatusRuntimeException> throttled = throttle.whyNot(address);
+        Optional<StatusRuntimeException> throttled = throttle.take(address);
         if (throttled.isPresent()) {
             refused.accept(throttled.get());
             return;
         }
-        throttle.charge(address);
+
         String hash =
                 user.map(User::passwordHash)
                         .filter(its -> !its.isEmpty())

@@ -31,11 +31,15 @@ public final class RightsSync {
     /** A cancelled call keeps its place, and with it its headers of up to 8 KiB. */
     private static final int WAITING_MAX = 2_048;
 
+    /** The requests of streams that wait here count in no other budget. One more may exceed it. */
+    static final int WAITING_BYTES_MAX = 4 << 20;
+
     private final Executor loop;
     private final Consumer<ReplicaInput> firstGroup;
     private final LongSupplier clock;
     private final Optional<Duration> staleMax;
     private List<Listener> waiting = new ArrayList<>();
+    private long waitingBytes;
     private boolean isReading;
     private boolean hasCaughtUp;
     private long leaderSeenNanos;
@@ -61,17 +65,26 @@ public final class RightsSync {
      * mailbox.
      */
     public void catchUp(Listener listener) {
-        if (waiting.size() >= WAITING_MAX) {
+        catchUp(0, listener);
+    }
+
+    /**
+     * @param bytes the size of the request that the listener holds meanwhile
+     */
+    void catchUp(int bytes, Listener listener) {
+        if (waiting.size() >= WAITING_MAX || (bytes > 0 && waitingBytes >= WAITING_BYTES_MAX)) {
             listener.caughtUp(false);
             return;
         }
         waiting.add(listener);
+        waitingBytes += bytes;
         if (!isReading) read();
     }
 
     private void read() {
         List<Listener> asked = waiting;
         waiting = new ArrayList<>();
+        waitingBytes = 0;
         isReading = true;
         var callback =
                 new ReadCallback() {

@@ -56,7 +56,7 @@ public final class Tokens {
     private final long clusterId;
     private final InstantSource clock;
     private final CryptoWorker worker;
-    private final FailureThrottle throttle;
+    private final Throttle throttle;
     private final RecentlyUsed<String, Credential> verified = new RecentlyUsed<>(VERIFIED_MAX);
 
     /** The worker draws it for the first token. */
@@ -66,7 +66,7 @@ public final class Tokens {
         this.clusterId = clusterId;
         this.clock = clock;
         this.worker = new CryptoWorker("tokens", WAITING_MAX, loop);
-        this.throttle = new FailureThrottle(nanos);
+        this.throttle = Throttle.ofSignIns(nanos);
     }
 
     /** The key that verifies this process's tokens, once it has signed one. */

@@ -10,9 +10,9 @@ import io.quorate.v1.PipelineRequest;
 import io.quorate.v1.WatchRequest;
 
 /** What a request counts toward the limits of its user. */
-record RequestCost(Kind kind, int operations, int bytes) {
+public record RequestCost(Kind kind, int operations, int bytes) {
 
-    enum Kind {
+    public enum Kind {
         ORDINARY,
         /** It has a rate of its own, so that a user at its limit keeps its leases and locks. */
         RENEWAL,
@@ -36,7 +36,8 @@ record RequestCost(Kind kind, int operations, int bytes) {
         return new RequestCost(kind, Math.max(1, operations), bytes);
     }
 
-    static int bytesOf(Object message) {
+    /** The size of a message on the wire. */
+    public static int bytesOf(Object message) {
         return message instanceof MessageLite encoded ? encoded.getSerializedSize() : 0;
     }
 }

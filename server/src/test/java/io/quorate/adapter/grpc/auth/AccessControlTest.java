@@ -11,6 +11,7 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.quorate.adapter.grpc.access.FakeReplica;
 import io.quorate.adapter.grpc.call.CallListener;
+import io.quorate.adapter.grpc.transport.RemoteEnd;
 import io.quorate.core.access.AccountChange;
 import io.quorate.core.access.Caller;
 import io.quorate.core.command.Command;
@@ -22,6 +23,7 @@ import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.store.MemoryStore;
 import io.quorate.peer.v1.PeerGrpc;
 import io.quorate.replica.api.ReplicaInput;
+import io.quorate.v1.AccessPolicy;
 import io.quorate.v1.AuthGrpc;
 import io.quorate.v1.WatchGrpc;
 import io.quorate.wire.AuthorizationHeader;
@@ -42,6 +44,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Credentials at the door of one node, from any address and at any time. */
 @Timeout(120)
@@ -251,6 +254,44 @@ final class AccessControlTest {
         assertEquals(Status.Code.UNAVAILABLE, watch(Secrets.newApiKey()));
     }
 
+    @Test
+    void requestsThatWaitForACatchUpAreBoundedInBytes() {
+        List<Boolean> ends = new ArrayList<>();
+        node.sync().catchUp(ends::add);
+        node.sync().catchUp(RightsSync.WAITING_BYTES_MAX, ends::add);
+        node.sync().catchUp(1, ends::add);
+        node.sync().catchUp(ends::add);
+        assertEquals(List.of(false), ends);
+        while (!loop.isEmpty()) loop.remove().run();
+        assertEquals(List.of(false, true, true, true), ends);
+    }
+
+    @Test
+    void aUserCannotSignItselfOutWithoutEndButRootCan() {
+        change(new AccountChange.Enable(HASH));
+        change(new AccountChange.AddUser("app", "", List.of()));
+        assertTrue(refusedOwnChanges("app") > 0);
+        assertEquals(0, refusedOwnChanges("root"));
+    }
+
+    private long refusedOwnChanges(String user) {
+        var remote = RemoteEnd.plain(new InetSocketAddress(0));
+        var judge =
+                new CallJudge(
+                        node,
+                        AccessControl.Port.CLIENTS,
+                        AccessPolicy.ACCESS_ROOT_OR_SELF,
+                        GroupId.FIRST,
+                        remote,
+                        AFAR);
+        judge.setCredential(new Credential.Certificate(Optional.of(user), ""));
+        assertEquals(new CallJudge.Verdict.Allowed(), judge.judgeCredential());
+        return Stream.generate(judge::chargeOwnChange)
+                .limit(1_000)
+                .flatMap(Optional::stream)
+                .count();
+    }
+
     private Status.Code signIn(Passwords passwords, String user, String password, String address)
             throws InterruptedException {
         return await(
@@ -290,11 +331,9 @@ final class AccessControlTest {
         for (int i = 0; i < 100; i++)
             answers.add(signIn(passwords, "root", "guess " + i, "2001:db8:0:0:0:0:0:" + i));
 
+        assertEquals(Throttle.ATTEMPTS_AT_ONCE, answers.indexOf(Status.Code.RESOURCE_EXHAUSTED));
         assertEquals(
-                FailureThrottle.ATTEMPTS_AT_ONCE, answers.indexOf(Status.Code.RESOURCE_EXHAUSTED));
-        assertEquals(
-                FailureThrottle.ATTEMPTS_AT_ONCE - 1,
-                answers.lastIndexOf(Status.Code.UNAUTHENTICATED));
+                Throttle.ATTEMPTS_AT_ONCE - 1, answers.lastIndexOf(Status.Code.UNAUTHENTICATED));
         assertEquals(Status.Code.OK, signIn(passwords, "root", "right", AFAR));
         assertEquals(
                 Status.Code.RESOURCE_EXHAUSTED,

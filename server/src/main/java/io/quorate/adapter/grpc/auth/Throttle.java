@@ -1,0 +1,79 @@
+package io.quorate.adapter.grpc.auth;
+
+import io.grpc.StatusRuntimeException;
+import io.quorate.adapter.grpc.call.AccessErrors;
+
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+/**
+ * Slows the attempts of each address or user. It has some at once, and gains one more each second.
+ * On the loop.
+ */
+final class Throttle {
+
+    static final int ATTEMPTS_AT_ONCE = 10;
+
+    private static final long NANOS_PER_ATTEMPT = 1_000_000_000;
+    private static final int SOURCES_MAX = 16_384;
+
+    /** When each source has all its attempts again. */
+    private final RecentlyUsed<String, Long> paidNanos = new RecentlyUsed<>(SOURCES_MAX);
+
+    private final String what;
+    private final LongSupplier clock;
+
+    /**
+     * @param what the attempts, as a refusal names them
+     */
+    Throttle(String what, LongSupplier clock) {
+        this.what = what;
+        this.clock = clock;
+    }
+
+    /** For wrong credentials. It slows their address, and never the user whom they name. */
+    static Throttle ofSignIns(LongSupplier clock) {
+        return new Throttle("attempts to sign in from this address", clock);
+    }
+
+    /** Charges an attempt, or else returns its refusal. */
+    Optional<StatusRuntimeException> take(String source) {
+        Optional<StatusRuntimeException> refusal = whyNot(source);
+        if (refusal.isEmpty()) charge(source);
+        return refusal;
+    }
+
+    /** The refusal of a source that has no attempt left. */
+    Optional<StatusRuntimeException> whyNot(String source) {
+        long waitNanos = debtNanos(source) - (ATTEMPTS_AT_ONCE - 1) * NANOS_PER_ATTEMPT;
+        return waitNanos <= 0
+                ? Optional.empty()
+                : Optional.of(
+                        AccessErrors.tooMany(what, TimeUnit.NANOSECONDS.toMillis(waitNanos) + 1));
+    }
+
+    void charge(String source) {
+        paidNanos.put(network(source), clock.getAsLong() + debtNanos(source) + NANOS_PER_ATTEMPT);
+    }
+
+    /** An attempt that was charged in advance has not failed. */
+    void refund(String source) {
+        paidNanos.put(network(source), clock.getAsLong() + debtNanos(source) - NANOS_PER_ATTEMPT);
+    }
+
+    private long debtNanos(String source) {
+        return paidNanos
+                .get(network(source))
+                .map(paid -> Math.max(0, paid - clock.getAsLong()))
+                .orElse(0L);
+    }
+
+    /** One host may have all IPv6 addresses with the same first four groups. */
+    private static String network(String source) {
+        return source.indexOf(':') < 0
+                ? source
+                : String.join(":", Stream.of(source.split(":", -1)).limit(4).toList());
+    }
+}
