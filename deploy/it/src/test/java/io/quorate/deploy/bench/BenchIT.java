@@ -37,4 +37,30 @@ class BenchIT {
             assertEquals(List.of(), left.toList());
         }
     }
+
+    /** The scenario fails if a request is refused, and anonymous has no right in it. */
+    @Test
+    void anOrdinaryUserWithTlsIsMeasuredNextToPlainText() {
+        String script = Distribution.project().resolve("deploy/bench/run.sh").toString();
+
+        String output =
+                SystemCommands.run(
+                        "env",
+                        "TMPDIR=" + Distribution.freshDirectory("bench-tls"),
+                        script,
+                        "tls",
+                        "--warmup=1",
+                        "--seconds=10",
+                        "--clients=4");
+
+        assertLinesMatch(
+                List.of(
+                        "put, TLS and users: [1-9][0-9]* a second; .*",
+                        "put, plain text: [1-9][0-9]* a second; .*",
+                        "put: the first has [0-9]+ percent of the rate of plain text",
+                        "get, TLS and users: [1-9][0-9]* a second; .*",
+                        "get, plain text: [1-9][0-9]* a second; .*",
+                        "get: the first has [0-9]+ percent of the rate of plain text"),
+                output.lines().filter(line -> line.matches("(put|get)[,:] .*")).toList());
+    }
 }

@@ -69,6 +69,20 @@ final class Cluster implements AutoCloseable {
         return "--tls-dir=" + into.resolve(OWN_ID);
     }
 
+    /** Turns users on. A new cluster needs a moment to reach the version that has them. */
+    void enableUsers(Path tlsOfRoot) {
+        List<String> command =
+                List.of(
+                        Distribution.program("kvctl").toString(),
+                        "--endpoints=" + endpoints(),
+                        "--tls-dir=" + tlsOfRoot,
+                        "--timeout=60s",
+                        "auth",
+                        "enable",
+                        "--no-password");
+        node(0).await(START_DEADLINE, "turns users on", () -> SystemCommands.succeeds(command));
+    }
+
     /** Starts the {@code etcd} of the path, and waits until all are ready. */
     static Cluster ofEtcd(Path directory) {
         var cluster = new Cluster(directory, "/health");

@@ -1,5 +1,7 @@
 package io.quorate.deploy.bench;
 
+import com.google.gson.JsonObject;
+
 import io.quorate.deploy.harness.ProcessStats;
 
 import picocli.CommandLine.Option;
@@ -11,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Two clusters take turns under {@code kvctl bench put}, and then under {@code get}. */
-abstract class PairComparison extends Scenario {
+/** Clusters take turns under {@code kvctl bench put}, and then under {@code get}. */
+abstract class AlternatingComparison extends Scenario {
 
     @Option(names = "--warmup", description = "Seconds before each measurement.")
     int warmup = 180;
@@ -24,7 +26,7 @@ abstract class PairComparison extends Scenario {
     int clients;
 
     /**
-     * One of the two.
+     * One of the clusters.
      *
      * @param home the distribution whose kvctl makes the load
      * @param options of that kvctl, each behind a space
@@ -41,28 +43,31 @@ abstract class PairComparison extends Scenario {
         }
     }
 
-    PairComparison(int clients) {
+    private final List<String> failures = new ArrayList<>();
+
+    AlternatingComparison(int clients) {
         this.clients = clients;
     }
 
-    /** Starts both clusters. The first is measured against the second. */
-    abstract List<Contender> start() throws IOException;
+    /** Starts the clusters. The first is measured against each other one. */
+    abstract List<Contender> start() throws IOException, InterruptedException;
 
     @Override
     final void measure() throws IOException, InterruptedException {
         check(seconds >= 10, "--seconds must be at least 10");
-        List<Contender> both = start();
-        compare(both, "put", "");
-        compare(both, "get", " --no-load");
+        List<Contender> all = start();
+        compare(all, "put", "");
+        compare(all, "get", " --no-load");
+        check(failures.isEmpty(), "requests failed, so the figures say little: " + failures);
     }
 
-    private void compare(List<Contender> both, String kind, String flags)
+    private void compare(List<Contender> all, String kind, String flags)
             throws IOException, InterruptedException {
         String words =
                 "bench %s%s -o json --warmup %d --seconds %d --clients %d --keys 10000"
                         .formatted(kind, flags, warmup, seconds, clients);
         List<Side> sides = new ArrayList<>();
-        for (Contender each : both) {
+        for (Contender each : all) {
             Program load = Program.kvctl(each.home, each.cluster.endpoints(), words + each.options);
             sides.add(new Side(each.cluster, load));
         }
@@ -74,8 +79,11 @@ abstract class PairComparison extends Scenario {
         takeTurns(sides, begunNanos, warmup + seconds + 5);
         sides.forEach(side -> side.signal("CONT"));
         List<Double> rates = new ArrayList<>();
-        for (int i = 0; i < both.size(); i++) {
-            double rate = sides.get(i).load().awaitJson().get("per_second").getAsDouble();
+        for (int i = 0; i < all.size(); i++) {
+            JsonObject report = sides.get(i).load().awaitJson();
+            JsonObject errors = report.getAsJsonObject("errors");
+            if (!errors.isEmpty()) failures.add(kind + ", " + all.get(i).name + ": " + errors);
+            double rate = report.get("per_second").getAsDouble();
             rates.add(rate);
             Usage from = before.get(i);
             Usage to = after.get(i);
@@ -84,14 +92,16 @@ abstract class PairComparison extends Scenario {
                     "%s, %s: %.0f a second; for each request %.1f µs in the client,"
                             + " %.1f µs in the nodes",
                     kind,
-                    both.get(i).name,
+                    all.get(i).name,
                     rate,
                     to.client.minus(from.client).toNanos() / 1e3 / requests,
                     to.nodes.minus(from.nodes).toNanos() / 1e3 / requests);
         }
-        print(
-                "%s: the first has %.0f percent of the rate of the second",
-                kind, 100 * rates.getFirst() / rates.getLast());
+        for (int i = 1; i < all.size(); i++) {
+            print(
+                    "%s: the first has %.0f percent of the rate of %s",
+                    kind, 100 * rates.getFirst() / rates.get(i), all.get(i).name);
+        }
     }
 
     private static void takeTurns(List<Side> sides, long begunNanos, int untilSecond)
