@@ -14,6 +14,7 @@ import io.quorate.fake.FakeCluster;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -112,6 +113,16 @@ final class LoginTest {
         environment.put("KVCTL_KEY_FILE", key);
         assertSends("token", "--user " + USER + " --password-file " + password + " shell");
         assertEquals(List.of(2, 1), List.of(cluster.keyCount(), cluster.users.signIns.get()));
+    }
+
+    /** A sign-in can take a member longer than verify waits for a read. */
+    @Test
+    @Tag("slow")
+    void verifySignsInOnceForAllItsClients() {
+        cluster.locksAreTaken = true; // It ignores fences, which verify would find.
+        String login = " --user " + USER + " --password-file " + password;
+        assertSends("token-1", "verify --seconds 1 --clients 2 --keys 1" + login);
+        assertEquals(1, cluster.users.signIns.get());
     }
 
     @Test

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Holds the credential that all calls of a client carry, to every member. With a password it signs
  * in when a call needs a token, one request at a time. A call that finds no token pauses and asks
- * again, as it does when it finds no leader. Owned by the event loop.
+ * again, as it does when it finds no leader. Owned by the event loop, except for {@link #token()}.
  */
 final class Authenticator {
 
@@ -68,25 +68,34 @@ final class Authenticator {
 
     private final ClientContext core;
     private final Optional<Credentials> password;
-    private Optional<Bearer> bearer;
+    private volatile Optional<Bearer> bearer;
     private Optional<CallMachine> signIn = Optional.empty();
     private Optional<Failure> failure = Optional.empty();
     private long failedNanos;
 
-    Authenticator(ClientContext core, Optional<Credentials> credentials) {
+    /**
+     * @param token what another client has got for the same password
+     */
+    Authenticator(ClientContext core, Optional<Credentials> credentials, Optional<Bearer> token) {
         this.core = core;
         this.password = credentials.filter(given -> given.user().isPresent());
         Optional<String> key = credentials.map(Credentials::secret);
         this.bearer =
                 password.isPresent()
-                        ? Optional.empty()
+                        ? token
                         : Optional.of(new Bearer(key, 0, NEVER_NANOS, NEVER_NANOS));
+    }
+
+    /** The token of the last sign-in, unless it was refused. May be called from any thread. */
+    Optional<Bearer> token() {
+        return bearer.filter(held -> password.isPresent() && held.header.isPresent());
     }
 
     /** For an attempt that begins now. If there is none, {@link #whyNone} says why. */
     Optional<Bearer> bearer(long nowNanos) {
         if (password.isEmpty()) return bearer;
-        bearer = bearer.filter(token -> nowNanos - token.sinceNanos < token.lifeNanos);
+        if (bearer.isPresent() && nowNanos - bearer.get().sinceNanos >= bearer.get().lifeNanos)
+            bearer = Optional.empty();
         boolean isFresh =
                 bearer.isPresent()
                         && nowNanos - bearer.get().sinceNanos < bearer.get().renewAfterNanos;
@@ -139,13 +148,13 @@ final class Authenticator {
                         method,
                         request,
                         machine,
-                        Authenticator::token,
+                        Authenticator::read,
                         core.metrics().counting(method, ending));
         // The call that asks is in the middle of a step, and the end of this one wakes it.
         core.executeLater(call.asBackground().withoutCredential());
     }
 
-    private static SignedIn token(SignInResponse response) {
+    private static SignedIn read(SignInResponse response) {
         long ttlNanos = TimeUnit.MILLISECONDS.toNanos(response.getTtlMs());
         long lifeNanos = ttlNanos - ttlNanos / UNUSED_FRACTION;
         var secret = Optional.of(response.getToken());

@@ -81,6 +81,7 @@ final class ClientContext {
     /**
      * @param executor where users' code runs; empty: on threads of this client
      * @param hostNames looks names up
+     * @param token what another client has got for these credentials
      */
     ClientContext(
             List<String> addresses,
@@ -91,6 +92,7 @@ final class ClientContext {
             HostNames hostNames,
             ChannelSecurity security,
             Optional<Credentials> credentials,
+            Optional<Authenticator.Bearer> token,
             ClientMetrics metrics,
             List<ClientInterceptor> interceptors) {
         this.exposedEndpoint =
@@ -101,7 +103,7 @@ final class ClientContext {
             throw new IllegalArgumentException(exposedEndpoint.get() + ": " + PlainTextGuard.RULE);
         }
         this.credentials = credentials;
-        this.authenticator = new Authenticator(this, credentials);
+        this.authenticator = new Authenticator(this, credentials, token);
         this.interceptors = InterceptorGuard.around(interceptors, this::executeLater);
         this.metrics = metrics;
         this.batching = batching;

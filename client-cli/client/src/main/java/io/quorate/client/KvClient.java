@@ -607,6 +607,7 @@ public final class KvClient implements Kv, AutoCloseable {
         private ClientMetrics metrics = new NoMetrics();
         private List<ClientInterceptor> interceptors = List.of();
         private Optional<Credentials> credentials = Optional.empty();
+        private Optional<Authenticator> tokenSource = Optional.empty();
         private ChannelSecurity security = ChannelSecurity.NONE;
         private ClientContext.HostNames hostNames = new CacheBypassingResolver(System::nanoTime);
 
@@ -636,13 +637,18 @@ public final class KvClient implements Kv, AutoCloseable {
          */
         public Builder credentials(Credentials ofUser) {
             credentials = Optional.of(ofUser);
+            tokenSource = Optional.empty();
             return this;
         }
 
-        /** Takes the TLS and the credentials of another client. */
+        /**
+         * Takes the TLS and the credentials of another client. If that one has signed in by the
+         * time of {@link #build}, the new one begins with its token, and waits for no sign-in.
+         */
         public Builder securityOf(KvClient other) {
             security = other.core.security();
             credentials = other.core.credentials();
+            tokenSource = Optional.of(other.core.authenticator());
             return this;
         }
 
@@ -726,6 +732,7 @@ public final class KvClient implements Kv, AutoCloseable {
                             hostNames,
                             security,
                             credentials,
+                            tokenSource.flatMap(Authenticator::token),
                             metrics,
                             interceptors);
             return new KvClient(core, options, Optional.empty(), false);

@@ -77,6 +77,42 @@ final class SignInTest extends ClientCases {
     }
 
     @Test
+    void aClientWithTheSecurityOfAnotherBeginsWithItsToken() {
+        KvClient first = alice();
+        var builder = KvClient.builder().endpoints(cluster.addresses()).securityOf(first);
+        builder.options(first.options());
+        first.put(KEY, VALUE);
+        KvClient second = open(builder);
+        second.put(KEY, VALUE);
+        assertEquals(1, users.signIns.get());
+
+        users.signOut();
+        first.close();
+        second.put(KEY, VALUE);
+        assertEquals(2, users.signIns.get());
+    }
+
+    @Test
+    void butNotIfItIsGivenOtherCredentials() {
+        KvClient first = alice();
+        first.put(KEY, VALUE);
+        var wrong = Credentials.password(USER, "wrong horse");
+        KvClient second = open(builder(wrong).securityOf(first).credentials(wrong));
+        assertNotDone(Reason.UNAUTHENTICATED, () -> second.put(KEY, VALUE));
+    }
+
+    @Test
+    void norDoesItStayAnonymousBecauseTheOtherWas() {
+        users.areOn = false;
+        users.servesAnonymous = true;
+        KvClient first = alice();
+        first.put(KEY, VALUE);
+        users.areOn = true;
+        open(builder(Credentials.apiKey(API_KEY)).securityOf(first)).put(KEY, VALUE);
+        assertTrue(users.lastSecret.startsWith("token-"));
+    }
+
+    @Test
     void callsThatFindTheirTokenEndedSignInOnceForAll() {
         KvClient client =
                 open(builder(Credentials.password(USER, PASSWORD)).batching(Batching.NEVER));

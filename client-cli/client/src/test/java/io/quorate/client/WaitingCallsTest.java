@@ -66,6 +66,7 @@ final class WaitingCallsTest extends ClientCases {
                 new CacheBypassingResolver(System::nanoTime),
                 ChannelSecurity.NONE,
                 Optional.empty(),
+                Optional.empty(),
                 new NoMetrics(),
                 List.of());
     }
