@@ -58,6 +58,11 @@ final class Authenticator {
             this.lifeNanos = lifeNanos;
         }
 
+        /** While users are off, each sign-in gives a new bearer that is the same as the last. */
+        boolean isSameAs(Bearer other) {
+            return header.equals(other.header);
+        }
+
         Metadata addTo(Metadata headers) {
             if (header.isPresent()) headers.put(AuthorizationHeader.KEY, header.get());
             return headers;
@@ -113,7 +118,8 @@ final class Authenticator {
 
     /** A member has refused an attempt. Many calls may report one token, which is replaced once. */
     void refused(Bearer used, Reason reason) {
-        if (reason == Reason.UNAUTHENTICATED && bearer.equals(Optional.of(used))) forgetToken();
+        if (reason == Reason.UNAUTHENTICATED && bearer.filter(used::isSameAs).isPresent())
+            forgetToken();
     }
 
     /** The next call signs in, if the client has a password. */

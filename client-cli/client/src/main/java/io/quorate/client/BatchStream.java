@@ -75,8 +75,23 @@ final class BatchStream implements TimerWheel.Task, GroupContext.LeaderWaiter {
     private void write() {
         boolean hasSent = true;
         while (hasSent && stream.isPresent() && stream.get().call.isReady()) {
-            hasSent = step(System.nanoTime(), WRITABLE);
+            long nowNanos = System.nanoTime();
+            Stream current = stream.get();
+            Optional<Authenticator.Bearer> newer = current.newerBearer(nowNanos);
+            if (newer.isEmpty()) hasSent = step(nowNanos, WRITABLE);
+            else if (current.unanswered == 0) replace(nowNanos, current, newer.get());
+            else return;
         }
+    }
+
+    /**
+     * A stream keeps the credential that it began with, so a new credential needs a new stream. The
+     * old one has all its results, and the new one goes to the same member. So no operation is
+     * repeated or overtaken, and nothing changes for the machine.
+     */
+    private void replace(long nowNanos, Stream old, Authenticator.Bearer bearer) {
+        old.finish();
+        begin(nowNanos, old.link, old.routeHeaders, bearer);
     }
 
     GroupContext group() {
@@ -147,7 +162,7 @@ final class BatchStream implements TimerWheel.Task, GroupContext.LeaderWaiter {
         } else if (effect instanceof PipelineEffect.Send<BatchedCall<?, ?, ?>> send) {
             stream.orElseThrow().send(send.batch());
         } else if (effect instanceof PipelineEffect.Finish) {
-            stream.orElseThrow().call.halfClose();
+            stream.orElseThrow().finish();
         } else if (effect instanceof PipelineEffect.Abandon) {
             stream.ifPresent(Stream::abandon);
         } else if (effect instanceof PipelineEffect.Wait) {
@@ -185,27 +200,36 @@ final class BatchStream implements TimerWheel.Task, GroupContext.LeaderWaiter {
         isElsewhere = hasWritten;
         Link link = core.links(to).forPipes(nowNanos);
         link.isReady(nowNanos);
-        // The stream outlasts the call that happens to open it.
-        Context.ROOT.run(() -> open(nowNanos, link, bearer.get()));
+        begin(nowNanos, link, group.leadersHeaders(nowNanos), bearer.get());
     }
 
-    private void open(long nowNanos, Link link, Authenticator.Bearer bearer) {
-        var opened = new Stream(link, bearer);
-        stream = Optional.of(opened);
-        opened.begin(nowNanos);
+    private void begin(
+            long nowNanos, Link link, Metadata routeHeaders, Authenticator.Bearer bearer) {
+        // The stream outlasts the call that happens to open it.
+        Context.ROOT.run(
+                () -> {
+                    var opened = new Stream(link, routeHeaders, bearer);
+                    stream = Optional.of(opened);
+                    opened.begin(nowNanos);
+                });
     }
 
     /** One stream. */
     private final class Stream extends ClientCall.Listener<PipelineResponse> {
 
         private final Link link;
+        private final Metadata routeHeaders;
         private final Authenticator.Bearer bearer;
         private final ClientCall<PipelineRequest, PipelineResponse> call;
         private long beganNanos;
+        private int unanswered;
+        private boolean isUsed;
+        private boolean isEnding;
 
-        Stream(Link link, Authenticator.Bearer bearer) {
+        Stream(Link link, Metadata routeHeaders, Authenticator.Bearer bearer) {
             var method = KvGrpc.getPipelineMethod();
             this.link = link;
+            this.routeHeaders = routeHeaders;
             this.bearer = bearer;
             this.call = link.channel().newCall(method, CallOptions.DEFAULT);
         }
@@ -216,8 +240,22 @@ final class BatchStream implements TimerWheel.Task, GroupContext.LeaderWaiter {
 
         void begin(long nowNanos) {
             beganNanos = nowNanos;
-            call.start(this, bearer.addTo(group.leadersHeaders(nowNanos)));
+            var headers = new Metadata();
+            headers.merge(routeHeaders);
+            call.start(this, bearer.addTo(headers));
             call.request(1);
+        }
+
+        /**
+         * The client's credential, if a stream with it should follow this one now. Asking also
+         * makes a client sign in whose calls all go on streams. Each stream carries at least one
+         * batch. One that has to connect first is left to the machine, which limits that time.
+         */
+        Optional<Authenticator.Bearer> newerBearer(long nowNanos) {
+            if (!isUsed || isEnding) return Optional.empty();
+            Optional<Authenticator.Bearer> current = core.authenticator().bearer(nowNanos);
+            boolean isNewer = current.isPresent() && !current.get().isSameAs(bearer);
+            return isNewer && link.isReady(nowNanos) ? current : Optional.empty();
         }
 
         void send(List<BatchedCall<?, ?, ?>> batch) {
@@ -227,10 +265,18 @@ final class BatchStream implements TimerWheel.Task, GroupContext.LeaderWaiter {
                         isElsewhere ? each.linearizableOperation() : each.operation());
                 hasWritten |= !each.operation().hasGet();
             }
+            isUsed = true;
+            unanswered += batch.size();
             call.sendMessage(request.build());
         }
 
+        void finish() {
+            isEnding = true;
+            call.halfClose();
+        }
+
         void abandon() {
+            isEnding = true;
             link.resolveAgain(System.nanoTime());
             call.cancel("given up by the caller", null);
         }
@@ -259,6 +305,7 @@ final class BatchStream implements TimerWheel.Task, GroupContext.LeaderWaiter {
             if (isOld()) return;
             long now = System.nanoTime();
             for (PipelineResult result : response.getResultsList()) {
+                unanswered--;
                 var effects = machine.step(now, noted(input(result)));
                 if (result.hasFailure()) failed(now);
                 carryOut(now, effects, result);

@@ -256,7 +256,8 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
                         ? ended()
                         : ErrorDecoder.read(
                                 status, trailers, sent(), core.security(), this::follows);
-        if (input instanceof Input.Refused why) core.authenticator().refused(bearer, why.reason());
+        if (needsCredential && input instanceof Input.Refused why)
+            core.authenticator().refused(bearer, why.reason());
         step(System.nanoTime(), input);
     }
 

@@ -16,13 +16,16 @@ import io.quorate.fake.FakeUsers;
 import io.quorate.v1.ErrorReason;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -244,6 +247,57 @@ final class SignInTest extends ClientCases {
         assertEquals(
                 LongStream.rangeClosed(1, 300).boxed().toList(),
                 puts.stream().map(put -> put.join().header().revision()).toList());
+    }
+
+    /** The fake never ends a stream for the age of its token. */
+    @Test
+    void aBusyPipelineMovesToEachNewTokenAndKeepsItsOrder() {
+        users.ttl = Duration.ofMillis(100);
+        List<CompletableFuture<PutResult>> puts = new ArrayList<>();
+        Set<String> used = new HashSet<>();
+        try (Pipeline pipeline = alice().pipeline()) {
+            await(
+                    () -> {
+                        for (int i = 0; i < 20; i++) puts.add(pipeline.put(KEY, VALUE));
+                        puts.get(puts.size() - 20).join();
+                        used.add(users.lastSecret);
+                        return used.size() > 3;
+                    });
+        }
+        assertEquals(
+                LongStream.rangeClosed(1, puts.size()).boxed().toList(),
+                puts.stream().map(put -> put.join().header().revision()).toList());
+        assertEquals(0, users.refusals.get());
+    }
+
+    /** Nothing refuses the client, and it makes no call but those on its stream. */
+    @Test
+    @Tag("slow")
+    void aBusyClientDoesNotStayAnonymousOnceUsersAreOn() {
+        users.areOn = false;
+        users.servesAnonymous = true;
+        KvClient client =
+                open(builder(Credentials.password(USER, PASSWORD)).batching(Batching.ALWAYS));
+        client.put(KEY, VALUE);
+        users.areOn = true;
+        await(() -> client.put(KEY, VALUE).header().revision() > 0 && !users.lastSecret.isEmpty());
+        assertEquals(List.of(2, 0), List.of(users.signIns.get(), users.refusals.get()));
+    }
+
+    /** The client asks again whether users are off, and the stream is older than the answer. */
+    @Test
+    void aRefusalOfAnOlderAnonymousStreamMakesTheClientSignIn() {
+        users.areOn = false;
+        KvClient client = alice();
+        try (Pipeline pipeline = client.pipeline()) {
+            pipeline.put(KEY, VALUE).join();
+            client.execute(client.core.authenticator()::forgetToken);
+            client.put(KEY, VALUE);
+            users.areOn = true;
+            cluster.member(1).script(UNAUTHENTICATED);
+            assertEquals(3, pipeline.put(KEY, VALUE).join().header().revision());
+        }
+        assertEquals(0, users.refusals.get());
     }
 
     @Test
