@@ -212,7 +212,7 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
         }
         sentNanos = nowNanos;
         link = link(to, nowNanos);
-        sentImmediately = link.isReady(nowNanos);
+        sentImmediately = link.sendsAtOnce(method, nowNanos);
         watch = sentImmediately ? null : new Link.StreamWatch();
         CallOptions options = sentImmediately ? CallOptions.DEFAULT : watch.watching();
         Metadata headers = bearer.addTo(headers(nowNanos));

@@ -12,7 +12,6 @@ import io.quorate.wire.Address;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -295,19 +294,18 @@ final class ClientContext {
                         name,
                         security,
                         authority,
-                        interceptorsTo(endpoint),
+                        interceptors,
+                        guardOf(endpoint),
                         windowBytes,
                         nowNanos);
         new ConnectionMonitor(link, endpoint.address(), unreachable, this).follow();
         return link;
     }
 
-    private List<ClientInterceptor> interceptorsTo(Endpoint endpoint) {
+    private Optional<PlainTextGuard> guardOf(Endpoint endpoint) {
         if (security.isEncrypted() || !PlainTextGuard.isExposed(endpoint.address()))
-            return interceptors;
-        List<ClientInterceptor> guarded = new ArrayList<>(interceptors);
-        guarded.add(new PlainTextGuard(credentials.isPresent(), this::executeLater));
-        return guarded;
+            return Optional.empty();
+        return Optional.of(new PlainTextGuard(credentials.isPresent(), this::executeLater));
     }
 
     /** Whether the next call should go on a stream. */

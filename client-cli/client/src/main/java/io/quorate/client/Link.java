@@ -10,6 +10,7 @@ import io.grpc.ConnectivityState;
 import io.grpc.DecompressorRegistry;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
@@ -61,6 +62,7 @@ final class Link {
 
     private final ManagedChannel channel;
     private final GrpcNameResolver.Names names;
+    private final Optional<PlainTextGuard> guard;
     private final boolean hasName;
     private final long reconnectIntervalNanos;
     private Optional<Reconnector> reconnector = Optional.empty();
@@ -71,6 +73,7 @@ final class Link {
      * @param names looks up the endpoint's host name, if it has one
      * @param authority the host:port that the server's certificate must name, if not the endpoint
      * @param interceptors called for each stream, the last one first
+     * @param guard called before them, if the connection must carry no secret
      * @param windowBytes how much the server may send on a stream before the client asks for it
      */
     Link(
@@ -81,21 +84,24 @@ final class Link {
             ChannelSecurity security,
             Optional<String> authority,
             List<ClientInterceptor> interceptors,
+            Optional<PlainTextGuard> guard,
             int windowBytes,
             long nowNanos) {
         Address address = HostPort.dialled(endpoint.address());
         this.names = names;
+        this.guard = guard;
         this.hasName = !address.isLiteral();
         this.lastResolveNanos = nowNanos - RESOLVE_INTERVAL_NANOS;
         this.reconnectIntervalNanos =
                 security.isEncrypted() ? HANDSHAKE_INTERVAL_NANOS : RECONNECT_INTERVAL_NANOS;
         NettyChannelBuilder builder = builder(address, names, security.channelCredentials());
         authority.ifPresent(builder::overrideAuthority);
+        builder.intercept(interceptors);
+        guard.ifPresent(builder::intercept);
         this.channel =
                 builder.directExecutor()
                         .disableRetry()
                         .decompressorRegistry(UNCOMPRESSED)
-                        .intercept(interceptors)
                         .eventLoopGroup(loop)
                         .channelFactory(transport::socket, InetSocketAddress.class)
                         .withOption(ChannelOption.ALLOCATOR, BufferAllocator.BUFFERS)
@@ -141,6 +147,11 @@ final class Link {
             channel.resetConnectBackoff();
         }
         return false;
+    }
+
+    /** The same for a request of this method, which never leaves if the guard stops it. */
+    boolean sendsAtOnce(MethodDescriptor<?, ?> method, long nowNanos) {
+        return !(guard.isPresent() && guard.get().stops(method)) && isReady(nowNanos);
     }
 
     /** From now on it may move to another member behind the same address. */

@@ -40,10 +40,15 @@ record PlainTextGuard(boolean hasCredentials, Executor loop) implements ClientIn
         return METHODS_WITH_SECRETS.contains(method.getFullMethodName());
     }
 
+    /** Whether no attempt of this method is sent. */
+    boolean stops(MethodDescriptor<?, ?> method) {
+        return hasCredentials || hasSecret(method);
+    }
+
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(
             MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-        if (!hasCredentials && !hasSecret(method)) return next.newCall(method, options);
+        if (!stops(method)) return next.newCall(method, options);
         return new ClientCall<>() {
             @Override
             public void start(Listener<R> listener, Metadata headers) {

@@ -356,4 +356,25 @@ final class SignInTest extends ClientCases {
                                 .contains(PlainTextGuard.RULE));
         assertEquals(0, leader.accepted());
     }
+
+    /** Calls without a secret have connected the client to that address. */
+    @Test
+    void aCallThatIsKeptOffAnOpenConnectionIsNotDone() {
+        users.areOn = false;
+        FakeMember leader = cluster.member(2);
+        cluster.elect(leader);
+        leader.advertise(leader.address().replace("127.0.0.1", "member.invalid"));
+        var loopback = List.of(InetAddress.getLoopbackAddress());
+        KvClient client =
+                open(
+                        KvClient.builder()
+                                .endpoints(List.of(cluster.member(1).address()))
+                                .options(
+                                        RequestOptions.defaults()
+                                                .withTimeout(Duration.ofSeconds(20)))
+                                .hostNames(_ -> loopback));
+        client.put(KEY, VALUE);
+        // The call goes on to the first member, and the fakes know no such request.
+        assertNotDone(Reason.UNSUPPORTED, () -> client.users().add("bob", PASSWORD, List.of()));
+    }
 }
