@@ -1,5 +1,7 @@
 package io.quorate.cli;
 
+import static io.quorate.fake.FakeUsers.API_KEY;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -60,6 +62,47 @@ final class TlsOptionTest {
                 home.resolve("quorate/contexts"),
                 "[prod]\ntls-dir = certs/root\nendpoints = " + cluster.member(1).address());
         assertEquals("v\n", kvctl(0, "--context prod shell").out());
+    }
+
+    /** Returns the file with the key of the context. */
+    private Path defaultContextWithAKey() throws IOException {
+        cluster.users.areOn = true;
+        cluster.users.servesAnonymous = true; // The fake takes no user from a certificate.
+        Path key = Files.writeString(home.resolve("quorate/app.key"), API_KEY);
+        Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
+        environment.put("XDG_CONFIG_HOME", home.toString());
+        Files.writeString(
+                home.resolve("quorate/contexts"),
+                "[default]\ntls-dir = certs/root\nkey-file = app.key\nendpoints = "
+                        + environment.remove("KVCTL_ENDPOINTS"));
+        return key;
+    }
+
+    private void assertSends(String secret, String words) {
+        cluster.users.lastSecret = "no call";
+        kvctl(0, words);
+        assertEquals(secret, cluster.users.lastSecret, words);
+    }
+
+    @Test
+    void aTypedCertificateOfAUserWinsOverAKeyThatIsNotTyped() throws IOException {
+        Path key = defaultContextWithAKey();
+        assertSends(API_KEY, "put k v");
+        assertSends("", "put k v --tls-dir " + root);
+        assertSends("", "--context default --tls-dir " + root + " put k v");
+        assertSends("", "--tls-dir " + root + " shell");
+        assertSends(API_KEY, "put k v --tls-dir " + root + " --key-file " + key);
+
+        environment.put("KVCTL_TLS_DIR", root.toString());
+        assertSends(API_KEY, "put k v");
+        environment.put("KVCTL_KEY_FILE", key.toString());
+        assertSends("", "put k v --tls-dir " + root);
+    }
+
+    @Test
+    void aTypedDirectoryThatProvesNoUserLeavesTheKey() throws IOException {
+        defaultContextWithAKey();
+        assertSends(API_KEY, "put k v --tls-dir " + root.resolveSibling("n1"));
     }
 
     @Test

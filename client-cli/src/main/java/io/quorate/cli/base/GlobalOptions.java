@@ -124,7 +124,7 @@ public final class GlobalOptions {
     private Optional<Path> keyFile;
 
     /** Those three, each from the strongest source that fits the others. */
-    private Login login = Login.of(Map.of());
+    private Login login = Login.NONE;
 
     @Option(
             names = "--timeout",
@@ -214,7 +214,12 @@ public final class GlobalOptions {
                         user.filter(_ -> isTyped("--user", commands)),
                         passwordFile.filter(_ -> isTyped("--password-file", commands)),
                         keyFile.filter(_ -> isTyped("--key-file", commands)));
-        Login ofVariables = Login.of(streams.environment());
+        // A member prefers a password or key, so none may come along from a weaker source.
+        boolean isByCertificate =
+                typed.equals(Login.NONE)
+                        && isTyped("--tls-dir", commands)
+                        && tlsDirectory.filter(UserCertificate::isIn).isPresent();
+        Login ofVariables = isByCertificate ? Login.NONE : Login.of(streams.environment());
         login = typed.over(ofVariables);
         if (context.isPresent() && streams.in() instanceof Streams.NoInput) {
             throw new ParameterException(last, "a shell has one context: name it before 'shell'");
@@ -231,6 +236,7 @@ public final class GlobalOptions {
                     .ifPresent(
                             found -> {
                                 enter(found, isOpen);
+                                if (isByCertificate) return;
                                 login =
                                         context.isPresent()
                                                 ? typed.over(

@@ -17,6 +17,8 @@ public record Login(Optional<String> user, Optional<Path> passwordFile, Optional
     private static final String PASSWORD_FILE = "KVCTL_PASSWORD_FILE";
     private static final String KEY_FILE = "KVCTL_KEY_FILE";
 
+    static final Login NONE = new Login(Optional.empty(), Optional.empty(), Optional.empty());
+
     static Login of(Map<String, String> environment) {
         return new Login(
                 variable(environment, USER),

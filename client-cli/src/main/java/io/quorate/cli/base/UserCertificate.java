@@ -1,0 +1,36 @@
+package io.quorate.cli.base;
+
+import io.quorate.wire.PemFile;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.CertificateParsingException;
+import java.util.Collection;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** Tells a directory for {@code --tls-dir} that proves a user from one that only encrypts. */
+final class UserCertificate {
+
+    private static final Pattern NODE = Pattern.compile("quorate://[^/]*/node/.*");
+
+    private UserCertificate() {}
+
+    /**
+     * Whether the directory has a certificate that is not a node's. Any such one may be a user's,
+     * because members can take the user from the common name.
+     */
+    static boolean isIn(Path directory) {
+        try {
+            PemFile file = PemFile.read(directory.resolve("tls.crt"));
+            Collection<List<?>> names = file.certificates().getFirst().getSubjectAlternativeNames();
+            return names == null
+                    || names.stream()
+                            .map(name -> String.valueOf(name.get(1)))
+                            .noneMatch(NODE.asMatchPredicate());
+        } catch (IOException | CertificateParsingException _) {
+            // If the file exists, the client says what is wrong with it.
+            return false;
+        }
+    }
+}
