@@ -109,7 +109,7 @@ final class Authenticator {
         return bearer;
     }
 
-    /** How the sign-in has fared so far. A reason that cannot pass is final. */
+    /** Why the client has no token yet. A reason that cannot pass is final. */
     Failure whyNone() {
         Failure why = signIn.map(CallMachine::failureSoFar).orElseGet(failure::orElseThrow);
         String facts = why.message().isEmpty() ? "no answer in time" : why.message();

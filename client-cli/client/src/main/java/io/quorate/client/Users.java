@@ -13,10 +13,11 @@ import io.quorate.v1.UsersGrpc;
 import java.util.List;
 
 /**
- * Manages users. This needs {@link Right#ROOT}, except to change one's own password and to sign
- * oneself out. The name of a user or API key is 1 to 64 ASCII letters, digits, '.', '_', '-' and
- * '@', and begins with a letter or a digit. Each method throws a {@link KvException} if the
- * operation failed or its outcome is unknown. Thread-safe. Made by {@link KvClient#users}.
+ * Manages users. This needs {@link Right#ROOT}, except to sign oneself out, and to change the
+ * password with which the client has signed in. The name of a user or API key is 1 to 64 ASCII
+ * letters, digits, '.', '_', '-' and '@', and begins with a letter or a digit. Each method throws a
+ * {@link KvException} if the operation failed or its outcome is unknown. Thread-safe. Made by
+ * {@link KvClient#users}.
  */
 public final class Users {
 

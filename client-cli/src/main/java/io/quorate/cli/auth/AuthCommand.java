@@ -11,11 +11,9 @@ import picocli.CommandLine.Command;
         description = "Turns users on and off.",
         footer = {
             "",
-            "While users are off, everybody may do everything."
-                    + " While they are on, a command proves its user",
-            "with --user, with --key-file, or with the"
-                    + " certificate in --tls-dir. A command without any of",
-            "them is made by the user anonymous.",
+            "While users are off, everybody may do everything. While they are on, a command",
+            "proves its user with --user, with --key-file, or with the certificate in",
+            "--tls-dir. A command without any of them is made by the user anonymous.",
             "",
             "Examples:",
             "  kvctl auth enable",

@@ -14,10 +14,10 @@ import java.io.IOException;
         description = "Turns users on, and sets the password of root.",
         footer = {
             "",
-            "Run it on the leader's machine against its loopback"
-                    + " address, or with the certificate of root.",
-            "Programs without a credential go on: they are the user anonymous, which gets the role",
-            "unrestricted. That has all rights but root and backup.",
+            "Run it on the leader's machine against its loopback address, or with the",
+            "certificate of root. Programs without a credential go on: they are the user",
+            "anonymous, which gets the role unrestricted. That has all rights but root and",
+            "backup.",
             "",
             "Examples:",
             "  kvctl auth enable",

@@ -13,16 +13,16 @@ import java.util.List;
         description = "Gives a role rights.",
         footer = {
             "",
-            "Rights of keys hold in the keyspace that"
-                    + " --keyspace names, or in all with --keyspace '*':",
+            "Rights of keys hold in the keyspace that --keyspace names, or in all with",
+            "--keyspace '*':",
             "  read      gets, ranges, compares, previous values and watches",
             "  write     puts and deletes",
             "  lock      the locks and elections with these names; they also need lease",
             "The others hold in the whole cluster:",
             "  lease     the user's own leases",
             "  observe   metrics, digests, and the descriptions of all keyspaces and groups",
-            "  operate   changes of members, leaders and"
-                    + " keyspaces, and compaction; includes observe",
+            "  operate   changes of members, leaders and keyspaces, and compaction;",
+            "            includes observe",
             "  backup    snapshots, which hold everything; includes observe",
             "  root      everything",
             "",

@@ -22,11 +22,9 @@ import picocli.CommandLine.Command;
         description = "Manages users, their passwords and their API keys.",
         footer = {
             "",
-            "A name has 1 to 64 ASCII letters, digits, '.',"
-                    + " '_', '-' and '@'. It begins with a letter or a",
-            "digit. These commands need the right root,"
-                    + " except to change your own password and to sign",
-            "yourself out.",
+            "A name has 1 to 64 ASCII letters, digits, '.', '_', '-' and '@'. It begins with",
+            "a letter or a digit. These commands need the right root, with two exceptions:",
+            "you may sign yourself out, and change your password if you sign in with it.",
             "",
             "Examples:",
             "  kvctl --user root user add alice --role readers",

@@ -22,10 +22,9 @@ import java.util.Locale;
         description = "Makes the members refuse a client certificate.",
         footer = {
             "",
-            "Of a chain in one file, this revokes the first"
-                    + " certificate. A fingerprint is the SHA-256 of the",
-            "certificate, as 'openssl x509 -noout -fingerprint"
-                    + " -sha256' prints it, with or without colons.",
+            "Of a chain in one file, this revokes the first certificate. A fingerprint is",
+            "the SHA-256 of the certificate, with or without colons, as",
+            "'openssl x509 -noout -fingerprint -sha256' prints it.",
             "",
             "Examples:",
             "  kvctl user revoke-cert certs/alice/tls.crt"

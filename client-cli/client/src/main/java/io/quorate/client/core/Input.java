@@ -58,7 +58,7 @@ public sealed interface Input {
     /**
      * The driver has not begun the attempt, because the client is not signed in.
      *
-     * @param why how the sign-in has fared so far
+     * @param why why the client has no token yet
      */
     record NotSignedIn(Failure why) implements Input {}
 

@@ -32,7 +32,7 @@ public sealed interface PipelineInput<O> {
     /**
      * The driver has not begun the stream, because the client is not signed in.
      *
-     * @param why how the sign-in has fared so far
+     * @param why why the client has no token yet
      */
     record NotSignedIn<O>(Failure why) implements PipelineInput<O> {}
 

@@ -38,7 +38,7 @@ public sealed interface WatchInput<E> {
     /**
      * The driver has not begun the stream, because the client is not signed in.
      *
-     * @param why how the sign-in has fared so far
+     * @param why why the client has no token yet
      */
     record NotSignedIn<E>(Failure why) implements WatchInput<E> {}
 
