@@ -55,8 +55,12 @@ sealed interface Subject {
     /** A person or a program that calls the cluster. */
     record User(String name) implements Subject {
 
+        private static final Pattern USER_NAME = Pattern.compile("(?!\\.+$)[a-zA-Z0-9._@-]{1,64}");
+
         static User parse(String name) {
-            return new User(checked(name));
+            if (USER_NAME.matcher(name).matches()) return new User(name);
+            throw new IllegalArgumentException(
+                    "'" + name + "' is not a name of 1 to 64 characters of a-z A-Z 0-9 . _ - @");
         }
     }
 

@@ -75,6 +75,17 @@ final class CertCommandTest {
     }
 
     @Test
+    void onlyTheNameOfAUserMayHaveAnAtSign() throws Exception {
+        cert(0, "dev DIR n1=localhost");
+        cert(0, "user DIR ann@db.test");
+        assertEquals(List.of("[6, quorate://quorate/user/ann@db.test]"), names("ann@db.test"));
+        assertOpensslAccepts("ann@db.test", "sslclient");
+        for (String wrong : List.of("node DIR n@2=localhost", "user DIR ..", "user DIR a@/b")) {
+            assertTrue(cert(2, wrong).err().contains("is not a name"), wrong);
+        }
+    }
+
+    @Test
     void eachCommandTakesAClusterAndAValidity() throws Exception {
         for (String command : List.of("dev DIR a=h", "node DIR b=h", "user DIR c")) {
             String name = command.split("[ =]", -1)[2];
