@@ -141,6 +141,25 @@ final class LoginTest {
     }
 
     @Test
+    void aNewPasswordIsReadAsOneThatSignsIn() throws IOException {
+        String add = "user add bob --new-password-file ";
+        assertFails(2, "empty: a password has 1 to", add + secret("empty", "\r\n"));
+        assertFails(2, "long: a password has 1 to", add + secret("long", "horse".repeat(1_000)));
+        Files.write(Path.of(password), new byte[] {-1});
+        assertFails(2, password + " is not UTF-8", add + password);
+    }
+
+    /** The check of the next option fails, so kvctl dials none of these. */
+    @Test
+    void thePasswordOfAnEtcdGoesInPlainTextOnlyToLoopback() {
+        String from = "import --etcd-user bob --from-etcd ";
+        for (String host : List.of("localhost", "127.0.0.2", "127.1", "[::1]")) {
+            assertFails(2, "--etcd-password-file together", from + host + ":2379");
+        }
+        assertFails(2, "only to loopback", from + "etcd.invalid:2379");
+    }
+
+    @Test
     void aMemberThatRefusesTheUserIsNotShownAsDown() throws IOException {
         String wrong = " --user " + USER + " --password-file " + secret("wrong", "wrong horse");
         for (String command : List.of("get k", "status", "health", "top", "member list")) {

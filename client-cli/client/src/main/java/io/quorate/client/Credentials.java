@@ -1,10 +1,7 @@
 package io.quorate.client;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
+import io.quorate.wire.SecretFile;
+
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -77,24 +74,7 @@ public final class Credentials {
     }
 
     private static String read(Path file) {
-        byte[] bytes;
-        try (InputStream in = Files.newInputStream(file)) {
-            bytes = in.readNBytes(SECRET_BYTES_MAX + "\r\n".length() + 1);
-        } catch (IOException failed) {
-            throw new IllegalArgumentException(file + ": " + cause(failed), failed);
-        }
-        String secret =
-                Bytes.wrap(bytes)
-                        .text()
-                        .orElseThrow(() -> new IllegalArgumentException(file + " is not UTF-8"))
-                        .replaceFirst("\r?\n\\z", "");
-        checkSize(file + ": a secret", Bytes.utf8(secret).size());
-        return secret;
-    }
-
-    private static String cause(IOException failed) {
-        if (failed instanceof NoSuchFileException) return "there is no such file";
-        return failed instanceof AccessDeniedException ? "permission denied" : failed.getMessage();
+        return SecretFile.read(file, "a secret", SECRET_BYTES_MAX);
     }
 
     private static void checkSize(String what, int bytes) {

@@ -1,12 +1,10 @@
 package io.quorate.cli.base;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.quorate.cli.output.FileErrors;
 import io.quorate.client.Tls;
+import io.quorate.wire.SecretFile;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -36,17 +34,7 @@ public final class SecretFiles {
     /** The password in a file, without the line end that editors and {@code echo} add. */
     public static String password(Path file) {
         checkIsPrivate(file);
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(PASSWORD_BYTES_MAX + 1);
-            String password = new String(bytes, UTF_8).replaceFirst("\r?\n\\z", "");
-            if (password.isEmpty() || bytes.length > PASSWORD_BYTES_MAX) {
-                throw new IllegalArgumentException(
-                        file + ": a password has 1 to " + PASSWORD_BYTES_MAX + " bytes");
-            }
-            return password;
-        } catch (IOException failed) {
-            throw unreadable(file, failed);
-        }
+        return SecretFile.read(file, "a password", PASSWORD_BYTES_MAX);
     }
 
     /**

@@ -5,6 +5,7 @@ import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.move.source.EtcdAccess;
 import io.quorate.client.HostPort;
 import io.quorate.client.Tls;
+import io.quorate.wire.Address;
 
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
@@ -15,8 +16,6 @@ import java.util.Optional;
 
 /** How an import reaches a running etcd. The options are named after those of etcdctl. */
 final class EtcdOptions {
-
-    private static final String LOOPBACK = "localhost|127(\\.\\d+)+|\\[::1]";
 
     @Option(
             names = "--from-etcd",
@@ -82,12 +81,16 @@ final class EtcdOptions {
             HostPort address = url.get().address();
             Optional<Tls> tls = tls();
             require(
-                    user.isEmpty() || tls.isPresent() || address.host().matches(LOOPBACK),
+                    user.isEmpty() || tls.isPresent() || isLoopback(address),
                     "kvctl sends a password in plain text only to loopback: give --etcd-cacert");
             return Optional.of(new EtcdAccess(address, tls, user()));
         } catch (IllegalArgumentException wrong) {
             throw command.usageError(wrong.getMessage());
         }
+    }
+
+    private static boolean isLoopback(HostPort address) {
+        return new Address(address.host().replaceAll("^\\[|]$", ""), address.port()).isLoopback();
     }
 
     private Optional<Tls> tls() {

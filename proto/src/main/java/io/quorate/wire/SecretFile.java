@@ -1,0 +1,49 @@
+package io.quorate.wire;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+
+/** Reads a file that holds one password or API key, in UTF-8. No message shows the secret. */
+public final class SecretFile {
+
+    private SecretFile() {}
+
+    /**
+     * The secret, without the line end that editors and {@code echo} add.
+     *
+     * @param what names the secret in a message, such as "a password"
+     * @throws IllegalArgumentException if the file cannot be read, is not UTF-8, or holds nothing
+     *     or too much; the message names the file and the cause
+     */
+    public static String read(Path file, String what, int bytesMax) {
+        String secret;
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] bytes = in.readNBytes(bytesMax + "\r\n".length() + 1);
+            String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+            secret = text.replaceFirst("\r?\n\\z", "");
+        } catch (CharacterCodingException notText) {
+            throw new IllegalArgumentException(file + " is not UTF-8", notText);
+        } catch (IOException failed) {
+            throw new IllegalArgumentException(file + ": " + cause(failed), failed);
+        }
+        if (!secret.isEmpty() && secret.getBytes(UTF_8).length <= bytesMax) return secret;
+        throw new IllegalArgumentException(file + ": " + what + " has 1 to " + bytesMax + " bytes");
+    }
+
+    private static String cause(IOException failed) {
+        if (failed instanceof NoSuchFileException) return "there is no such file";
+        if (failed instanceof AccessDeniedException) return "permission denied";
+        return failed instanceof FileSystemException at && at.getReason() != null
+                ? at.getReason()
+                : failed.getMessage();
+    }
+}
