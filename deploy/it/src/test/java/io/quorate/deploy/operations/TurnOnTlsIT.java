@@ -34,6 +34,7 @@ class TurnOnTlsIT {
     private static final Pattern DEATH =
             Pattern.compile("(\\S+) answers no probes, and counts as dead");
     private static final String RELOADED = "certificates reloaded";
+    private static final String CLOSED = "closing the connection with";
 
     private final TestCertificates certificates = TestCertificates.get();
     @AutoClose private final LocalCluster cluster = LocalCluster.of("turn-on-tls", 3);
@@ -65,9 +66,9 @@ class TurnOnTlsIT {
             certificates.dropOldAuthorities();
             certificates.updateTrust(certificates.ofClients());
             changeFiles(load, node -> certificates.updateTrust(node.tlsDirectory()));
-            for (KvdProcess node : cluster.nodes()) {
-                Eventually.holds(() -> assertTrue(count(node, "closing the connection with") > 0));
-            }
+            // Only the end of a link that drops the old CA first finds it still open.
+            Eventually.holds(
+                    () -> assertTrue(cluster.nodes().stream().anyMatch(n -> count(n, CLOSED) > 0)));
 
             load.awaitService();
             assertEquals(List.of(), load.stats().failures(), load.stats()::toString);
