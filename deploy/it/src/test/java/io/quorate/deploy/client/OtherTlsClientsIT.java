@@ -4,6 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.client.Bytes;
+import io.quorate.client.Grant;
+import io.quorate.client.Keys;
+import io.quorate.client.KvClient;
+import io.quorate.client.RequestOptions;
+import io.quorate.client.Right;
+import io.quorate.client.Tls;
+import io.quorate.deploy.chaos.TestUsers;
 import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.InProcessKvctl;
 import io.quorate.deploy.harness.KvdProcess;
@@ -22,9 +30,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
-/** grpcurl, curl, Prometheus and the packaged kvctl, against a node that speaks only TLS. */
+/**
+ * grpcurl, curl, Prometheus and the packaged kvctl, against nodes that speak only TLS. One demands
+ * certificates. The other has users on, and gives anonymous no right.
+ */
 @Timeout(300)
 class OtherTlsClientsIT {
 
@@ -36,9 +49,13 @@ class OtherTlsClientsIT {
     private static final Path KEY = USER.resolve("tls.key");
 
     @AutoClose private static KvdProcess node;
+    @AutoClose private static KvdProcess withUsers;
+
+    /** It may observe, and write the keys that begin with k. */
+    private static String apiKey;
 
     @BeforeAll
-    static void start() {
+    static void start() throws IOException {
         ProgramResult.run("kvctl", "cert", "dev", CERTIFICATES.toString(), "n1=127.0.0.1")
                 .expect(0);
         node =
@@ -48,7 +65,48 @@ class OtherTlsClientsIT {
                         "--tls-dir=" + CERTIFICATES.resolve("n1"),
                         "--client-certs=demand");
         node.start(node.member());
+        withUsers =
+                new KvdProcess(
+                        "n1",
+                        Files.createDirectory(FILES.resolve("with-users")),
+                        "--tls-dir=" + CERTIFICATES.resolve("n1"),
+                        "--client-certs=ask",
+                        "--metrics-open=off");
+        withUsers.start(withUsers.member());
         node.awaitReady();
+        withUsers.awaitReady();
+        try (KvClient root = root()) {
+            TestUsers.turnOn(root);
+            Grant write = Grant.of(Right.WRITE, "default", Keys.prefix(Bytes.utf8("k")));
+            root.roles().add("app");
+            root.roles().grant("app", List.of(write, Grant.of(Right.OBSERVE)));
+            root.users().add("app", "", List.of("app"));
+            apiKey = root.users().createKey("app", "main").secret();
+        }
+    }
+
+    private static KvClient root() {
+        return KvClient.builder()
+                .endpoints(List.of(withUsers.clientAddress()))
+                .tls(Tls.fromDirectory(USER))
+                .options(RequestOptions.defaults().withTimeout(Duration.ofMinutes(1)))
+                .build();
+    }
+
+    /** A command of grpcurl or curl, with an API key. */
+    private static List<String> withKey(String key, String line) {
+        List<String> words = new ArrayList<>(words(line));
+        words.addAll(1, List.of("-H", "authorization: Bearer " + key));
+        return words;
+    }
+
+    /** It has the form of an API key. */
+    private static String wrongKey() {
+        return "qk_" + "A".repeat(apiKey.length() - "qk_".length());
+    }
+
+    private static void assertSays(String expected, String said) {
+        assertTrue(said.contains(expected), said);
     }
 
     private static List<String> words(String line) {
@@ -80,6 +138,48 @@ class OtherTlsClientsIT {
     }
 
     @Test
+    void grpcurlWritesOnlyWithAnApiKeyAndWithinItsRights() {
+        String put =
+                "%s -cacert %s -connect-timeout 60 -import-path %s -proto quorate/v1/kv.proto"
+                                .formatted(
+                                        RequiredTools.findFromConda("grpcurl"),
+                                        CA,
+                                        Distribution.home().resolve("proto/src/main/protobuf"))
+                        + " -d {\"key\":\"aw==\",\"value\":\"dg==\"} %s quorate.v1.Kv/Put"
+                                .formatted(withUsers.clientAddress());
+
+        try (KvClient root = root()) {
+            assertSays("Code: Unauthenticated", SystemCommands.fails(words(put)));
+            assertSays("Code: Unauthenticated", SystemCommands.fails(withKey(wrongKey(), put)));
+            assertEquals(Optional.empty(), root.get(Bytes.utf8("k")).kv());
+            SystemCommands.run(withKey(apiKey, put));
+            assertEquals(Bytes.utf8("v"), root.get(Bytes.utf8("k")).kv().orElseThrow().value());
+        }
+        String ofAnotherKey = put.replace("\"aw==", "\"eA==");
+        assertSays("Code: PermissionDenied", SystemCommands.fails(withKey(apiKey, ofAnotherKey)));
+    }
+
+    @Test
+    void curlReadsMetricsAndCallsGrpcOnlyWithAnApiKey() throws IOException {
+        String curl = RequiredTools.find("curl", "curl") + " -sS -i --noproxy * --cacert " + CA;
+        String metrics = curl + " https://" + withUsers.httpAddress() + "/metrics";
+        assertSays("quorate_auth_enabled 1", SystemCommands.run(withKey(apiKey, metrics)));
+        assertSays("HTTP/1.1 401", SystemCommands.run(words(metrics)));
+        assertSays("HTTP/1.1 401", SystemCommands.run(withKey(wrongKey(), metrics)));
+
+        Path emptyMessage = Files.write(FILES.resolve("request"), new byte[5]);
+        String status =
+                curl
+                        + " --http2 -H content-type:application/grpc -H te:trailers --output -"
+                        + " --data-binary @%s https://%s/quorate.v1.Cluster/Status"
+                                .formatted(emptyMessage, withUsers.clientAddress());
+        assertSays(withUsers.peerAddress(), SystemCommands.run(withKey(apiKey, status)));
+        String unauthenticated = "grpc-status: 16";
+        assertSays(unauthenticated, SystemCommands.run(words(status)));
+        assertSays(unauthenticated, SystemCommands.run(withKey(wrongKey(), status)));
+    }
+
+    @Test
     void curlReadsMetricsAndCallsGrpc() throws IOException {
         String curl = RequiredTools.find("curl", "curl") + " -sS --fail --noproxy * --cacert " + CA;
         String metrics = " https://" + node.httpAddress() + "/metrics";
@@ -99,26 +199,43 @@ class OtherTlsClientsIT {
         assertFalse(SystemCommands.succeeds(words(curl + status)));
     }
 
+    /** All three run at once, because each waits five seconds before its first scrape. */
     @Test
-    void prometheusScrapesHttps() {
-        String job =
-                """
-                scheme: https
-                tls_config: {ca_file: "%s", cert_file: "%s", key_file: "%s"}
-                """
+    void prometheusScrapesHttpsAndNeedsAnApiKeyWhileUsersAreOn() throws IOException {
+        String certificate =
+                "tls_config: {ca_file: '%s', cert_file: '%s', key_file: '%s'}"
                         .formatted(CA, CERTIFICATE, KEY);
-        try (var prometheus =
-                new Prometheus(
-                        RequiredTools.find("prometheus", "prometheus"),
-                        FILES,
-                        List.of(node),
-                        Distribution.project().resolve("deploy/observe/alerts.yml"),
-                        job)) {
+        String trust = "tls_config: {ca_file: '%s'}".formatted(CA);
+        String key =
+                "\nauthorization: {credentials_file: '%s'}"
+                        .formatted(Files.writeString(FILES.resolve("app.key"), apiKey + "\n"));
+        try (var withCertificate = prometheus(node, certificate);
+                var withKey = prometheus(withUsers, trust + key);
+                var without = prometheus(withUsers, trust)) {
+            Duration deadline = Duration.ofMinutes(2);
             node.await(
-                    Duration.ofMinutes(2),
+                    deadline,
                     "is scraped",
-                    () -> prometheus.hasResponse("quorate_server_is_leader == 1"));
+                    () -> withCertificate.hasResponse("quorate_server_is_leader == 1"));
+            withUsers.await(
+                    deadline,
+                    "is scraped with a key",
+                    () -> withKey.hasResponse("quorate_auth_enabled == 1"));
+            withUsers.await(
+                    deadline,
+                    "refuses a scrape without a key",
+                    () -> without.targets().contains("HTTP status 401"));
+            assertFalse(without.hasResponse("quorate_auth_enabled"));
         }
+    }
+
+    private static Prometheus prometheus(KvdProcess target, String job) throws IOException {
+        return new Prometheus(
+                RequiredTools.find("prometheus", "prometheus"),
+                Files.createTempDirectory(FILES, "prometheus"),
+                List.of(target),
+                Distribution.project().resolve("deploy/observe/alerts.yml"),
+                "scheme: https\n" + job);
     }
 
     @Test

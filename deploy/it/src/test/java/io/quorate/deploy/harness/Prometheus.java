@@ -87,6 +87,11 @@ public final class Prometheus implements AutoCloseable {
         return page("/api/v1/rules?type=alert");
     }
 
+    /** Its targets and why their last scrapes failed, as its API returns them. */
+    public String targets() {
+        return page("/api/v1/targets");
+    }
+
     private String page(String path) {
         var request =
                 HttpRequest.newBuilder(URI.create("http://" + address + path))

@@ -40,6 +40,13 @@ public final class SystemCommands {
         return run(List.of(command));
     }
 
+    /** Runs a command that must fail, and returns its output. */
+    public static String fails(List<String> command) {
+        Result result = execute(command);
+        if (result.code() != 0) return result.output();
+        throw new AssertionError(String.join(" ", command) + " succeeded: " + result.output());
+    }
+
     /** Runs a command, and returns whether it exists and succeeded. */
     public static boolean succeeds(List<String> command) {
         try {
