@@ -60,10 +60,12 @@ import io.quorate.v1.ListKeyspacesRequest;
 import io.quorate.v1.ListLeasesRequest;
 import io.quorate.v1.LockRequest;
 import io.quorate.v1.LocksGrpc;
+import io.quorate.v1.MaintenanceGrpc;
 import io.quorate.v1.OperationOutcome;
 import io.quorate.v1.PipelineOperation;
 import io.quorate.v1.PipelineRequest;
 import io.quorate.v1.RangeRequest;
+import io.quorate.v1.ReadSnapshotRequest;
 import io.quorate.v1.RegisterClientRequest;
 import io.quorate.v1.Relation;
 import io.quorate.v1.RequestContext;
@@ -538,6 +540,16 @@ final class RightsTest {
         assertTrue(
                 AccessErrors.isNotMember(
                         Status.fromThrowable(refusal(() -> ofOutsider.get(get("", "k").build())))));
+    }
+
+    @Test
+    void aMemberReadsNoSnapshotAtThePeerPortOfItsOwnAccord() throws Exception {
+        Address peerPort = cluster.nodes.config(1).addresses().peerListen();
+        var member =
+                MaintenanceGrpc.newBlockingV2Stub(
+                        cluster.nodes.secure(peerPort, cluster.nodes.ca.node("n2").keyManagers()));
+
+        assertDenied(() -> member.readSnapshot(ReadSnapshotRequest.getDefaultInstance()));
     }
 
     @Test

@@ -8,11 +8,13 @@ import static io.quorate.boot.UserCluster.in;
 import static io.quorate.boot.UserCluster.right;
 import static io.quorate.boot.UserCluster.signIn;
 import static io.quorate.boot.UserCluster.to;
+import static io.quorate.boot.UserCluster.with;
 import static io.quorate.v1.Right.RIGHT_READ;
 
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.grpc.Channel;
 import io.grpc.StatusException;
 import io.quorate.adapter.tls.Await;
 import io.quorate.boot.UserCluster.Account;
@@ -22,6 +24,7 @@ import io.quorate.v1.ConsistencyLevel;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.GetResponse;
 import io.quorate.v1.KvGrpc;
+import io.quorate.v1.RemoveMembersRequest;
 import io.quorate.v1.StatusRequest;
 
 import org.junit.jupiter.api.Tag;
@@ -31,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 
-/** Users at members that restart, or are cut off. */
+/** Users at members that restart, are cut off, or are removed. */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 final class UsersRestartTest {
@@ -51,6 +54,7 @@ final class UsersRestartTest {
                     () -> KvGrpc.newBlockingV2Stub(to("carts", cluster.as(3, token))).get(read);
             cluster.start(3);
             done(atThird);
+            done(() -> KvGrpc.newBlockingV2Stub(to("carts", cluster.as(1, token))).get(read));
             cluster.awaitRights();
 
             cluster.nodes.stop(3);
@@ -87,6 +91,32 @@ final class UsersRestartTest {
             cluster.start(2);
             cluster.awaitRights();
             assertDenied(atThird);
+        }
+    }
+
+    @Test
+    void aRemovedMemberForwardsNoCall(@TempDir Path directory) throws Exception {
+        try (var cluster = new UserCluster(directory)) {
+            Account app = cluster.add(right(RIGHT_READ));
+            int leader = cluster.leader();
+            int leaving = leader % 3 + 1;
+            Channel member =
+                    cluster.nodes.secure(
+                            cluster.nodes.config(leader).addresses().peerListen(),
+                            cluster.nodes.ca.node("n" + leaving).keyManagers());
+            var kv =
+                    KvGrpc.newBlockingV2Stub(
+                            with(member, "quorate-caller", app.number() + ",0,127.0.0.1"));
+            // Any member serves this level, so the leader may change meanwhile.
+            var read = get("", "k").setContext(in("").setLevel(ConsistencyLevel.EVENTUAL)).build();
+            done(() -> kv.get(read));
+
+            cluster.nodes.stop(leaving);
+            var removal =
+                    RemoveMembersRequest.newBuilder().addIds("n" + leaving).setForce(true).build();
+            done(() -> ClusterGrpc.newBlockingV2Stub(cluster.root(leader)).removeMembers(removal));
+
+            assertDenied(() -> kv.get(read));
         }
     }
 }

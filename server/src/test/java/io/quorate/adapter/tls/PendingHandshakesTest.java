@@ -1,6 +1,8 @@
 package io.quorate.adapter.tls;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -8,6 +10,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** What unfinished handshakes may take together. */
@@ -39,6 +42,20 @@ final class PendingHandshakesTest {
         assertEquals(
                 List.of(true, false, true), all.stream().map(EmbeddedChannel::isOpen).toList());
         assertEquals(1, failures.count(HandshakeFailure.EVICTED));
+    }
+
+    @Test
+    void aSilentOneGoesAfterTenSeconds() {
+        var silent = new EmbeddedChannel();
+        silent.freezeTime();
+        silent.pipeline().addLast(pending.new Entry()).fireChannelActive();
+        silent.advanceTimeBy(9_999, TimeUnit.MILLISECONDS);
+        silent.runPendingTasks();
+        assertTrue(silent.isOpen());
+        silent.advanceTimeBy(1, TimeUnit.MILLISECONDS);
+        silent.runPendingTasks();
+        assertFalse(silent.isOpen());
+        assertEquals(1, failures.count(HandshakeFailure.TIMEOUT));
     }
 
     @Test

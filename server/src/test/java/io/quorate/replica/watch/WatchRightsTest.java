@@ -148,6 +148,16 @@ final class WatchRightsTest {
         assertEquals(DENIED, sink.end());
     }
 
+    /** Its user may read those events by now, as the past of the key. */
+    @Test
+    void aSnapshotInWhichTheRightGoesAndComesBackEndsNoWatch() {
+        open(ANN, sink);
+        machine.install(put("1"), TAKE, put("2"), GIVE, put("3"));
+        machine.settle();
+        assertEquals(List.of("1", "2", "3"), values(sink));
+        assertEquals(Optional.empty(), sink.end());
+    }
+
     @Test
     void aSnapshotThatChangesOtherRightsLosesNoEvent() {
         open(ANN, sink);

@@ -255,6 +255,25 @@ final class AccessControlTest {
     }
 
     @Test
+    void aMemberThatLagsLearnsANewRightBeforeItRefuses() throws InterruptedException {
+        change(new AccountChange.Enable(HASH));
+        change(new AccountChange.RevokeRole("anonymous", "unrestricted"));
+        change(new AccountChange.AddUser("app", "", List.of()));
+        var app = new Metadata();
+        new CallerHeader(new Caller(2, 0), AFAR).addTo(app);
+        var ofRoot = AuthGrpc.getDisableMethod();
+        assertEquals(
+                Status.Code.PERMISSION_DENIED,
+                call(AccessControl.Port.PEERS, ofRoot, "127.0.0.1", app, _ -> {}));
+
+        // The loop runs only once the call has been judged and waits.
+        loop.add(() -> change(new AccountChange.GrantRole("app", "root")));
+
+        assertEquals(
+                Status.Code.OK, call(AccessControl.Port.PEERS, ofRoot, "127.0.0.1", app, _ -> {}));
+    }
+
+    @Test
     void requestsThatWaitForACatchUpAreBoundedInBytes() {
         List<Boolean> ends = new ArrayList<>();
         node.sync().catchUp(ends::add);
