@@ -208,12 +208,24 @@ final class Assemble {
                 for (Path file : files.toList()) copy(file, home.resolve(tree.relativize(file)));
             }
         }
+        protoFile("proto-google-common-protos-", "google/rpc/status.proto");
+        protoFile("grpc-services-", "grpc/health/v1/health.proto");
         for (String text :
                 List.of("CHANGELOG", "ARCHITECTURE", "CONTRIBUTING", "RELEASING", "SECURITY")) {
             copy(tree.resolve(text + ".md"), home.resolve(text + ".md"));
         }
         copy(module.resolve("archive/README.md"), home.resolve("README.md"));
         copy(tree.resolve("LICENSE"), home.resolve("LICENSE"));
+    }
+
+    /** Takes a protocol file that clients need out of the library whose name begins so. */
+    private void protoFile(String library, String name) throws IOException {
+        Path file = home.resolve("proto/src/main/protobuf").resolve(name);
+        Files.createDirectories(file.getParent());
+        try (var jars = Files.newDirectoryStream(home.resolve("lib"), library + "*.jar");
+                var jar = new ZipFile(jars.iterator().next().toFile())) {
+            Files.write(file, jar.getInputStream(jar.getEntry(name)).readAllBytes());
+        }
     }
 
     /** The scripts with which shells complete kvctl's words, where shells look for them. */

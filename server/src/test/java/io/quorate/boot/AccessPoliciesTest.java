@@ -74,7 +74,8 @@ final class AccessPoliciesTest {
     private static final Map<String, String> DEMANDS =
             table(
                     """
-            Health OPEN, Peer MEMBER, Clients SIGNED_IN, Leases LEASE,
+            Health OPEN, ServerReflection SIGNED_IN,
+                    Peer MEMBER, Clients SIGNED_IN, Leases LEASE,
                     Digests OBSERVE, History OPERATE,
             Maintenance BACKUP, Roles ROOT, Groups SIGNED_IN_OR_NODE, Watch READ, Locks LOCK,
             Kv WRITE, Kv/Get READ, Kv/Range READ,

@@ -102,7 +102,7 @@ final class GroupCallsTest {
     }
 
     @Test
-    void aClientThatKnowsNoGroupsIsRefusedAndOthersLearnTheRoute() {
+    void aCallForGroupOneLearnsTheRoute() {
         ErrorDetail refusal = refusal(() -> put(1, to("orders")));
         assertEquals(ErrorReason.UNSUPPORTED, refusal.getReason());
         assertEquals(OperationOutcome.NOT_DONE, refusal.getOutcome());

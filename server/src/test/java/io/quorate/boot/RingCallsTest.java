@@ -15,10 +15,8 @@ import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
-import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.exit.StartupException;
 import io.quorate.cli.Kvctl;
@@ -45,7 +43,6 @@ import io.quorate.client.core.Guarantee;
 import io.quorate.client.core.Reason;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.v1.DeleteRequest;
-import io.quorate.v1.ErrorReason;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.PutRequest;
@@ -428,36 +425,19 @@ final class RingCallsTest {
     }
 
     @Test
-    void aClientThatKnowsNoGroupsIsRefused() {
+    void aPlainClientSeesSiblings() {
         ManagedChannel channel = NettyChannelBuilder.forTarget(address).usePlaintext().build();
-        var old = KvGrpc.newBlockingStub(channel);
+        var plain = KvGrpc.newBlockingStub(channel);
+        carts.put(KEY, A);
         var there = RequestContext.newBuilder().setKeyspace("carts").build();
-        ByteString key = ByteString.copyFromUtf8("k");
-        List<Executable> calls =
-                List.of(
-                        () ->
-                                old.put(
-                                        PutRequest.newBuilder()
-                                                .setContext(there)
-                                                .setKey(key)
-                                                .build()),
-                        () ->
-                                old.get(
-                                        GetRequest.newBuilder()
-                                                .setContext(there)
-                                                .setKey(key)
-                                                .build()));
+        ByteString key = ByteString.copyFrom(KEY.toArray());
         try {
-            for (Executable call : calls) {
-                var why = assertThrows(StatusRuntimeException.class, call);
-                assertEquals(
-                        ErrorReason.UNSUPPORTED,
-                        GrpcErrors.detail(GrpcErrors.rpc(why)).getReason());
-            }
+            plain.put(PutRequest.newBuilder().setContext(there).setKey(key).build());
+            var found = plain.get(GetRequest.newBuilder().setContext(there).setKey(key).build());
+            assertEquals(2, found.getSiblingsCount());
         } finally {
             channel.shutdownNow();
         }
-        assertEquals(0, carts.count(ALL).count());
     }
 
     @Test

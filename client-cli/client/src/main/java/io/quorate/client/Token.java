@@ -9,6 +9,7 @@ import io.quorate.v1.RingFloor;
 import io.quorate.v1.SessionFloors;
 import io.quorate.v1.SessionToken;
 import io.quorate.v1.VectorFloor;
+import io.quorate.wire.TokenText;
 
 import java.util.Base64;
 import java.util.SortedMap;
@@ -24,15 +25,6 @@ public final class Token {
 
     /** The token of a new session, which demands nothing. */
     public static final Token NONE = new Token(Floors.NONE);
-
-    /** How the text form begins: what it is, and its version. */
-    private static final String PREFIX = "q1.";
-
-    /** The same if it names other groups than 1. Clients that know no groups refuse that. */
-    private static final String PREFIX_OF_GROUPS = "q2.";
-
-    /** The longest text that is read; a token is far shorter. */
-    private static final int TEXT_MAX = 96 << 10;
 
     private final Floors floors;
     private final ByteString bytes;
@@ -53,20 +45,13 @@ public final class Token {
      * @throws IllegalArgumentException if it is not a token, or was cut or changed on its way
      */
     public static Token parse(String text) {
-        String trimmed = text.strip();
-        if (!trimmed.startsWith(PREFIX) && !trimmed.startsWith(PREFIX_OF_GROUPS)) {
-            throw mangled("it does not begin with " + PREFIX + " or " + PREFIX_OF_GROUPS);
-        }
-        if (trimmed.length() > TEXT_MAX) throw mangled("it is too long");
-        return of(decode(trimmed.substring(PREFIX.length())));
-    }
-
-    private static ByteString decode(String encoded) {
+        ByteString bytes;
         try {
-            return ByteString.copyFrom(Base64.getUrlDecoder().decode(encoded));
-        } catch (IllegalArgumentException noBase64) {
-            throw mangled("it is not valid base64, or it is cut short");
+            bytes = TokenText.decode(text);
+        } catch (IllegalArgumentException noToken) {
+            throw mangled(noToken.getMessage());
         }
+        return of(bytes);
     }
 
     /** Reads what a header or a file holds. */
@@ -204,7 +189,7 @@ public final class Token {
     /** The text form, which {@link #parse} reads. */
     @Override
     public String toString() {
-        String prefix = spansGroups() ? PREFIX_OF_GROUPS : PREFIX;
+        String prefix = spansGroups() ? TokenText.PREFIX_OF_GROUPS : TokenText.PREFIX;
         return prefix + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.toByteArray());
     }
 }

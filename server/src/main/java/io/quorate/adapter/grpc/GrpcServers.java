@@ -8,6 +8,8 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
+import io.grpc.protobuf.services.ProtoReflectionService;
+import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoop;
@@ -100,14 +102,24 @@ public final class GrpcServers {
 
     private static final long HANDSHAKE_SECONDS_MAX = 10;
 
+    /** Many tools still ask only for the version before the final one. */
+    @SuppressWarnings("deprecation")
+    private static final List<ServerServiceDefinition> REFLECTION =
+            List.of(
+                    ProtoReflectionServiceV1.newInstance().bindService(),
+                    ProtoReflectionService.newInstance().bindService());
+
     /** The policies of all that either port serves. */
     public static final Policies POLICIES =
             new Policies(
-                    Stream.concat(
+                    Stream.of(
                                     GroupRouter.SERVICES.stream(),
+                                    REFLECTION.stream()
+                                            .map(ServerServiceDefinition::getServiceDescriptor),
                                     Stream.of(
                                             HealthGrpc.getServiceDescriptor(),
                                             PeerGrpc.getServiceDescriptor()))
+                            .flatMap(services -> services)
                             .toList());
 
     private final EventLoop loop;
@@ -196,12 +208,14 @@ public final class GrpcServers {
                         .intercept(
                                 access.guard(
                                         AccessControl.Port.CLIENTS, POLICIES, GroupRouter::groupOf))
+                        .intercept(new KeyspaceRouter(context.localGroups(), access))
                         .intercept(memoryLimiter)
                         .intercept(streams)
                         .intercept(expiredWrites)
                         .intercept(clusterIdCheck)
                         .addServices(groups.services(AccessControl.Port.CLIENTS))
                         .addService(health.getHealthService())
+                        .addServices(REFLECTION)
                         .build();
         tracing.setServices(clients.getServices());
         memory.responses().setTimer(this::runSoon);

@@ -96,4 +96,8 @@ final class OperatedMember implements AutoCloseable {
         process.close();
         disk.close();
     }
+
+    static boolean isThisBuild() {
+        return SERVER.equals(Distribution.home());
+    }
 }

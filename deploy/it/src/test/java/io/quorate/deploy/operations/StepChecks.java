@@ -40,6 +40,8 @@ final class StepChecks implements AutoCloseable {
         load.awaitService();
         load.audit();
         cluster.users.check();
+        if (OperatedMember.isThisBuild())
+            Eventually.holds(() -> PlainClient.check(cluster.network.address()));
         LoadThrottle.during(
                 () -> {
                     Eventually.holds(this::placement);

@@ -86,15 +86,11 @@ class ReleasedDataIT {
             assertEquals(
                     "now\n", oldKvctl(release, cluster, "get", "--session", session, key).text());
             cluster.kvctl(0, "keyspace", "create", "apart", "--group", "new");
+            String first = ReleasedDistribution.FIRST;
+            oldKvctl(first, cluster, "--keyspace=apart", "put", "k", "v").expect(0);
+            assertEquals("v\n", oldKvctl(first, cluster, "--keyspace=apart", "get", "k").text());
             ProgramResult refused =
-                    oldKvctl(
-                                    ReleasedDistribution.FIRST,
-                                    cluster,
-                                    "--keyspace",
-                                    "apart",
-                                    "put",
-                                    "k",
-                                    "v")
+                    oldKvctl(first, cluster, "--keyspace=apart", "get", "--session", session, "k")
                             .expect(1);
             assertTrue(refused.err().contains("use a client that knows groups"), refused::toString);
         }

@@ -67,6 +67,11 @@ public final class KnownRights {
         return states.containsKey(group);
     }
 
+    /** Whether group 1 has applied a keyspace with this name. */
+    public boolean hasKeyspace(String name) {
+        return keyspace(GroupId.FIRST, name) != NO_KEYSPACE;
+    }
+
     /** The number of the keyspace that a name means in a call for a group. */
     int keyspace(GroupId group, String name) {
         if (name.isEmpty() || name.equals(Keyspaces.DEFAULT_NAME)) return Keyspaces.DEFAULT;

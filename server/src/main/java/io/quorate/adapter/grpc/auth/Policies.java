@@ -29,9 +29,11 @@ public final class Policies {
     }
 
     private static AccessPolicy declared(MethodDescriptor<?, ?> method) {
-        // The proto file of the health service is gRPC's.
+        // The proto files of the health and reflection services are gRPC's.
         if (HealthGrpc.SERVICE_NAME.equals(method.getServiceName()))
             return AccessPolicy.ACCESS_OPEN;
+        if (method.getFullMethodName().startsWith("grpc.reflection."))
+            return AccessPolicy.ACCESS_SIGNED_IN;
         if (method.getSchemaDescriptor() instanceof ProtoMethodDescriptorSupplier schema) {
             AccessPolicy policy =
                     schema.getMethodDescriptor().getOptions().getExtension(AccessOptions.access);

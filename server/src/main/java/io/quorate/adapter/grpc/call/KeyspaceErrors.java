@@ -7,6 +7,7 @@ import io.quorate.core.command.Rejection;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.KeyspaceRoute;
+import io.quorate.wire.GroupHeader;
 
 /** Translates failures that concern keyspaces to gRPC statuses. */
 public final class KeyspaceErrors {
@@ -93,7 +94,11 @@ public final class KeyspaceErrors {
                         + name
                         + "' lives in group "
                         + group
-                        + ": use a client that knows groups; not done",
+                        + ": use a client that knows groups, or send the metadata '"
+                        + GroupHeader.KEY.name()
+                        + ": "
+                        + group
+                        + "'; not done",
                 GrpcErrors.notDone(ErrorReason.UNSUPPORTED)
                         .setRoute(
                                 route.setKeyspace(name)

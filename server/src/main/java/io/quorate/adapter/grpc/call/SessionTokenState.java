@@ -11,6 +11,7 @@ import io.quorate.v1.RingFloor;
 import io.quorate.v1.SessionFloors;
 import io.quorate.v1.SessionGuarantee;
 import io.quorate.v1.SessionToken;
+import io.quorate.wire.TokenText;
 
 import java.util.Collection;
 import java.util.List;
@@ -52,12 +53,13 @@ public final class SessionTokenState {
     }
 
     /**
-     * Reads a token. An empty one begins a new session.
+     * Reads a token, or its text. An empty one begins a new session.
      *
      * @param clusterId the cluster to which the token must belong
      * @param groupId the group whose floors count
      */
-    public static SessionTokenState read(ByteString bytes, long clusterId, GroupId groupId) {
+    public static SessionTokenState read(ByteString token, long clusterId, GroupId groupId) {
+        ByteString bytes = binary(token);
         if (bytes.isEmpty()) {
             return new SessionTokenState(
                     SessionFloors.newBuilder().setClusterId(clusterId).build(), groupId);
@@ -67,6 +69,14 @@ public final class SessionTokenState {
             throw GrpcErrors.foreignToken(floors.getClusterId(), clusterId);
         }
         return new SessionTokenState(floors, groupId);
+    }
+
+    private static ByteString binary(ByteString token) {
+        try {
+            return TokenText.isText(token) ? TokenText.decode(token.toStringUtf8()) : token;
+        } catch (IllegalArgumentException noToken) {
+            throw malformed(noToken.getMessage());
+        }
     }
 
     private static SessionFloors floors(ByteString bytes) {

@@ -2,6 +2,7 @@ package io.quorate.adapter.grpc.call;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -26,6 +27,7 @@ import io.quorate.v1.VectorFloor;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -230,5 +232,24 @@ final class SessionTokenTest {
                 List.of(3, 17, 30),
                 after.getRingsList().stream().map(RingFloor::getGroup).toList());
         assertEquals(full.getGroupsList(), after.getGroupsList());
+    }
+
+    @Test
+    void aTokenIsAlsoReadFromItsText() {
+        String base64 =
+                Base64.getUrlEncoder()
+                        .withoutPadding()
+                        .encodeToString(sealed(floors(0, 3, 5)).toByteArray());
+
+        for (String text : List.of("q1." + base64, "q2." + base64 + "\r\n")) {
+            var token =
+                    SessionTokenState.read(ByteString.copyFromUtf8(text), CLUSTER, GroupId.FIRST);
+            assertEquals(new Floor(0, 5), token.requiredFloor(List.of()));
+        }
+        assertTrue(
+                SessionTokenState.read(ByteString.copyFromUtf8("q1."), CLUSTER, GroupId.FIRST)
+                        .isNew());
+        for (String damaged : List.of("q1.!", "q3." + base64, "q1." + base64.substring(0, 12)))
+            assertEquals(ErrorReason.INVALID, refused(ByteString.copyFromUtf8(damaged)));
     }
 }

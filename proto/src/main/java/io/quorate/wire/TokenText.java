@@ -1,0 +1,51 @@
+package io.quorate.wire;
+
+import com.google.protobuf.ByteString;
+
+import java.util.Base64;
+
+/** The text form of a session's token: a prefix, and the token's bytes in base64url. */
+public final class TokenText {
+
+    /** What it is, and its version. No token begins so in its binary form. */
+    public static final String PREFIX = "q1.";
+
+    /** The same if it names other groups than 1. Clients that know no groups refuse that. */
+    public static final String PREFIX_OF_GROUPS = "q2.";
+
+    /** The longest text that is read; a token is far shorter. */
+    private static final int LENGTH_MAX = 96 << 10;
+
+    private TokenText() {}
+
+    /** Whether these bytes are a token's text, and not its binary form. */
+    public static boolean isText(ByteString token) {
+        return hasPrefix(
+                token.substring(0, Math.min(token.size(), PREFIX.length())).toStringUtf8());
+    }
+
+    private static boolean hasPrefix(String text) {
+        return text.startsWith(PREFIX) || text.startsWith(PREFIX_OF_GROUPS);
+    }
+
+    /**
+     * The binary form. White space around the text does not count.
+     *
+     * @throws IllegalArgumentException with the reason, if the text is no token's
+     */
+    public static ByteString decode(String text) {
+        String trimmed = text.strip();
+        if (!hasPrefix(trimmed)) {
+            throw new IllegalArgumentException(
+                    "it does not begin with " + PREFIX + " or " + PREFIX_OF_GROUPS);
+        }
+        if (trimmed.length() > LENGTH_MAX) throw new IllegalArgumentException("it is too long");
+        try {
+            return ByteString.copyFrom(
+                    Base64.getUrlDecoder().decode(trimmed.substring(PREFIX.length())));
+        } catch (IllegalArgumentException noBase64) {
+            throw new IllegalArgumentException(
+                    "it is not valid base64, or it is cut short", noBase64);
+        }
+    }
+}

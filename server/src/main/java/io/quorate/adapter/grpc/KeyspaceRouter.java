@@ -1,0 +1,227 @@
+package io.quorate.adapter.grpc;
+
+import io.grpc.Context;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.quorate.adapter.grpc.auth.AccessControl;
+import io.quorate.adapter.grpc.auth.KnownRights;
+import io.quorate.adapter.grpc.auth.RightsSync;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.v1.AlterKeyspaceRequest;
+import io.quorate.v1.ConsistencyLevel;
+import io.quorate.v1.DeleteKeyspaceRequest;
+import io.quorate.v1.DeleteRequest;
+import io.quorate.v1.DescribeKeyspaceRequest;
+import io.quorate.v1.ElectionsGrpc;
+import io.quorate.v1.GetRequest;
+import io.quorate.v1.KeyspacesGrpc;
+import io.quorate.v1.KvGrpc;
+import io.quorate.v1.LeaderRequest;
+import io.quorate.v1.PutRequest;
+import io.quorate.v1.RangeRequest;
+import io.quorate.v1.RequestContext;
+import io.quorate.v1.Txn;
+import io.quorate.v1.TxnRequest;
+import io.quorate.v1.WatchGrpc;
+import io.quorate.v1.WatchRequest;
+import io.quorate.wire.GroupHeader;
+import io.quorate.wire.RedirectHeader;
+
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds the group or ring of a call whose client names only a keyspace, and adds its header. It
+ * comes before the guard, which then judges the call as if the client had named the group. On the
+ * loop.
+ */
+final class KeyspaceRouter implements ServerInterceptor {
+
+    private static final Set<String> METHODS =
+            Stream.<MethodDescriptor<?, ?>>of(
+                            KvGrpc.getGetMethod(),
+                            KvGrpc.getRangeMethod(),
+                            KvGrpc.getPutMethod(),
+                            KvGrpc.getDeleteMethod(),
+                            KvGrpc.getTxnMethod(),
+                            WatchGrpc.getWatchMethod(),
+                            ElectionsGrpc.getLeaderMethod(),
+                            ElectionsGrpc.getObserveMethod(),
+                            KeyspacesGrpc.getDescribeMethod(),
+                            KeyspacesGrpc.getAlterMethod(),
+                            KeyspacesGrpc.getDeleteMethod())
+                    .map(MethodDescriptor::getFullMethodName)
+                    .collect(Collectors.toUnmodifiableSet());
+
+    private final LocalGroups groups;
+    private final KnownRights known;
+    private final RightsSync sync;
+
+    KeyspaceRouter(LocalGroups groups, AccessControl access) {
+        this.groups = groups;
+        this.known = access.rights();
+        this.sync = access.sync();
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        if (RedirectHeader.isIn(headers)
+                || headers.containsKey(GroupHeader.KEY)
+                || !METHODS.contains(call.getMethodDescriptor().getFullMethodName()))
+            return next.startCall(call, headers);
+        call.request(1);
+        return new RoutedCall<>(call, headers, next);
+    }
+
+    /**
+     * The keyspace by which a request is routed. A request that brings something of one group stays
+     * in group 1, whose refusal names the header: its client may not know that there are groups.
+     */
+    private static Optional<String> keyspaceOf(Object request) {
+        return switch (request) {
+            case GetRequest get -> keyspaceOf(get.getContext());
+            case RangeRequest range -> keyspaceOf(range.getContext());
+            case PutRequest put when put.getLease() == 0 -> keyspaceOf(put.getContext());
+            case DeleteRequest delete -> keyspaceOf(delete.getContext());
+            case TxnRequest txn when !hasLease(txn.getTxn()) -> keyspaceOf(txn.getContext());
+            case WatchRequest watch -> keyspaceOf(watch.getContext());
+            case LeaderRequest leader -> keyspaceOf(leader.getContext());
+            case DescribeKeyspaceRequest describe ->
+                    named(describe.getName(), describe.getContext());
+            case AlterKeyspaceRequest alter -> named(alter.getName(), alter.getContext());
+            case DeleteKeyspaceRequest delete -> named(delete.getName(), delete.getContext());
+            default -> Optional.empty();
+        };
+    }
+
+    private static Optional<String> keyspaceOf(RequestContext context) {
+        return named(context.getKeyspace(), context);
+    }
+
+    /** The Java client of 0.1.0 counts every revision of a session as one of group 1. */
+    private static Optional<String> named(String keyspace, RequestContext context) {
+        boolean isOfOneGroup =
+                context.getClientId() != 0
+                        || context.getLevel() == ConsistencyLevel.SESSION
+                        || !context.getSessionToken().isEmpty();
+        return isOfOneGroup ? Optional.empty() : Optional.of(keyspace);
+    }
+
+    private static boolean hasLease(Txn txn) {
+        return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
+                .anyMatch(
+                        its ->
+                                its.getPut().getLease() != 0
+                                        || (its.hasTxn() && hasLease(its.getTxn())));
+    }
+
+    /** Group 1 deletes quorum keyspaces. */
+    private Optional<KeyspaceLocation> locate(Object request) {
+        return keyspaceOf(request)
+                .flatMap(groups.directory()::named)
+                .filter(its -> its.ring().isEmpty() || !(request instanceof DeleteKeyspaceRequest));
+    }
+
+    /** The keyspace may have just been created through another member. */
+    private boolean isUnknown(String keyspace) {
+        return groups.directory().named(keyspace).isEmpty() && !known.hasKeyspace(keyspace);
+    }
+
+    /** A call that starts once its request has arrived, and this node knows where to send it. */
+    private final class RoutedCall<Q, A> extends ServerCall.Listener<Q> {
+
+        private final ServerCall<Q, A> call;
+        private final Metadata headers;
+        private final ServerCallHandler<Q, A> next;
+        private final Context context = Context.current();
+        private Optional<Q> waiting = Optional.empty();
+        private Optional<ServerCall.Listener<Q>> started = Optional.empty();
+        private boolean isRequested;
+        private boolean isHalfClosed;
+
+        RoutedCall(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+            this.call = call;
+            this.headers = headers;
+            this.next = next;
+        }
+
+        @Override
+        public void onMessage(Q request) {
+            if (started.isPresent()) {
+                started.get().onMessage(request);
+                return;
+            }
+            waiting = Optional.of(request);
+            if (keyspaceOf(request).filter(KeyspaceRouter.this::isUnknown).isEmpty()) route();
+            else sync.catchUp(_ -> context.run(this::route));
+        }
+
+        private void route() {
+            if (waiting.isEmpty()) return;
+            waiting.flatMap(KeyspaceRouter.this::locate)
+                    .ifPresent(its -> GroupHeader.addTo(headers, its.group().value()));
+            start();
+        }
+
+        private void start() {
+            var prefetched =
+                    new SimpleForwardingServerCall<>(call) {
+                        @Override
+                        public void request(int messages) {
+                            int more = isRequested ? messages : messages - 1;
+                            isRequested = true;
+                            deliver();
+                            if (more > 0) super.request(more);
+                        }
+                    };
+            started = Optional.of(next.startCall(prefetched, headers));
+            if (call.isReady()) onReady();
+            deliver();
+        }
+
+        /**
+         * Only when the service asks: the audit log must not get the keys of a stranger's request.
+         */
+        private void deliver() {
+            if (!isRequested || started.isEmpty() || waiting.isEmpty()) return;
+            Q request = waiting.get();
+            waiting = Optional.empty();
+            started.get().onMessage(request);
+            if (isHalfClosed) started.get().onHalfClose();
+        }
+
+        @Override
+        public void onHalfClose() {
+            if (waiting.isPresent()) {
+                isHalfClosed = true;
+                return;
+            }
+            if (started.isEmpty()) start();
+            started.orElseThrow().onHalfClose();
+        }
+
+        @Override
+        public void onReady() {
+            started.ifPresent(ServerCall.Listener::onReady);
+        }
+
+        @Override
+        public void onCancel() {
+            waiting = Optional.empty();
+            started.ifPresent(ServerCall.Listener::onCancel);
+        }
+
+        @Override
+        public void onComplete() {
+            waiting = Optional.empty();
+            started.ifPresent(ServerCall.Listener::onComplete);
+        }
+    }
+}
