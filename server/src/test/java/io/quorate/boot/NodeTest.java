@@ -1,5 +1,7 @@
 package io.quorate.boot;
 
+import static io.quorate.boot.UserCluster.done;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -142,13 +144,15 @@ final class NodeTest {
         while (statusOf("/readyz") != HttpURLConnection.HTTP_OK) pause();
     }
 
-    private void put(String key, int bytes) {
-        KvGrpc.newBlockingStub(channel)
-                .put(
-                        PutRequest.newBuilder()
-                                .setKey(ByteString.copyFromUtf8(key))
-                                .setValue(ByteString.copyFrom(new byte[bytes]))
-                                .build());
+    private void put(String key, int bytes) throws Exception {
+        done(
+                () ->
+                        KvGrpc.newBlockingV2Stub(channel)
+                                .put(
+                                        PutRequest.newBuilder()
+                                                .setKey(ByteString.copyFromUtf8(key))
+                                                .setValue(ByteString.copyFrom(new byte[bytes]))
+                                                .build()));
     }
 
     @Test
@@ -236,13 +240,21 @@ final class NodeTest {
     }
 
     /** A range, a watch, a wait for a lock, and streams: nobody reads more than one response. */
-    private List<Reader<?, ?>> openOneOfEach() {
+    private List<Reader<?, ?>> openOneOfEach() throws Exception {
         for (long lease : List.of(1L, 2L)) {
-            LeasesGrpc.newBlockingStub(channel)
-                    .grant(GrantLeaseRequest.newBuilder().setLease(lease).setTtlMs(60_000).build());
+            done(
+                    () ->
+                            LeasesGrpc.newBlockingV2Stub(channel)
+                                    .grant(
+                                            GrantLeaseRequest.newBuilder()
+                                                    .setLease(lease)
+                                                    .setTtlMs(60_000)
+                                                    .build()));
         }
         var lock = LockRequest.newBuilder().setName(ByteString.copyFromUtf8("jobs"));
-        assertTrue(LocksGrpc.newBlockingStub(channel).lock(lock.setLease(1).build()).getHeld());
+        assertTrue(
+                done(() -> LocksGrpc.newBlockingV2Stub(channel).lock(lock.setLease(1).build()))
+                        .getHeld());
 
         var sorted = RangeRequest.newBuilder().setOrder(RangeOrder.RANGE_ORDER_DESCENDING).build();
         var range = new Reader<RangeRequest, RangeResponse>();
