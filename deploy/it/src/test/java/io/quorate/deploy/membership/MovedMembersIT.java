@@ -44,6 +44,7 @@ class MovedMembersIT {
                 String its = one.replace("n1=10.1.0.1", "n" + (i + 1) + "=10.1.0." + (i + 1));
                 start(i, its, first, cluster.nodes());
                 awaitRecorded(cluster);
+                if (i == 1) cluster.makeLeader(cluster.nodes().getFirst());
                 writer.awaitAcknowledged(WRITES);
             }
             writer.stop();
