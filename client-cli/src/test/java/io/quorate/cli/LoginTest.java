@@ -135,6 +135,8 @@ final class LoginTest {
         assertFails(2, "'all' is not one of [read,", "role grant r all");
         assertFails(2, "only read, write and lock", "role grant r lease --prefix a");
         assertFails(2, "does not begin with a certificate", "user revoke-cert " + password);
+        Files.writeString(Path.of(password), "horse\n\n");
+        assertFails(2, "more than one line", "user add bob --new-password-file " + password);
         Files.setPosixFilePermissions(Path.of(key), PosixFilePermissions.fromString("rw-r--r--"));
         assertFails(2, key + ": every user of this machine", "--key-file " + key + " get k");
         assertEquals(0, cluster.member(1).accepted());

@@ -66,6 +66,8 @@ public final class Main {
         Thread.setDefaultUncaughtExceptionHandler(
                 (_, failure) -> log.error("a thread has ended: {}", failure.getMessage(), failure));
         try {
+            // A restore cannot be repeated with corrected flags.
+            if (config.cluster().restoreFrom().isPresent()) Node.checkFiles(config);
             var node =
                     NodeSupervisor.start(
                             ClusterIdResolver.resolve(config), failure -> halt(log, failure));

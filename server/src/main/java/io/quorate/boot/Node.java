@@ -126,6 +126,12 @@ public final class Node implements AutoCloseable {
         }
     }
 
+    /** Refuses wrong certificates and password files, as {@link #start} would. */
+    static void checkFiles(KvdConfig config) throws StartupException {
+        var _ = readRootReset(config);
+        openTls(config).close();
+    }
+
     private static NodeTls openTls(KvdConfig config) throws StartupException {
         try {
             return NodeTls.open(config.tls(), config.certificateOwner());

@@ -19,6 +19,9 @@ import java.io.IOException;
             "anonymous, which gets the role unrestricted. That has all rights but root and",
             "backup.",
             "",
+            "After 'auth disable', root keeps its old password unless it gets a new one, also",
+            "with --no-password. The role unrestricted is made anew, and anonymous gets it.",
+            "",
             "Examples:",
             "  kvctl auth enable",
             "  kvctl --tls-dir certs/root auth enable --no-password"

@@ -31,7 +31,10 @@ final class NewPasswordOptions {
             throw command.usageError("give either --new-password-file or --no-password");
         if (isNone) return "";
         try {
-            return file.map(SecretFiles::password).orElseGet(() -> typed(user, streams));
+            String password = file.map(SecretFiles::password).orElseGet(() -> typed(user, streams));
+            if (password.contains("\n"))
+                throw new IllegalArgumentException(file.orElseThrow() + " has more than one line");
+            return password;
         } catch (IllegalArgumentException wrong) {
             throw command.usageError(wrong.getMessage());
         }

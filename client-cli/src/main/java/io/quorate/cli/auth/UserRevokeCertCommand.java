@@ -14,8 +14,10 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.util.HexFormat;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 @Command(
         name = "revoke-cert",
@@ -30,6 +32,8 @@ import java.util.Locale;
             "  kvctl user revoke-cert certs/alice/tls.crt"
         })
 final class UserRevokeCertCommand extends AccountsCommand {
+
+    private static final Pattern NODE_URI = Pattern.compile("quorate://[^/]+/node/");
 
     @Parameters(index = "0", paramLabel = "FILE|FINGERPRINT", description = "The certificate.")
     private String certificate;
@@ -49,8 +53,20 @@ final class UserRevokeCertCommand extends AccountsCommand {
                     file + " is neither a file nor a fingerprint of 64 hexadecimal digits");
         FileErrors.checkIsNoDirectory(file);
         try (InputStream in = Files.newInputStream(file)) {
-            byte[] der =
-                    CertificateFactory.getInstance("X.509").generateCertificate(in).getEncoded();
+            var first =
+                    (X509Certificate)
+                            CertificateFactory.getInstance("X.509").generateCertificate(in);
+            if (first.getBasicConstraints() >= 0)
+                throw usageError(
+                        file
+                                + " is a CA, and what it has signed would stay valid:"
+                                + " name a user's certificate, or change the CA");
+            if (NODE_URI.matcher(String.valueOf(first.getSubjectAlternativeNames())).find())
+                throw usageError(
+                        file
+                                + " is a node's certificate, which cannot be revoked:"
+                                + " replace the member, or change the CA");
+            byte[] der = first.getEncoded();
             return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(der));
         } catch (GeneralSecurityException none) {
             throw usageError(file + " does not begin with a certificate");

@@ -160,7 +160,7 @@ final class BackupRestorer {
             }
             backup.requireEnd();
             bases.put(GroupId.FIRST, first.applied());
-            if (first.accounts().isEnabled()) {
+            if (!first.accounts().users().isEmpty()) {
                 LOG.warn(
                         "the users and rights are those of the backup: API keys, certificates,"
                                 + " passwords and rights that were revoked since are valid again."

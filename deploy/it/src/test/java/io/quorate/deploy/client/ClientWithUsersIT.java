@@ -245,6 +245,15 @@ final class ClientWithUsersIT {
         kvctl(0, "user add dave --no-password");
         String dave = "--tls-dir " + authority.resolve("dave") + " auth status";
         assertTrue(kvctl(0, dave).text().contains("you are dave"));
+        assertTrue(
+                kvctl(2, "user revoke-cert " + authority.resolve("dave/ca.crt"))
+                        .err()
+                        .contains("is a CA"));
+        kvctl(0, "cert node " + authority + " n9=127.0.0.1");
+        assertTrue(
+                kvctl(2, "user revoke-cert " + authority.resolve("n9/tls.crt"))
+                        .err()
+                        .contains("a node's certificate"));
         kvctl(0, "user revoke-cert " + authority.resolve("dave/tls.crt"));
         kvctl(1, dave);
     }
