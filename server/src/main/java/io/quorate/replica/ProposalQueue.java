@@ -9,6 +9,7 @@ import io.quorate.core.Timed;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Limits;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Input;
@@ -173,6 +174,7 @@ final class ProposalQueue implements Timed {
             Optional<Failure> error = isTimed ? logTime.whyNotTimed(nowNanos) : Optional.empty();
             if (isTimed && error.isEmpty()) error = whyNoLease(write.command());
             if (error.isEmpty()) error = whyNoUsers(write.command());
+            if (error.isEmpty()) error = whyBeyondLimits(write.command());
             if (reserve.isPresent() && error.isEmpty())
                 error = reserve.get().whyNot(write.command(), size() + admitted.size() - renewals);
             if (!write.callback().mayPropose()) error = Optional.of(new Failure.OutOfOrder());
@@ -222,6 +224,13 @@ final class ProposalQueue implements Timed {
         return state.clusterVersion() < ClusterVersion.WITH_USERS
                         && CommandCodec.needsUsers(command)
                 ? Optional.of(logTime.notReady())
+                : Optional.empty();
+    }
+
+    private Optional<Failure> whyBeyondLimits(Bytes command) {
+        return state.clusterVersion() < ClusterVersion.WITH_HIGHER_LIMITS
+                        && Limits.exceedsOldLimits(command)
+                ? Optional.of(new Failure.VersionTooOld())
                 : Optional.empty();
     }
 

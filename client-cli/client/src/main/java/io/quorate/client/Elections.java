@@ -25,7 +25,7 @@ public final class Elections {
     /**
      * The same with another time.
      *
-     * @param longest how long a leadership outlives a leader that is gone: 1 second to 30 days
+     * @param longest how long a leadership outlives a leader that is gone: at least 1 second
      */
     public Elections withTtl(Duration longest) {
         return new Elections(client, longest);

@@ -28,7 +28,7 @@ public final class Leases {
     /**
      * Grants a lease.
      *
-     * @param ttl how long it lasts unless it is kept: 1 second to 30 days
+     * @param ttl how long it lasts unless it is kept: 1 second to 285 years
      */
     public LeaseResult grant(Duration ttl) {
         return grant(0, ttl);
@@ -38,7 +38,7 @@ public final class Leases {
      * Grants a lease with a given id.
      *
      * @param lease its id; 0: one that no lease ever had
-     * @param ttl how long it lasts unless it is kept: 1 second to 30 days
+     * @param ttl how long it lasts unless it is kept: 1 second to 285 years
      */
     public LeaseResult grant(long lease, Duration ttl) {
         long ttlMs = TimeUnit.MILLISECONDS.convert(ttl);
@@ -53,7 +53,7 @@ public final class Leases {
     /**
      * Grants a lease that the client renews until it is closed.
      *
-     * @param ttl how long it outlives a process that is gone: 1 second to 30 days
+     * @param ttl how long it outlives a process that is gone: 1 second to 285 years
      */
     public HeldLease hold(Duration ttl) {
         return new HeldLease(client, client.await(() -> LeaseKeepAlive.granted(client, ttl)));

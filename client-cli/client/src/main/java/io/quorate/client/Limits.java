@@ -7,7 +7,10 @@ public final class Limits {
     public static final int KEY_BYTES_MAX = 8 * 1024;
 
     /** The longest value, in bytes; a value may be empty. */
-    public static final int VALUE_BYTES_MAX = 1024 * 1024;
+    public static final int VALUE_BYTES_MAX = 1536 * 1024;
+
+    /** The longest value in a quorum keyspace, in bytes. */
+    public static final int QUORUM_VALUE_BYTES_MAX = 1024 * 1024;
 
     /** The most bytes of keys and values that a gathered range may hold: beyond, read by pages. */
     public static final long GATHERED_BYTES_MAX = 64L * 1024 * 1024;

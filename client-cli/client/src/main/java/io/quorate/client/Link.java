@@ -32,7 +32,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class Link {
 
-    /** The largest answer, in bytes: a page of about 1 MiB that ends with a value of 1 MiB. */
+    /** The largest answer, in bytes: a page of about 1 MiB that ends with a value of 1.5 MiB. */
     private static final int MESSAGE_BYTES_MAX = 8 * 1024 * 1024;
 
     /** Fixed, so that gRPC sends no probes to size it. */

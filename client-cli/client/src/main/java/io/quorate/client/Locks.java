@@ -25,7 +25,7 @@ public final class Locks {
     /**
      * The same with another time.
      *
-     * @param longest how long a lock outlives a holder that is gone: 1 second to 30 days
+     * @param longest how long a lock outlives a holder that is gone: at least 1 second
      */
     public Locks withTtl(Duration longest) {
         return new Locks(client, longest);

@@ -96,7 +96,7 @@ final class WatchTest extends ClientCases {
                                                 arrived.addAndGet(message.getEventsCount());
                                             }
                                         }));
-        Bytes large = Bytes.copyOf(new byte[Limits.VALUE_BYTES_MAX]);
+        Bytes large = Bytes.copyOf(new byte[1 << 20]);
         try (Watch watch = client.watch(WatchQuery.key(KEY))) {
             for (int i = 0; i < 6; i++) client.put(KEY, large);
             await(() -> arrived.get() == 5);

@@ -25,7 +25,7 @@ final class KeyspaceOptions {
     @Option(
             names = "--max-value-bytes",
             paramLabel = "N",
-            description = "How many bytes one value may have, up to 1048576. 0 means 1048576.")
+            description = "How many bytes one value may have, up to 1572864. 0 means the most.")
     private Optional<Long> valueBytesMax = Optional.empty();
 
     KeyspaceLimits limits() {

@@ -23,7 +23,7 @@ import java.util.function.BiConsumer;
 final class ImportBatcher {
 
     /** Half of what a transaction may hold. A larger entry goes alone. */
-    private static final int BYTES_MAX = Limits.VALUE_BYTES_MAX / 2;
+    private static final int BYTES_MAX = 512 << 10;
 
     private final KvClient client;
     private final ImportPolicy policy;

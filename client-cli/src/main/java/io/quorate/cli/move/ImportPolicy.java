@@ -47,6 +47,10 @@ public record ImportPolicy(Keyspace keyspace, Optional<Duration> fallbackTtl) {
 
     private long valueBytesMax() {
         long own = keyspace.valueBytesMax();
-        return own == 0 ? Limits.VALUE_BYTES_MAX : Math.min(own, Limits.VALUE_BYTES_MAX);
+        long ofKind =
+                keyspace.ring().isPresent()
+                        ? Limits.QUORUM_VALUE_BYTES_MAX
+                        : Limits.VALUE_BYTES_MAX;
+        return own == 0 ? ofKind : Math.min(own, ofKind);
     }
 }

@@ -32,6 +32,9 @@ public final class ClusterVersion {
     /** The version that brought users and roles. */
     public static final int WITH_USERS = 5;
 
+    /** The version that brought values of more than 1 MiB, and leases of more than 30 days. */
+    public static final int WITH_HIGHER_LIMITS = 5;
+
     /** The highest version that this software understands. */
     public static final int NEWEST = WITH_USERS;
 

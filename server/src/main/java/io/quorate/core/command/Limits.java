@@ -14,8 +14,11 @@ public final class Limits {
     /** The longest key, in bytes. A key is in up to three rows, and in every index of them. */
     public static final int KEY_BYTES_MAX = 8_192;
 
-    /** The longest value, in bytes. Messages, batches and caches hold values whole. */
-    public static final int VALUE_BYTES_MAX = 1 << 20;
+    /** The longest value, in bytes, as in etcd. Messages, batches and caches hold values whole. */
+    public static final int VALUE_BYTES_MAX = 3 << 19;
+
+    /** The same in a quorum keyspace, where one message carries all siblings of a key. */
+    public static final int RING_VALUE_BYTES_MAX = 1 << 20;
 
     /** The longest put or transaction in its encoded form, in bytes. */
     static final int CHANGE_BYTES_MAX = VALUE_BYTES_MAX + KEY_BYTES_MAX + 64;
@@ -25,6 +28,10 @@ public final class Limits {
      * client.
      */
     public static final int COMMAND_BYTES_MAX = CHANGE_BYTES_MAX + KEY_BYTES_MAX + 96;
+
+    /** The same before {@link ClusterVersion#WITH_HIGHER_LIMITS}, when a value had 1 MiB. */
+    private static final int OLD_COMMAND_BYTES_MAX =
+            COMMAND_BYTES_MAX - VALUE_BYTES_MAX + (1 << 20);
 
     /**
      * The most bytes of entries to give to one {@code KeyValueMachine.apply}. A batch is in memory
@@ -45,7 +52,7 @@ public final class Limits {
     public static final int TXN_TOTAL_MAX = 512;
 
     /** How deep transactions may be nested; one that holds none is 1 deep. */
-    public static final int TXN_DEPTH_MAX = 4;
+    public static final int TXN_DEPTH_MAX = 32;
 
     /** How many keys in ranges one entry may read. Apply depends on it, so it must never change. */
     public static final int ENTRY_KEYS_MAX = 10_000;
@@ -115,10 +122,22 @@ public final class Limits {
     /** The shortest time to live of a lease, and of a client. */
     public static final long TTL_NANOS_MIN = NANOS_PER_SECOND;
 
-    /** The longest time to live. */
+    /** The longest time to live of a key, and of a client. */
     public static final long TTL_NANOS_MAX = 30 * 24 * 3_600 * NANOS_PER_SECOND;
 
+    /** The longest time to live of a lease, as in etcd: about 285 years. */
+    public static final long LEASE_TTL_NANOS_MAX = 9_000_000_000L * NANOS_PER_SECOND;
+
     private Limits() {}
+
+    /** Whether an encoded command needs {@link ClusterVersion#WITH_HIGHER_LIMITS}. */
+    public static boolean exceedsOldLimits(Bytes command) {
+        return command.size() > OLD_COMMAND_BYTES_MAX
+                || (CommandCodec.dependsOnTime(command)
+                        && CommandCodec.decode(command).withoutUser()
+                                instanceof Command.GrantLease grant
+                        && grant.ttlNanos() > TTL_NANOS_MAX);
+    }
 
     /**
      * Why a node must not propose a command, in words for the caller; empty if the command is
@@ -133,11 +152,13 @@ public final class Limits {
             case Command.Fenced fenced ->
                     whyInvalid(fenced.fence()).or(() -> whyInvalid(fenced.change()));
             case Command.Once once -> whyInvalid(once);
-            case Command.RegisterClient register -> whyInvalidTtl(register.ttlNanos());
+            case Command.RegisterClient register ->
+                    whyInvalidTtl(register.ttlNanos(), TTL_NANOS_MAX);
             case Command.KeepAliveClient keep -> whyInvalidClient(keep.client());
             case Command.UnregisterClient unregister -> whyInvalidClient(unregister.client());
             case Command.GrantLease grant ->
-                    whyInvalidClientLease(grant.lease()).or(() -> whyInvalidTtl(grant.ttlNanos()));
+                    whyInvalidClientLease(grant.lease())
+                            .or(() -> whyInvalidTtl(grant.ttlNanos(), LEASE_TTL_NANOS_MAX));
             case Command.KeepAliveLease keep -> whyInvalidLease(keep.lease());
             case Command.LeaseTimeToLive query -> whyInvalidLease(query.lease());
             case Command.RevokeLease revoke -> whyInvalidLease(revoke.lease());
@@ -194,7 +215,7 @@ public final class Limits {
         if (put.lease() != 0) {
             return Optional.of("a key has either a lease or a time to live, not both");
         }
-        return whyInvalidTtl(put.ttlNanos());
+        return whyInvalidTtl(put.ttlNanos(), TTL_NANOS_MAX);
     }
 
     /** Leases with higher ids belong to a single key each, and accept no other. */
@@ -210,13 +231,13 @@ public final class Limits {
                 : Optional.empty();
     }
 
-    private static Optional<String> whyInvalidTtl(long nanos) {
-        if (nanos < TTL_NANOS_MIN || nanos > TTL_NANOS_MAX) {
+    private static Optional<String> whyInvalidTtl(long nanos, long nanosMax) {
+        if (nanos < TTL_NANOS_MIN || nanos > nanosMax) {
             return Optional.of(
                     "a time to live is "
                             + TTL_NANOS_MIN / NANOS_PER_SECOND
                             + " to "
-                            + TTL_NANOS_MAX / NANOS_PER_SECOND
+                            + nanosMax / NANOS_PER_SECOND
                             + " seconds");
         }
         return Optional.empty();

@@ -47,6 +47,9 @@ public sealed interface Failure {
      */
     record Compacted(long revision, long compacted) implements Failure {}
 
+    /** The command is beyond the limits of the version that the group has now. */
+    record VersionTooOld() implements Failure {}
+
     /** The disk is full, so the journal has no space. */
     record NoSpace() implements Failure {}
 

@@ -28,8 +28,8 @@ class LimitsTest {
                 Optional.of("the key has 8193 bytes, and the limit is 8192"),
                 Limits.whyInvalid(put(8_193, 1)));
         assertEquals(
-                Optional.of("the value has 1048577 bytes, and the limit is 1048576"),
-                Limits.whyInvalid(put(1, 1_048_577)));
+                Optional.of("the value has 1572865 bytes, and the limit is 1572864"),
+                Limits.whyInvalid(put(1, 1_572_865)));
         assertEquals(
                 Optional.of("the key is empty"),
                 Limits.whyInvalid(new Command.Delete(1, Bytes.EMPTY)));
@@ -60,9 +60,9 @@ class LimitsTest {
         assertEquals(Optional.empty(), Limits.whyInvalid(register(1_000_000_000L)));
         assertEquals(Optional.empty(), Limits.whyInvalid(register(2_592_000_000_000_000L)));
         assertEquals(ttl, Limits.whyInvalid(register(2_592_000_000_000_001L)));
-        assertEquals(ttl, Limits.whyInvalid(new Command.GrantLease(0, 0)));
-        assertEquals(ttl, Limits.whyInvalid(new Command.GrantLease(0, -1)));
-        assertEquals(ttl, Limits.whyInvalid(new Command.GrantLease(0, Long.MAX_VALUE)));
+        var ofLease = Optional.of("a time to live is 1 to 9000000000 seconds");
+        for (long nanos : new long[] {0, -1, Limits.LEASE_TTL_NANOS_MAX + 1, Long.MAX_VALUE})
+            assertEquals(ofLease, Limits.whyInvalid(new Command.GrantLease(0, nanos)));
         var lease = Optional.of("a lease's id is less than 2^63 - 1");
         var owner = Optional.of("the id of a lease that clients use is less than 2^62");
         assertEquals(owner, Limits.whyInvalid(new Command.GrantLease(-1, 1_000_000_000L)));

@@ -37,11 +37,11 @@ class TxnLimitsTest {
     }
 
     @Test
-    void allowsFourDeepAndNotFive() {
+    void allows32DeepAndNoMore() {
         Command.Txn deep = txn(List.of());
-        for (int i = 0; i < 3; i++) deep = txn(List.of(deep));
+        for (int i = 0; i < 31; i++) deep = txn(List.of(deep));
         allows(deep);
-        refuses("transactions are nested more than 4 deep", txn(List.of(deep)));
+        refuses("transactions are nested more than 32 deep", txn(List.of(deep)));
     }
 
     @Test

@@ -33,6 +33,7 @@ final class ExtremeCommands {
         1L << 32,
         Limits.TTL_NANOS_MIN,
         Limits.TTL_NANOS_MAX,
+        Limits.LEASE_TTL_NANOS_MAX,
         LeaseTable.TTL_LEASE_ID_MIN - 1,
         LeaseTable.TTL_LEASE_ID_MIN,
         Long.MAX_VALUE - 1,

@@ -23,8 +23,8 @@ import java.util.stream.IntStream;
 /** A transaction may count and compare large versions, and all replicas do nothing else then. */
 class ReadBytesTest {
 
-    private static final int KEYS = Limits.ENTRY_READ_BYTES_MAX / Limits.VALUE_BYTES_MAX;
-    private static final Bytes VALUE = Bytes.wrap(new byte[Limits.VALUE_BYTES_MAX]);
+    private static final int KEYS = Limits.ENTRY_READ_BYTES_MAX >> 20;
+    private static final Bytes VALUE = Bytes.wrap(new byte[1 << 20]);
     private static final Outcome REFUSED =
             new Outcome.Refused(new Rejection.TooManyBytes(Limits.ENTRY_READ_BYTES_MAX));
 

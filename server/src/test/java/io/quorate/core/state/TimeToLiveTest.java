@@ -56,6 +56,16 @@ class TimeToLiveTest {
     }
 
     @Test
+    void theLongestLeaseOutlastsAnOldCluster() {
+        long old = Long.MAX_VALUE - Limits.LEASE_TTL_NANOS_MAX + TTL;
+        apply(new Command.Clock(old), new Command.GrantLease(7, Limits.LEASE_TTL_NANOS_MAX));
+        apply(new Command.KeepAliveLease(7), new Command.Clock(old + TTL));
+        machine = new KeyValueMachine(store);
+        assertEquals(List.of(7L), machine.leases());
+        assertEquals(OptionalLong.of(Long.MAX_VALUE), machine.nextDeadline());
+    }
+
+    @Test
     void anotherPutRestartsTheTtl() {
         apply(put("a", TTL), put("b", TTL), put("c", TTL));
         apply(new Command.Clock(TTL / 2));

@@ -171,6 +171,7 @@ record OperationRequest(Operation operation) implements ClientRequest<Operation.
                         Failure.DigestFailure _,
                         Failure.DiskLost _,
                         Failure.DiskStalled _,
+                        Failure.VersionTooOld _,
                         Failure.ChangeFailure _ -> {}
             }
             attempt.refuse(WireFailures.of(failure));

@@ -28,6 +28,7 @@ public final class WireFailures {
                     notDone(Reason.OVERLOADED, RETRY_AFTER_NANOS);
             case Failure.NoState _ -> notDone(Reason.BEHIND, RETRY_AFTER_NANOS);
             case Failure.NotConfirmed _, Failure.DiskStalled _ -> notDone(Reason.NOT_CONFIRMED, 0);
+            case Failure.VersionTooOld _ -> notDone(Reason.NOT_CONFIRMED, RETRY_AFTER_NANOS);
             case Failure.FutureRevision _ -> notDone(Reason.FUTURE_REVISION, 0);
             case Failure.Compacted _ -> notDone(Reason.COMPACTED, 0);
             case Failure.Behind(Floor _, Floor _, Optional<NodeId> better)

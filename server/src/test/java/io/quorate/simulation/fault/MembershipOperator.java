@@ -309,6 +309,7 @@ public final class MembershipOperator {
                         Failure.DigestFailure _,
                         Failure.NoSpace _,
                         Failure.DiskStalled _,
+                        Failure.VersionTooOld _,
                         Failure.DiskLost _,
                         Failure.ShuttingDown _ ->
                         world.hit(Situation.CHANGE_REFUSED);

@@ -160,7 +160,7 @@ class LeasesIT {
 
     @Test
     void wrongTimesAndIdsAreRefusedAndNothingIsDone() {
-        for (var ttl : List.of(Duration.ZERO, Duration.ofMillis(999), Duration.ofDays(31))) {
+        for (var ttl : List.of(Duration.ZERO, Duration.ofMillis(999), Duration.ofDays(286 * 366))) {
             var why = assertThrows(KvException.class, () -> client.leases().grant(ttl));
             assertEquals(Reason.INVALID, why.reason());
         }

@@ -46,7 +46,7 @@ import java.util.stream.Stream;
 class RefusedRequestIT {
 
     private static final int KEY_BYTES_MAX = 8 * 1024;
-    private static final int VALUE_BYTES_MAX = 1024 * 1024;
+    private static final int VALUE_BYTES_MAX = 1536 * 1024;
 
     private LocalCluster cluster;
     private KvdProcess node;

@@ -70,7 +70,7 @@ final class RandomMessages {
     };
 
     private static final int[] SIZES = {
-        0, 1, 16, 1_000, 8_191, 8_192, 8_193, 65_536, 1 << 20, (1 << 20) + 1
+        0, 1, 16, 1_000, 8_191, 8_192, 8_193, 65_536, (1 << 20) + 1, (3 << 19) + 1
     };
 
     private final RandomGenerator random;

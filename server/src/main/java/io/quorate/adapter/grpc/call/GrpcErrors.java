@@ -12,6 +12,7 @@ import io.quorate.adapter.grpc.peer.PeerDirectory;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
 import io.quorate.core.access.Access;
+import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Limits;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
@@ -94,6 +95,14 @@ public final class GrpcErrors {
                             Code.UNAVAILABLE,
                             "this member's disk hangs, so it cannot catch up; not done",
                             notDone(ErrorReason.NOT_CONFIRMED));
+            case Failure.VersionTooOld _ ->
+                    status(
+                            Code.UNAVAILABLE,
+                            "writes of more than 1 MiB and leases of more than 30 days need cluster"
+                                    + " version "
+                                    + ClusterVersion.WITH_HIGHER_LIMITS
+                                    + ": finish the upgrade; not done",
+                            notDone(ErrorReason.NOT_CONFIRMED).setRetryAfterMs(RETRY_AFTER_MS));
             case Failure.NotConfirmed _ ->
                     status(
                             Code.UNAVAILABLE,

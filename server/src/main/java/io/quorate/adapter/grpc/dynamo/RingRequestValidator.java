@@ -53,7 +53,7 @@ final class RingRequestValidator {
             throw KeyspaceErrors.needsConsensus("lease or time to live");
         }
         long own = ring.keyspace().limits().valueBytesMax();
-        long bytesMax = own == 0 ? Limits.VALUE_BYTES_MAX : own;
+        long bytesMax = Math.min(own == 0 ? Long.MAX_VALUE : own, Limits.RING_VALUE_BYTES_MAX);
         if (request.getValue().size() > bytesMax) {
             throw RejectionErrors.status(new Rejection.ValueTooLarge(bytesMax));
         }

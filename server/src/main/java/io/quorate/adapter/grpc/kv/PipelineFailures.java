@@ -35,6 +35,7 @@ final class PipelineFailures {
                     Failure.NotConfirmed _,
                     Failure.NoSpace _,
                     Failure.DiskStalled _,
+                    Failure.VersionTooOld _,
                     Failure.DigestFailure _,
                     Failure.DiskLost _,
                     Failure.ShuttingDown _,

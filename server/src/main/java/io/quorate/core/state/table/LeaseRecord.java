@@ -20,12 +20,17 @@ record LeaseRecord(long ttlNanos, long deadline, long user) {
     static final long ENDED = 0;
 
     static LeaseRecord granted(long ttlNanos, long now, Owner owner) {
-        return new LeaseRecord(ttlNanos, now + ttlNanos, owner.user());
+        return new LeaseRecord(ttlNanos, deadline(now, ttlNanos), owner.user());
     }
 
     /** The renewed lease. A deadline never moves nearer. */
     LeaseRecord renewed(long now) {
-        return new LeaseRecord(ttlNanos, Math.max(deadline, now + ttlNanos), user);
+        return new LeaseRecord(ttlNanos, Math.max(deadline, deadline(now, ttlNanos)), user);
+    }
+
+    /** The longest leases leave only seven years of the log's time within a long. */
+    private static long deadline(long now, long ttlNanos) {
+        return now + Math.min(ttlNanos, Long.MAX_VALUE - now);
     }
 
     LeaseRecord ended() {
