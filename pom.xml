@@ -20,6 +20,7 @@
 
   <modules>
     <module>proto</module>
+    <module>proto/etcd</module>
     <module>client-cli/client</module>
     <module>client-cli/testkit</module>
     <module>client-cli/checkers</module>
@@ -113,6 +114,11 @@
       <dependency>
         <groupId>io.quorate</groupId>
         <artifactId>quorate-proto</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
+        <artifactId>quorate-etcd-proto</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -55,6 +55,19 @@
       <artifactId>testcontainers</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- etcd's own Java client. -->
+    <dependency>
+      <groupId>io.etcd</groupId>
+      <artifactId>jetcd-core</artifactId>
+      <version>0.8.6</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>com.google.guava</groupId>
+          <artifactId>guava</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- What Kubernetes takes, to hold deploy/kubernetes against. -->
     <dependency>
       <groupId>io.fabric8</groupId>
@@ -135,6 +148,8 @@
             <exclude>**/ChaosIT.java</exclude>
             <exclude>**/BuilderImageIT.java</exclude>
             <exclude>**/TurnOnTlsIT.java</exclude>
+            <exclude>**/KubeApiServerIT.java</exclude>
+            <exclude>**/PatroniIT.java</exclude>
             <exclude>**/*$*</exclude>
           </excludes>
           <workingDirectory>${deploy.dir}</workingDirectory>

@@ -9,6 +9,9 @@ public final class GroupHeader {
     public static final Metadata.Key<String> KEY =
             Metadata.Key.of("quorate-group", Metadata.ASCII_STRING_MARSHALLER);
 
+    /** In place of a number: the member finds the group by the keyspace, also in a session. */
+    public static final String AUTO = "auto";
+
     private GroupHeader() {}
 
     /** Names the group in the headers of a call. */

@@ -1,6 +1,10 @@
 package io.quorate.wire;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+
+import io.quorate.v1.SessionFloors;
+import io.quorate.v1.SessionToken;
 
 import java.util.Base64;
 
@@ -22,6 +26,21 @@ public final class TokenText {
     public static boolean isText(ByteString token) {
         return hasPrefix(
                 token.substring(0, Math.min(token.size(), PREFIX.length())).toStringUtf8());
+    }
+
+    /** The text form of a token that a member has made. */
+    public static String encode(ByteString token) {
+        SessionFloors floors;
+        try {
+            floors = SessionFloors.parseFrom(SessionToken.parseFrom(token).getFloors());
+        } catch (InvalidProtocolBufferException malformed) {
+            throw new IllegalArgumentException("it is no token", malformed);
+        }
+        boolean spansGroups =
+                floors.getRingsCount() > 0
+                        || floors.getGroupsList().stream().anyMatch(its -> its.getGroup() > 1);
+        return (spansGroups ? PREFIX_OF_GROUPS : PREFIX)
+                + Base64.getUrlEncoder().withoutPadding().encodeToString(token.toByteArray());
     }
 
     private static boolean hasPrefix(String text) {

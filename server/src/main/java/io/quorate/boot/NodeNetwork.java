@@ -10,6 +10,7 @@ import io.quorate.adapter.grpc.call.CallListener;
 import io.quorate.adapter.grpc.memory.CallMemory;
 import io.quorate.adapter.grpc.peer.GrpcPeers;
 import io.quorate.adapter.grpc.peer.LocalNodeInfo;
+import io.quorate.adapter.http.OriginPolicy;
 import io.quorate.adapter.loop.NodeLoop;
 import io.quorate.adapter.metrics.NodeMetrics;
 import io.quorate.adapter.tls.NodeTls;
@@ -28,6 +29,7 @@ import io.quorate.replica.node.GroupReconciler;
 import io.quorate.replica.node.GroupScheduler;
 
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -108,7 +110,13 @@ record NodeNetwork(
                         config.addresses().peerListen().toSocketAddress(),
                         tls,
                         reconciler.rings().intercept(loop, peers),
-                        storage.budgets().descriptors().clientConnections(1));
+                        storage.budgets().descriptors().clientConnections(1),
+                        new OriginPolicy(
+                                        List.of(
+                                                config.addresses().clientListen().host(),
+                                                config.addresses().advertiseClient().host(),
+                                                config.advertisePeer().host()))
+                                ::isOwnHost);
         servers.limitUsers(config.users().limits());
         audit.ifPresent(file -> access.setAudit(new AuditLog(file, threads.eventLoop())));
         MetricsWiring.watchUsers(metrics, access, audit);

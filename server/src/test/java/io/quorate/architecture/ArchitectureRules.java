@@ -41,7 +41,11 @@ final class ArchitectureRules {
     private static final String PAXOS = "io.quorate.core.paxos..";
     private static final String RAFT = "io.quorate.core.raft..";
     private static final String[] WIRE = {
-        "io.quorate.v1..", "io.quorate.peer..", "com.google.protobuf..", "io.grpc.."
+        "io.quorate.v1..",
+        "io.quorate.peer..",
+        "io.quorate.etcd..",
+        "com.google.protobuf..",
+        "io.grpc.."
     };
 
     /** The packages of adapter.grpc, lowest first. The last is that package itself. */
@@ -65,6 +69,8 @@ final class ArchitectureRules {
         ".watch..",
         ".dynamo..",
         ".users..",
+        ".etcd..",
+        ".gateway..",
         ""
     };
 

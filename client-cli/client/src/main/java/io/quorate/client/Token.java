@@ -11,7 +11,6 @@ import io.quorate.v1.SessionToken;
 import io.quorate.v1.VectorFloor;
 import io.quorate.wire.TokenText;
 
-import java.util.Base64;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
@@ -154,13 +153,14 @@ public final class Token {
     /** Describes the token in one line, for people. */
     public String words() {
         if (floors.isNone()) return "a session that has met nothing yet";
+        boolean spansGroups = toString().startsWith(TokenText.PREFIX_OF_GROUPS);
         var words = new StringBuilder();
         words.append(String.format("a session of cluster %016x", floors.clusterId()));
         if (floors.epoch() > 0) words.append(", restored ").append(floors.epoch()).append(" times");
         floors.groups()
                 .forEach(
                         (group, floor) ->
-                                words.append(spansGroups() ? "; in group " + group : ":")
+                                words.append(spansGroups ? "; in group " + group : ":")
                                         .append(" it has seen revision ")
                                         .append(floor.read())
                                         .append(" and written revision ")
@@ -170,10 +170,6 @@ public final class Token {
             words.append("; keyspaces without a leader: ").append(floors.vectors());
         }
         return words.toString();
-    }
-
-    private boolean spansGroups() {
-        return !floors.groups().tailMap(Groups.FIRST + 1).isEmpty() || !floors.rings().isEmpty();
     }
 
     @Override
@@ -189,7 +185,6 @@ public final class Token {
     /** The text form, which {@link #parse} reads. */
     @Override
     public String toString() {
-        String prefix = spansGroups() ? TokenText.PREFIX_OF_GROUPS : TokenText.PREFIX;
-        return prefix + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.toByteArray());
+        return TokenText.encode(bytes);
     }
 }

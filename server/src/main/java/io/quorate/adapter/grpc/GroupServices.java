@@ -6,9 +6,11 @@ import io.grpc.ServerServiceDefinition;
 import io.netty.channel.EventLoop;
 import io.quorate.adapter.grpc.access.GroupContext;
 import io.quorate.adapter.grpc.access.KeyspaceResolver;
+import io.quorate.adapter.grpc.access.ViewReads;
 import io.quorate.adapter.grpc.call.GroupCalls;
 import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.call.ResponseHeaders;
+import io.quorate.adapter.grpc.etcd.EtcdApi;
 import io.quorate.adapter.grpc.kv.HistoricalGets;
 import io.quorate.adapter.grpc.kv.KvService;
 import io.quorate.adapter.grpc.kv.Pipelines;
@@ -38,6 +40,8 @@ final class GroupServices implements GroupCalls {
     private final LeasesService leases;
     private final LeaderForwarder leaderForwarder;
     private final Optional<AccountServices> accounts;
+    private final ViewReads reads;
+    private final StatusBuilder description;
     private final List<BindableService> services = new ArrayList<>();
 
     GroupServices(
@@ -68,9 +72,10 @@ final class GroupServices implements GroupCalls {
                         node.calls(),
                         node.pool(),
                         node.memory());
+        reads = context.reads();
         var historicalGets = new HistoricalGets(context.reads());
         var lockContext = new LockContext(context, group.watches(), System::nanoTime);
-        var description = new StatusBuilder(links, headers, group, node.localGroups());
+        description = new StatusBuilder(links, headers, group, node.localGroups());
         pipelines = new Pipelines(context, loop, historicalGets, node.calls(), node.memory());
         maintenance =
                 new MaintenanceService(
@@ -115,6 +120,15 @@ final class GroupServices implements GroupCalls {
                         : Optional.empty();
         accounts.ifPresent(its -> services.addAll(its.all()));
         maintenance.start();
+    }
+
+    EtcdApi.FirstGroup forEtcd(ServedGroup first) {
+        return new EtcdApi.FirstGroup(
+                first.state(),
+                first.engineView(),
+                first.mailbox(),
+                reads,
+                description::clientAddresses);
     }
 
     /** Only group 1 has it. */

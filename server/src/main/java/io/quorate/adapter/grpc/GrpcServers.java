@@ -19,6 +19,8 @@ import io.quorate.adapter.grpc.call.CallTracerFactory;
 import io.quorate.adapter.grpc.call.ClusterIdCheck;
 import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.dynamo.ServedRing;
+import io.quorate.adapter.grpc.etcd.EtcdApi;
+import io.quorate.adapter.grpc.gateway.HttpGateway;
 import io.quorate.adapter.grpc.limit.UserLimiter;
 import io.quorate.adapter.grpc.limit.UserLimits;
 import io.quorate.adapter.grpc.memory.CallMemory;
@@ -49,7 +51,6 @@ import io.quorate.adapter.tls.NodeTls;
 import io.quorate.adapter.tls.Port;
 import io.quorate.adapter.tls.TlsMode;
 import io.quorate.adapter.tls.TlsPort;
-import io.quorate.core.command.Limits;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.peer.v1.PeerGrpc;
@@ -58,6 +59,7 @@ import io.quorate.replica.node.Mailboxes;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
@@ -70,8 +72,8 @@ public final class GrpcServers {
     /** The heap for encoded events, which the watches of all groups share. */
     public static final int WIRE_EVENT_BYTES_MAX = 2 << 20;
 
-    /** The largest client message, in bytes: the largest command with its envelope. */
-    private static final int CLIENT_MESSAGE_BYTES_MAX = Limits.COMMAND_BYTES_MAX + (64 << 10);
+    /** The largest client message, in bytes, as in etcd. The largest command fits. */
+    private static final int CLIENT_MESSAGE_BYTES_MAX = 2 << 20;
 
     /** The largest peer message, in bytes: a full frame and one more message. */
     private static final int PEER_MESSAGE_BYTES_MAX = 8 << 20;
@@ -109,7 +111,9 @@ public final class GrpcServers {
                     ProtoReflectionServiceV1.newInstance().bindService(),
                     ProtoReflectionService.newInstance().bindService());
 
-    /** The policies of all that either port serves. */
+    /**
+     * The policies of all that either port serves. Each call of etcd's API becomes some of these.
+     */
     public static final Policies POLICIES =
             new Policies(
                     Stream.of(
@@ -126,6 +130,7 @@ public final class GrpcServers {
     private final HealthStatusManager health = new HealthStatusManager();
     private final ServiceContext context;
     private final GroupRouter groups;
+    private final EtcdApi etcd;
     private final Server clients;
     private final Server peers;
     private final ConnectionTracker clientConnections;
@@ -143,6 +148,7 @@ public final class GrpcServers {
      *
      * @param mailboxes receive the peers' messages
      * @param connectionsMax the limit on clients' connections
+     * @param hosts the names by which clients of the HTTP API may know this node
      */
     public GrpcServers(
             ServiceContext context,
@@ -150,7 +156,8 @@ public final class GrpcServers {
             InetSocketAddress peerListen,
             NodeTls tls,
             Mailboxes mailboxes,
-            int connectionsMax) {
+            int connectionsMax,
+            HttpGateway.Hosts hosts) {
         this.context = context;
         this.loop = context.loop();
         this.memory = context.memory();
@@ -162,13 +169,14 @@ public final class GrpcServers {
         peerConnections =
                 new ConnectionTracker(
                         PEER_CONNECTIONS_MAX,
-                        pipeline -> addHandlers(pipeline, peerTls),
+                        pipeline -> addHandlers(pipeline, peerTls, Optional.empty()),
                         peerTls::evictOldest);
+        var gateway = new HttpGateway(memory, context.pool(), hosts);
         clientConnections =
                 new ConnectionTracker(
                         connectionsMax,
                         pipeline ->
-                                addHandlers(pipeline, clientTls)
+                                addHandlers(pipeline, clientTls, Optional.of(gateway))
                                         .addFirst(
                                                 readScheduler.newHandler(),
                                                 new IdleClientCloser(KeepAlive.DEFAULT)),
@@ -197,6 +205,21 @@ public final class GrpcServers {
                         links.self(),
                         () -> context.localGroups().groups().getFirst().engineView().members(),
                         headers -> new GrpcErrors(links.directory(), GroupRouter.groupOf(headers)));
+        ServerInterceptor guard =
+                access.guard(AccessControl.Port.CLIENTS, POLICIES, GroupRouter::groupOf);
+        List<ServerInterceptor> limits =
+                List.of(clusterIdCheck, expiredWrites, streams, memoryLimiter);
+        List<ServerServiceDefinition> own =
+                new ArrayList<>(groups.services(AccessControl.Port.CLIENTS));
+        etcd =
+                new EtcdApi(
+                        loop,
+                        links.self(),
+                        intercept(own, List.of(expiredWrites), List.of(guard)),
+                        access.sync(),
+                        memory.responses());
+        own.add(health.getHealthService().bindService());
+        own.addAll(REFLECTION);
         clients =
                 builder(clientListen, clientConnections, KeepAlive.FOR_CLIENTS)
                         .maxInboundMessageSize(CLIENT_MESSAGE_BYTES_MAX)
@@ -204,18 +227,15 @@ public final class GrpcServers {
                         .flowControlWindow(WINDOW_BYTES)
                         .addStreamTracerFactory(tracing)
                         .addStreamTracerFactory(CallMeter.factory(memory, loop))
-                        .intercept(forwarder)
-                        .intercept(
-                                access.guard(
-                                        AccessControl.Port.CLIENTS, POLICIES, GroupRouter::groupOf))
-                        .intercept(new KeyspaceRouter(context.localGroups(), access))
-                        .intercept(memoryLimiter)
-                        .intercept(streams)
-                        .intercept(expiredWrites)
-                        .intercept(clusterIdCheck)
-                        .addServices(groups.services(AccessControl.Port.CLIENTS))
-                        .addService(health.getHealthService())
-                        .addServices(REFLECTION)
+                        .addServices(
+                                intercept(
+                                        own,
+                                        limits,
+                                        List.of(
+                                                new KeyspaceRouter(context.localGroups(), access),
+                                                guard,
+                                                forwarder)))
+                        .addServices(etcd.services(limits))
                         .build();
         tracing.setServices(clients.getServices());
         memory.responses().setTimer(this::runSoon);
@@ -253,11 +273,30 @@ public final class GrpcServers {
         setServing(false);
     }
 
-    /** Adds what the connections of both ports need. */
-    private ChannelPipeline addHandlers(ChannelPipeline connection, TlsPort tls) {
+    /** Each call passes the interceptors in their order. */
+    private static List<ServerServiceDefinition> intercept(
+            List<ServerServiceDefinition> services,
+            List<ServerInterceptor> first,
+            List<ServerInterceptor> then) {
+        List<ServerInterceptor> all = Stream.concat(first.stream(), then.stream()).toList();
+        return services.stream()
+                .map(service -> ServerInterceptors.interceptForward(service, all))
+                .toList();
+    }
+
+    /**
+     * Adds what the connections of both ports need. With a gateway, gRPC waits until the protocol
+     * is known.
+     */
+    private ChannelPipeline addHandlers(
+            ChannelPipeline connection, TlsPort tls, Optional<HttpGateway> gateway) {
         connection.addLast(tls.newHandlers());
-        connection.addLast(new WriteCoalescer(), readAheadLimiter, new RefusedUploadCanceller());
-        return tls.mode() == TlsMode.OFF ? connection : connection.addLast(new GreetingGate());
+        connection.addLast(new WriteCoalescer(), readAheadLimiter);
+        gateway.ifPresent(connection::addLast);
+        connection.addLast(new RefusedUploadCanceller());
+        return tls.mode() == TlsMode.OFF && gateway.isEmpty()
+                ? connection
+                : connection.addLast(new GreetingGate());
     }
 
     private void scheduleEvery(long millis, Runnable task) {
@@ -303,6 +342,7 @@ public final class GrpcServers {
         var services = new GroupServices(context, channels, events, group);
         if (services.root().isPresent()) root = services.root();
         groups.add(group.id(), services);
+        if (group.id().isFirst()) etcd.serve(services.forEtcd(group));
     }
 
     /** Serves a ring from now on. On the loop. */

@@ -72,45 +72,48 @@ final class KeyspaceRouter implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        boolean isAuto = headers.remove(GroupHeader.KEY, GroupHeader.AUTO);
         if (RedirectHeader.isIn(headers)
                 || headers.containsKey(GroupHeader.KEY)
                 || !METHODS.contains(call.getMethodDescriptor().getFullMethodName()))
             return next.startCall(call, headers);
         call.request(1);
-        return new RoutedCall<>(call, headers, next);
+        return new RoutedCall<>(call, headers, next, isAuto);
     }
 
     /**
      * The keyspace by which a request is routed. A request that brings something of one group stays
      * in group 1, whose refusal names the header: its client may not know that there are groups.
      */
-    private static Optional<String> keyspaceOf(Object request) {
+    private static Optional<String> keyspaceOf(Object request, boolean isAuto) {
         return switch (request) {
-            case GetRequest get -> keyspaceOf(get.getContext());
-            case RangeRequest range -> keyspaceOf(range.getContext());
-            case PutRequest put when put.getLease() == 0 -> keyspaceOf(put.getContext());
-            case DeleteRequest delete -> keyspaceOf(delete.getContext());
-            case TxnRequest txn when !hasLease(txn.getTxn()) -> keyspaceOf(txn.getContext());
-            case WatchRequest watch -> keyspaceOf(watch.getContext());
-            case LeaderRequest leader -> keyspaceOf(leader.getContext());
+            case GetRequest get -> keyspaceOf(get.getContext(), isAuto);
+            case RangeRequest range -> keyspaceOf(range.getContext(), isAuto);
+            case PutRequest put when put.getLease() == 0 -> keyspaceOf(put.getContext(), isAuto);
+            case DeleteRequest delete -> keyspaceOf(delete.getContext(), isAuto);
+            case TxnRequest txn when !hasLease(txn.getTxn()) ->
+                    keyspaceOf(txn.getContext(), isAuto);
+            case WatchRequest watch -> keyspaceOf(watch.getContext(), isAuto);
+            case LeaderRequest leader -> keyspaceOf(leader.getContext(), isAuto);
             case DescribeKeyspaceRequest describe ->
-                    named(describe.getName(), describe.getContext());
-            case AlterKeyspaceRequest alter -> named(alter.getName(), alter.getContext());
-            case DeleteKeyspaceRequest delete -> named(delete.getName(), delete.getContext());
+                    named(describe.getName(), describe.getContext(), isAuto);
+            case AlterKeyspaceRequest alter -> named(alter.getName(), alter.getContext(), isAuto);
+            case DeleteKeyspaceRequest delete ->
+                    named(delete.getName(), delete.getContext(), isAuto);
             default -> Optional.empty();
         };
     }
 
-    private static Optional<String> keyspaceOf(RequestContext context) {
-        return named(context.getKeyspace(), context);
+    private static Optional<String> keyspaceOf(RequestContext context, boolean isAuto) {
+        return named(context.getKeyspace(), context, isAuto);
     }
 
     /** The Java client of 0.1.0 counts every revision of a session as one of group 1. */
-    private static Optional<String> named(String keyspace, RequestContext context) {
-        boolean isOfOneGroup =
-                context.getClientId() != 0
-                        || context.getLevel() == ConsistencyLevel.SESSION
+    private static Optional<String> named(String keyspace, RequestContext context, boolean isAuto) {
+        boolean isInSession =
+                context.getLevel() == ConsistencyLevel.SESSION
                         || !context.getSessionToken().isEmpty();
+        boolean isOfOneGroup = context.getClientId() != 0 || (isInSession && !isAuto);
         return isOfOneGroup ? Optional.empty() : Optional.of(keyspace);
     }
 
@@ -123,8 +126,8 @@ final class KeyspaceRouter implements ServerInterceptor {
     }
 
     /** Group 1 deletes quorum keyspaces. */
-    private Optional<KeyspaceLocation> locate(Object request) {
-        return keyspaceOf(request)
+    private Optional<KeyspaceLocation> locate(Object request, boolean isAuto) {
+        return keyspaceOf(request, isAuto)
                 .flatMap(groups.directory()::named)
                 .filter(its -> its.ring().isEmpty() || !(request instanceof DeleteKeyspaceRequest));
     }
@@ -140,16 +143,22 @@ final class KeyspaceRouter implements ServerInterceptor {
         private final ServerCall<Q, A> call;
         private final Metadata headers;
         private final ServerCallHandler<Q, A> next;
+        private final boolean isAuto;
         private final Context context = Context.current();
         private Optional<Q> waiting = Optional.empty();
         private Optional<ServerCall.Listener<Q>> started = Optional.empty();
         private boolean isRequested;
         private boolean isHalfClosed;
 
-        RoutedCall(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        RoutedCall(
+                ServerCall<Q, A> call,
+                Metadata headers,
+                ServerCallHandler<Q, A> next,
+                boolean isAuto) {
             this.call = call;
             this.headers = headers;
             this.next = next;
+            this.isAuto = isAuto;
         }
 
         @Override
@@ -159,13 +168,14 @@ final class KeyspaceRouter implements ServerInterceptor {
                 return;
             }
             waiting = Optional.of(request);
-            if (keyspaceOf(request).filter(KeyspaceRouter.this::isUnknown).isEmpty()) route();
+            if (keyspaceOf(request, isAuto).filter(KeyspaceRouter.this::isUnknown).isEmpty())
+                route();
             else sync.catchUp(_ -> context.run(this::route));
         }
 
         private void route() {
             if (waiting.isEmpty()) return;
-            waiting.flatMap(KeyspaceRouter.this::locate)
+            waiting.flatMap(request -> locate(request, isAuto))
                     .ifPresent(its -> GroupHeader.addTo(headers, its.group().value()));
             start();
         }

@@ -23,6 +23,8 @@ import io.quorate.v1.Standing;
 import io.quorate.v1.StatusResponse;
 import io.quorate.wire.BuildCommit;
 
+import java.util.List;
+
 /** Builds the status response, which describes this node and its cluster. */
 final class StatusBuilder {
 
@@ -91,18 +93,36 @@ final class StatusBuilder {
         return plain.build();
     }
 
+    /** The members' names and client addresses, and nothing else. */
+    List<Member> clientAddresses() {
+        return group.engineView().members().members().stream()
+                .map(
+                        member ->
+                                Member.newBuilder()
+                                        .setId(member.id().name())
+                                        .setClientAddress(clientAddress(member.id()))
+                                        .build())
+                .toList();
+    }
+
+    private String clientAddress(NodeId id) {
+        return id.equals(self.node())
+                ? self.clientAddress()
+                : directory.clientAddress(id).orElse("");
+    }
+
     private Member describe(io.quorate.core.engine.Member member, EngineStatus engine) {
         NodeId id = member.id();
         var description =
                 Member.newBuilder()
                         .setId(id.name())
                         .setPeerAddress(member.address())
+                        .setClientAddress(clientAddress(id))
                         .setLearner(engine.members().learners().contains(id))
                         .setStanding(standing(member.now()))
                         .setNext(standing(member.next()));
         if (id.equals(self.node())) {
             description
-                    .setClientAddress(self.clientAddress())
                     .setConnected(true)
                     .setLiveness(Liveness.LIVENESS_ALIVE)
                     .setMatchIndex(engine.lastIndex())
@@ -110,7 +130,6 @@ final class StatusBuilder {
                     .setClusterVersionMax(ClusterVersion.NEWEST);
         } else {
             description
-                    .setClientAddress(directory.clientAddress(id).orElse(""))
                     .setConnected(directory.isConnected(id))
                     .setLiveness(liveness(directory.probes().on(id)))
                     .setMatchIndex(engine.matchIndexes().getOrDefault(id, 0L))

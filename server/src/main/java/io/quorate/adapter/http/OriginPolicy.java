@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * console's data, but its requests carry that name. Addresses cannot be misused in this way, so
  * they are accepted. So is any name over TLS, because the browser has found it in the certificate.
  */
-final class OriginPolicy {
+public final class OriginPolicy {
 
     private static final Pattern ADDRESS = Pattern.compile("[0-9.]+|\\[[0-9a-f:.]+]");
     private static final Pattern HOST = Pattern.compile("(.+?)(:[0-9]{1,5})?");
@@ -28,7 +28,7 @@ final class OriginPolicy {
     /**
      * @param own the names of the node, in lower case
      */
-    OriginPolicy(Collection<String> own) {
+    public OriginPolicy(Collection<String> own) {
         names.addAll(own);
     }
 
@@ -44,14 +44,16 @@ final class OriginPolicy {
 
     /** Whether the page itself may be shown. Other sites may link to it. */
     boolean mayOpen(Caller caller) {
-        var matcher = HOST.matcher(caller.host().toLowerCase(Locale.ROOT));
+        return isOwnHost(caller.host(), caller.scheme().equals("https"))
+                && (caller.origin().isEmpty() || isOwnOrigin(caller));
+    }
+
+    /** Whether no foreign page can have this Host header. */
+    public boolean isOwnHost(String host, boolean isEncrypted) {
+        var matcher = HOST.matcher(host.toLowerCase(Locale.ROOT));
         if (!matcher.matches()) return false;
         String name = matcher.group(1);
-        boolean isOwn =
-                caller.scheme().equals("https")
-                        || names.contains(name)
-                        || ADDRESS.matcher(name).matches();
-        return isOwn && (caller.origin().isEmpty() || isOwnOrigin(caller));
+        return isEncrypted || names.contains(name) || ADDRESS.matcher(name).matches();
     }
 
     /**

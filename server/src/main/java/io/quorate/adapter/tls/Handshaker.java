@@ -8,6 +8,7 @@ import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
 
 import java.security.cert.CertificateException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -43,11 +44,11 @@ final class Handshaker implements AutoCloseable {
     Future<Optional<Identity>> begin(
             ChannelHandlerContext after,
             TrustedCas.Usage side,
-            Protocol protocol,
+            List<Protocol> protocols,
             Consumer<SSLEngine> prepare) {
         Channel connection = after.channel();
         TlsContext context = store.current();
-        SSLEngine engine = context.newEngine(side, protocol);
+        SSLEngine engine = context.newEngine(side, protocols);
         prepare.accept(engine);
         var tls = new SslHandler(engine, task -> execute(connection, task));
         Promise<Optional<Identity>> result = after.executor().newPromise();

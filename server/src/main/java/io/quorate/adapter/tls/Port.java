@@ -1,12 +1,26 @@
 package io.quorate.adapter.tls;
 
+import java.util.List;
 import java.util.Locale;
 
 /** The TCP ports of a node. */
 public enum Port {
-    CLIENT,
-    PEER,
-    HTTP;
+    /** gRPC's clients offer only HTTP/2. Those that offer both, such as curl, want the HTTP API. */
+    CLIENT(Protocol.HTTP_1, Protocol.HTTP_2),
+    PEER(Protocol.HTTP_2),
+    HTTP(Protocol.HTTP_1);
+
+    @SuppressWarnings("ImmutableEnumChecker") // The list is unmodifiable.
+    private final List<Protocol> protocols;
+
+    Port(Protocol... protocols) {
+        this.protocols = List.of(protocols);
+    }
+
+    /** What it speaks inside TLS. A client that offers several, or none, gets the first. */
+    List<Protocol> protocols() {
+        return protocols;
+    }
 
     /** Its name in flags, metrics and messages. */
     public String word() {

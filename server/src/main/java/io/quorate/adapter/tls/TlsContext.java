@@ -111,13 +111,16 @@ record TlsContext(
         return context;
     }
 
-    /** An engine for one connection, which will carry this protocol. */
-    SSLEngine newEngine(TrustedCas.Usage side, Protocol protocol) {
+    /**
+     * An engine for one connection, which will carry one of these protocols; if it can, the first.
+     */
+    SSLEngine newEngine(TrustedCas.Usage side, List<Protocol> protocols) {
         SSLEngine engine = jdk.createSSLEngine();
         engine.setUseClientMode(side == TrustedCas.Usage.CLIENT);
         var parameters = new SSLParameters(CIPHERS, PROTOCOLS);
         parameters.setUseCipherSuitesOrder(true);
-        parameters.setApplicationProtocols(new String[] {protocol.alpn()});
+        parameters.setApplicationProtocols(
+                protocols.stream().map(Protocol::alpn).toArray(String[]::new));
         engine.setSSLParameters(parameters);
         return engine;
     }

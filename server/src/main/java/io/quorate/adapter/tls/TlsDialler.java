@@ -8,6 +8,7 @@ import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.util.concurrent.Future;
 import io.quorate.core.NodeId;
 
+import java.util.List;
 import java.util.Optional;
 
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -63,7 +64,7 @@ public final class TlsDialler {
         Future<Optional<Identity>> result =
                 handshaker
                         .orElseThrow()
-                        .begin(context, TrustedCas.Usage.CLIENT, Protocol.HTTP_2, _ -> {});
+                        .begin(context, TrustedCas.Usage.CLIENT, List.of(Protocol.HTTP_2), _ -> {});
         result.addListener(
                 done -> {
                     if (done.isSuccess()) requireNode(connection, result.getNow(), node);

@@ -6,6 +6,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
 
 import java.time.Duration;
@@ -132,26 +133,32 @@ public final class TlsPort {
                 var _ = context.close();
                 return false;
             }
-            Protocol protocol = port == Port.HTTP ? Protocol.HTTP_1 : Protocol.HTTP_2;
+
             Future<Optional<Identity>> result =
                     handshaker
                             .get()
                             .begin(
                                     context,
                                     TrustedCas.Usage.SERVER,
-                                    protocol,
+                                    port.protocols(),
                                     TlsPort.this::askForCertificate);
             result.addListener(
                     done -> {
-                        if (done.isSuccess()) admit(context, protocol, result.getNow());
+                        if (done.isSuccess()) admit(context, result.getNow());
                         else refuse(context, done.cause());
                     });
             return true;
         }
 
         /** Who is no node stays at the peer port only to hear that it is denied. */
-        private void admit(
-                ChannelHandlerContext context, Protocol protocol, Optional<Identity> identity) {
+        private void admit(ChannelHandlerContext context, Optional<Identity> identity) {
+            String chosen =
+                    context.pipeline().get(SslHandler.class).engine().getApplicationProtocol();
+            Protocol protocol =
+                    port.protocols().stream()
+                            .filter(its -> its.alpn().equals(chosen))
+                            .findAny()
+                            .orElse(port.protocols().getFirst());
             if (port != Port.PEER || identity.flatMap(Identity::node).isPresent()) entry.finish();
             context.pipeline().fireUserEventTriggered(new Negotiated(protocol, true, identity));
         }

@@ -7,6 +7,8 @@ import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
 import io.quorate.wire.CertificateFileException;
 
+import java.util.List;
+
 import javax.net.ssl.SSLEngine;
 
 /**
@@ -19,9 +21,9 @@ final class TrialHandshake {
 
     /** The context must have the CAs of its own certificate. */
     static void run(TlsContext context) throws CertificateFileException {
-        SSLEngine accepting = context.newEngine(TrustedCas.Usage.SERVER, Protocol.HTTP_2);
+        SSLEngine accepting = context.newEngine(TrustedCas.Usage.SERVER, List.of(Protocol.HTTP_2));
         accepting.setNeedClientAuth(true);
-        SSLEngine dialling = context.newEngine(TrustedCas.Usage.CLIENT, Protocol.HTTP_2);
+        SSLEngine dialling = context.newEngine(TrustedCas.Usage.CLIENT, List.of(Protocol.HTTP_2));
         var server = new EmbeddedChannel(new SslHandler(accepting));
         var client = new EmbeddedChannel(new SslHandler(dialling));
         try {

@@ -215,6 +215,7 @@ public final class WatchHub {
                     watcher(id)
                             .filter(watcher -> watcher.waits == WaitState.FOR_ITS_SINK)
                             .ifPresent(this::queue);
+            case WatchSignal.ProgressWanted(long id) -> watcher(id).ifPresent(this::progressDue);
             case WatchSignal.Closed(long id) -> watcher(id).ifPresent(this::remove);
             case WatchSignal.PageRead(long id, FeedPage page) -> {
                 reading--;

@@ -8,6 +8,9 @@ public sealed interface WatchSignal {
     /** A watch's sink is ready again. */
     record Ready(long watch) implements WatchSignal {}
 
+    /** The client wants to know how far its watch is, even if there are no events. */
+    record ProgressWanted(long watch) implements WatchSignal {}
+
     /** The client closed its watch. */
     record Closed(long watch) implements WatchSignal {}
 

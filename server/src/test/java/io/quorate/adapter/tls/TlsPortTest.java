@@ -176,7 +176,7 @@ final class TlsPortTest {
         echo(plain(), "POST / HTTP/1.1");
         assertEquals(Negotiated.plain(Protocol.HTTP_1), accepted.take());
         echo(secure(CA.client()), "hello");
-        assertEquals(new Negotiated(Protocol.HTTP_2, true, Optional.empty()), accepted.take());
+        assertEquals(new Negotiated(Protocol.HTTP_1, true, Optional.empty()), accepted.take());
         echo(secure(CA.client(app.keyManagers())), "hello");
         assertEquals(
                 Optional.of(new Identity(Optional.empty(), Optional.of("app"), app.fingerprint())),

@@ -59,6 +59,11 @@ final class EtcdComparison extends Scenario {
     @Option(names = "--keys", description = "How many keys.")
     int keys = 100_000;
 
+    @Option(
+            names = "--etcd-api",
+            description = "Quorate gets the load through etcd's API too, and both serve pages.")
+    boolean etcdApi;
+
     @Option(names = "--json", description = "Where the results go.")
     Path json = Distribution.home().resolveSibling("compare-etcd.json");
 
@@ -81,13 +86,14 @@ final class EtcdComparison extends Scenario {
                 try (Cluster cluster = start(store)) {
                     var load =
                             Program.bench(
-                                    "store-round %s %s %d %d %d"
+                                    "store-round %s %s %d %d %d %b"
                                             .formatted(
                                                     store,
                                                     cluster.endpoints(),
                                                     keys,
                                                     warmup,
-                                                    seconds));
+                                                    seconds,
+                                                    etcdApi));
                     phases.computeIfAbsent(store, _ -> new ArrayList<>())
                             .addAll(load.awaitPhases());
                 }
@@ -105,6 +111,7 @@ final class EtcdComparison extends Scenario {
         reportLoad("put_256", "put, 256 clients", phases);
         reportLoad("get_256", "get, 256 clients", phases);
         reportLoad("put_1", "put, 1 client", phases);
+        if (etcdApi) reportLoad("page_1", "first page of 500, 1 client", phases);
         if (kills > 0) reportFailover(failovers);
         writeJson();
     }

@@ -1,13 +1,6 @@
 package io.quorate.deploy.bench;
 
-import static io.grpc.protobuf.ProtoUtils.marshaller;
-
-import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Empty;
-import com.google.protobuf.Message;
-import com.google.protobuf.StringValue;
-import com.google.protobuf.UnknownFieldSet;
 
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -24,9 +17,10 @@ import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
 import io.grpc.stub.ClientCalls;
 import io.quorate.cli.bench.KvTarget;
 import io.quorate.cli.bench.Target;
+import io.quorate.etcd.Etcd;
+import io.quorate.etcd.KVGrpc;
+import io.quorate.etcd.MaintenanceGrpc;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -35,27 +29,10 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
- * etcd as a target: one connection to its leader, on one event loop, with everything that makes the
- * Quorate client fast (direct executor, epoll, no retry buffers).
- *
- * <p>It needs no copy of etcd's protocol. On the wire, a {@code PutRequest} is an {@link Any} (key
- * and value in fields 1 and 2), and a {@code RangeRequest} is a {@link StringValue} (the key in
- * field 1). Responses are read as unknown fields.
+ * etcd's API as a target: one connection to the leader, on one event loop, with everything that
+ * makes the Quorate client fast (direct executor, epoll, no retry buffers).
  */
 final class EtcdTarget implements Failover.Writer {
-
-    private static final MethodDescriptor<Any, Empty> PUT =
-            method("KV/Put", Any.getDefaultInstance());
-    private static final MethodDescriptor<StringValue, Empty> RANGE =
-            method("KV/Range", StringValue.getDefaultInstance());
-    private static final MethodDescriptor<Empty, Empty> STATUS =
-            method("Maintenance/Status", Empty.getDefaultInstance());
-
-    private static final int HEADER = 1;
-    private static final int HEADER_MEMBER_ID = 2;
-    private static final int RANGE_KVS = 2;
-    private static final int KV_VALUE = 5;
-    private static final int STATUS_LEADER = 4;
 
     private static final int VALUES = 64;
     private static final long READ_MILLIS = 2_000;
@@ -68,14 +45,6 @@ final class EtcdTarget implements Failover.Writer {
 
     EtcdTarget(List<String> endpoints) {
         members = endpoints.stream().map(this::connect).toList();
-    }
-
-    private static <T extends Message> MethodDescriptor<T, Empty> method(String name, T request) {
-        return MethodDescriptor.newBuilder(
-                        marshaller(request), marshaller(Empty.getDefaultInstance()))
-                .setType(MethodDescriptor.MethodType.UNARY)
-                .setFullMethodName("etcdserverpb." + name)
-                .build();
     }
 
     private ManagedChannel connect(String endpoint) {
@@ -96,9 +65,13 @@ final class EtcdTarget implements Failover.Writer {
         int found = -1;
         try {
             for (int i = 0; i < members.size(); i++) {
-                UnknownFieldSet status = call(i, STATUS, Empty.getDefaultInstance(), READ_MILLIS);
-                List<Long> self = within(status, HEADER).getField(HEADER_MEMBER_ID).getVarintList();
-                if (self.equals(status.getField(STATUS_LEADER).getVarintList())) found = i;
+                var status =
+                        call(
+                                i,
+                                MaintenanceGrpc.getStatusMethod(),
+                                Etcd.Empty.getDefaultInstance(),
+                                READ_MILLIS);
+                if (status.getHeader().getMemberId() == status.getLeader()) found = i;
             }
             return found;
         } catch (StatusRuntimeException down) {
@@ -116,7 +89,11 @@ final class EtcdTarget implements Failover.Writer {
     @Override
     public boolean put(String key, String value) {
         try {
-            call(chosen, PUT, putRequest(key, ByteString.copyFromUtf8(value)), ATTEMPT_MILLIS);
+            call(
+                    chosen,
+                    KVGrpc.getPutMethod(),
+                    putRequest(key, ByteString.copyFromUtf8(value)),
+                    ATTEMPT_MILLIS);
             return true;
         } catch (StatusRuntimeException failed) {
             chosen = (chosen + 1) % members.size();
@@ -126,29 +103,28 @@ final class EtcdTarget implements Failover.Writer {
     }
 
     ByteString get(String key) {
-        UnknownFieldSet range = call(chosen, RANGE, StringValue.of(key), READ_MILLIS);
-        return within(range, RANGE_KVS).getField(KV_VALUE).getLengthDelimitedList().getFirst();
+        return call(chosen, KVGrpc.getRangeMethod(), range(key).build(), READ_MILLIS)
+                .getKvs(0)
+                .getValue();
     }
 
-    private static Any putRequest(String key, ByteString value) {
-        return Any.newBuilder().setTypeUrl(key).setValue(value).build();
+    private static Etcd.RangeRequest.Builder range(String key) {
+        return Etcd.RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key));
     }
 
-    private <T> UnknownFieldSet call(
-            int member, MethodDescriptor<T, Empty> method, T request, long timeoutMillis) {
+    private static Etcd.PutRequest putRequest(String key, ByteString value) {
+        return Etcd.PutRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8(key))
+                .setValue(value)
+                .build();
+    }
+
+    private <T, A> A call(
+            int member, MethodDescriptor<T, A> method, T request, long timeoutMillis) {
         ManagedChannel channel = members.get(member);
         channel.resetConnectBackoff();
         var options = CallOptions.DEFAULT.withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS);
-        return ClientCalls.blockingUnaryCall(channel, method, options, request).getUnknownFields();
-    }
-
-    private static UnknownFieldSet within(UnknownFieldSet message, int field) {
-        try {
-            return UnknownFieldSet.parseFrom(
-                    message.getField(field).getLengthDelimitedList().getFirst());
-        } catch (IOException malformed) {
-            throw new UncheckedIOException(malformed);
-        }
+        return ClientCalls.blockingUnaryCall(channel, method, options, request);
     }
 
     Target puts(int keys, int valueBytes) {
@@ -156,21 +132,38 @@ final class EtcdTarget implements Failover.Writer {
                 IntStream.range(0, VALUES)
                         .mapToObj(n -> ByteString.copyFrom(KvTarget.value(n, valueBytes)))
                         .toList();
-        return target(PUT, keys, n -> putRequest(KvTarget.key(n), values.get(n % VALUES)));
+        return target(
+                KVGrpc.getPutMethod(),
+                keys,
+                n -> putRequest(KvTarget.key(n), values.get(n % VALUES)));
     }
 
     Target gets(int keys) {
-        return target(RANGE, keys, n -> StringValue.of(KvTarget.key(n)));
+        return target(KVGrpc.getRangeMethod(), keys, n -> range(KvTarget.key(n)).build());
+    }
+
+    /**
+     * The first 500 of all keys, with their count. Each has another end, so that no cache knows the
+     * count.
+     */
+    Target firstPages(int variants) {
+        return target(
+                KVGrpc.getRangeMethod(),
+                variants,
+                n ->
+                        range(KvTarget.key(0))
+                                .setRangeEnd(ByteString.copyFromUtf8("~" + n))
+                                .setLimit(500)
+                                .build());
     }
 
     /** All requests are made beforehand. */
-    private <T> Target target(MethodDescriptor<T, Empty> method, int keys, IntFunction<T> request) {
+    private <T, A> Target target(MethodDescriptor<T, A> method, int keys, IntFunction<T> request) {
         List<T> requests = IntStream.range(0, keys).mapToObj(request).toList();
         return new Target() {
             @Override
             public void issue(long n, Completion done) {
-                ClientCall<T, Empty> call =
-                        members.get(chosen).newCall(method, CallOptions.DEFAULT);
+                ClientCall<T, A> call = members.get(chosen).newCall(method, CallOptions.DEFAULT);
                 call.start(listener(done), new Metadata());
                 call.request(1);
                 call.sendMessage(requests.get((int) n));
@@ -184,7 +177,7 @@ final class EtcdTarget implements Failover.Writer {
         };
     }
 
-    private static ClientCall.Listener<Empty> listener(Target.Completion done) {
+    private static <A> ClientCall.Listener<A> listener(Target.Completion done) {
         return new ClientCall.Listener<>() {
             @Override
             public void onClose(Status status, Metadata trailers) {

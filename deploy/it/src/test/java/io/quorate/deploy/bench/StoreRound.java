@@ -9,6 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -41,40 +42,45 @@ final class StoreRound implements Callable<Integer> {
     @Parameters(index = "4")
     long seconds;
 
+    @Parameters(index = "5")
+    boolean etcdApi;
+
     @Override
     public Integer call() throws InterruptedException {
-        if (store == Store.etcd) {
+        List<Phase> phases = new ArrayList<>();
+        if (store == Store.etcd || etcdApi) {
             try (var etcd = new EtcdTarget(endpoints)) {
                 etcd.followLeader();
-                measure(etcd.puts(keys, VALUE_BYTES), etcd.gets(keys));
+                phases.addAll(measure(etcd.puts(keys, VALUE_BYTES), etcd.gets(keys)));
+                long nanos = TimeUnit.SECONDS.toNanos(seconds);
+                if (etcdApi)
+                    phases.add(
+                            Phase.of(
+                                    "page_1",
+                                    new ClosedLoop(etcd.firstPages(keys), 1, keys)
+                                            .run(nanos, nanos)));
             }
         } else {
             try (var client = PhasedLoad.unbatchedClient(endpoints, Duration.ofSeconds(10))) {
                 client.put(Bytes.utf8("bench/leader"), Bytes.EMPTY); // A write finds who leads.
                 var target = new KvTarget(client, VALUE_BYTES);
-                measure(target.puts(), target.gets());
+                phases.addAll(measure(target.puts(), target.gets()));
             }
         }
+        Phase.printJson(phases);
         return 0;
     }
 
     /**
      * Every key is put first, so that every get finds one. One client comes last, when all is warm.
      */
-    private void measure(Target puts, Target gets) throws InterruptedException {
+    private List<Phase> measure(Target puts, Target gets) throws InterruptedException {
         long warmupNanos = TimeUnit.SECONDS.toNanos(warmupSeconds);
         long nanos = TimeUnit.SECONDS.toNanos(seconds);
-        Phase.printJson(
-                List.of(
-                        Phase.of("load", new ClosedLoop(puts, CLIENTS, keys).once()),
-                        Phase.of(
-                                "put_256",
-                                new ClosedLoop(puts, CLIENTS, keys).run(warmupNanos, nanos)),
-                        Phase.of(
-                                "get_256",
-                                new ClosedLoop(gets, CLIENTS, keys).run(warmupNanos, nanos)),
-                        Phase.of(
-                                "put_1",
-                                new ClosedLoop(puts, 1, keys).run(warmupNanos / 2, nanos))));
+        return List.of(
+                Phase.of("load", new ClosedLoop(puts, CLIENTS, keys).once()),
+                Phase.of("put_256", new ClosedLoop(puts, CLIENTS, keys).run(warmupNanos, nanos)),
+                Phase.of("get_256", new ClosedLoop(gets, CLIENTS, keys).run(warmupNanos, nanos)),
+                Phase.of("put_1", new ClosedLoop(puts, 1, keys).run(warmupNanos / 2, nanos)));
     }
 }

@@ -160,38 +160,30 @@ class OtherTlsClientsIT {
     }
 
     @Test
-    void curlReadsMetricsAndCallsGrpcOnlyWithAnApiKey() throws IOException {
+    void curlReadsMetricsAndCallsTheApiOnlyWithAnApiKey() throws IOException {
         String curl = RequiredTools.find("curl", "curl") + " -sS -i --noproxy * --cacert " + CA;
         String metrics = curl + " https://" + withUsers.httpAddress() + "/metrics";
         assertSays("quorate_auth_enabled 1", SystemCommands.run(withKey(apiKey, metrics)));
         assertSays("HTTP/1.1 401", SystemCommands.run(words(metrics)));
         assertSays("HTTP/1.1 401", SystemCommands.run(withKey(wrongKey(), metrics)));
 
-        Path emptyMessage = Files.write(FILES.resolve("request"), new byte[5]);
-        String status =
-                curl
-                        + " --http2 -H content-type:application/grpc -H te:trailers --output -"
-                        + " --data-binary @%s https://%s/quorate.v1.Cluster/Status"
-                                .formatted(emptyMessage, withUsers.clientAddress());
-        assertSays(withUsers.peerAddress(), SystemCommands.run(withKey(apiKey, status)));
-        String unauthenticated = "grpc-status: 16";
-        assertSays(unauthenticated, SystemCommands.run(words(status)));
-        assertSays(unauthenticated, SystemCommands.run(withKey(wrongKey(), status)));
+        String get = curl + " https://" + withUsers.clientAddress() + "/v1/kv/default/other";
+        assertSays("PERMISSION_DENIED", SystemCommands.run(withKey(apiKey, get)));
+        assertSays(
+                "HTTP/1.1 200",
+                SystemCommands.run(withKey(apiKey, get.replace("other", "k -X PUT -d v"))));
+        assertSays("HTTP/1.1 401", SystemCommands.run(words(get)));
+        assertSays("HTTP/1.1 401", SystemCommands.run(withKey(wrongKey(), get)));
     }
 
     @Test
-    void curlReadsMetricsAndCallsGrpc() throws IOException {
+    void curlReadsMetricsAndCallsTheApi() throws IOException {
         String curl = RequiredTools.find("curl", "curl") + " -sS --fail --noproxy * --cacert " + CA;
         String metrics = " https://" + node.httpAddress() + "/metrics";
         assertTrue(SystemCommands.run(words(curl + metrics)).contains("quorate_server_is_leader"));
         assertFalse(SystemCommands.succeeds(words(curl + metrics.replace("https", "http"))));
 
-        Path emptyMessage = Files.write(FILES.resolve("request"), new byte[5]);
-        String status =
-                " --http2 -i -H content-type:application/grpc -H te:trailers --data-binary @%s"
-                                .formatted(emptyMessage)
-                        + " --output - https://%s/quorate.v1.Cluster/Status"
-                                .formatted(node.clientAddress());
+        String status = " -d {} https://" + node.clientAddress() + "/v3/cluster/member/list";
         String response =
                 SystemCommands.run(
                         words(curl + " --cert " + CERTIFICATE + " --key " + KEY + status));

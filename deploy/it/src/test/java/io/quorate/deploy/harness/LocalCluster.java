@@ -230,6 +230,15 @@ public final class LocalCluster implements AutoCloseable {
         return found.getFirst();
     }
 
+    /** Kills the leader, and starts it again once another leads. Returns when it is ready. */
+    public void killAndRestartLeader() {
+        KvdProcess leader = awaitLeader();
+        leader.kill();
+        leader.awaitEnd();
+        awaitLeader();
+        startAll();
+    }
+
     private boolean keepsLeading(KvdProcess leader) {
         if (!hasStableLeader || leader.hasLongElectionTimeout()) return true;
         requestTransfer(leader.clientAddress(), "");

@@ -1,6 +1,5 @@
 package io.quorate.deploy.service;
 
-import io.quorate.deploy.harness.EtcdProcess;
 import io.quorate.deploy.harness.RequiredTools;
 import io.quorate.deploy.harness.RunningProgram;
 import io.quorate.deploy.harness.SystemCommands;
@@ -40,8 +39,12 @@ final class ControlPlane implements AutoCloseable {
         kubeconfig = directory.resolve("kubeconfig");
     }
 
-    /** Returns at once. */
-    void startApiServer(EtcdProcess etcd) throws IOException {
+    /**
+     * Returns at once.
+     *
+     * @param store the addresses of etcd or kvd, with commas between
+     */
+    void startApiServer(String store) throws IOException {
         int port = FreePorts.take();
         String server = "https://127.0.0.1:" + port;
         String token = UUID.randomUUID().toString();
@@ -56,7 +59,7 @@ final class ControlPlane implements AutoCloseable {
         Files.writeString(kubeconfig, KUBECONFIG.formatted(server, certificate, token));
         start(
                 "kube-apiserver",
-                "--etcd-servers=http://" + etcd.address(),
+                "--etcd-servers=http://" + store.replace(",", ",http://"),
                 "--bind-address=127.0.0.1",
                 "--advertise-address=127.0.0.1",
                 "--external-hostname=127.0.0.1",

@@ -48,7 +48,7 @@ class KubernetesReplaceIT {
     void afterAReplacementPodsAreEvictedAndUpgraded() throws IOException {
         try (var etcd = new EtcdProcess(directory);
                 var kubernetes = new ControlPlane(directory)) {
-            kubernetes.startApiServer(etcd);
+            kubernetes.startApiServer(etcd.address());
             repeatUntilDone(kubernetes, "kubectl get --raw /readyz");
             kubernetes.startControllers();
             Path manifest = Distribution.project().resolve("deploy/kubernetes/quorate.yaml");

@@ -25,6 +25,7 @@ public final class CallMeter extends ServerStreamTracer {
     private final AtomicLong held = new AtomicLong();
     private Runnable onOverload = () -> {};
     private boolean isOverloaded;
+    private volatile boolean isClosed;
 
     private CallMeter(CallMemory memory, Executor loop) {
         this.memory = memory;
@@ -97,6 +98,14 @@ public final class CallMeter extends ServerStreamTracer {
         return () -> memory.requests().release(retained);
     }
 
+    /** Counts a request again that was refused, and waits for another attempt. */
+    public void holdAtLeast(long bytes) {
+        long more = bytes - held.get();
+        if (more <= 0 || isClosed) return;
+        var _ = memory.requests().acquire(more);
+        held.addAndGet(more);
+    }
+
     /** Stops counting what has arrived, because it is answered or counted elsewhere. */
     void release() {
         memory.requests().release(held.getAndSet(0));
@@ -125,6 +134,7 @@ public final class CallMeter extends ServerStreamTracer {
 
     @Override
     public void streamClosed(Status status) {
+        isClosed = true;
         memory.calls().decrementAndGet();
         release();
     }

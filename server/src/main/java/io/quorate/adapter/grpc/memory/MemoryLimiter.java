@@ -12,6 +12,7 @@ import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.quorate.adapter.grpc.call.GrpcErrors;
+import io.quorate.etcd.Etcd;
 import io.quorate.replica.api.Failure;
 import io.quorate.v1.CampaignResponse;
 import io.quorate.v1.ChangeResponse;
@@ -149,6 +150,8 @@ public final class MemoryLimiter implements ServerInterceptor {
             case LockResponse lock -> Optional.of(lock.getHeader());
             case CampaignResponse campaign -> Optional.of(campaign.getHeader());
             case ChangeResponse members -> Optional.of(members.getHeader());
+            case Etcd.PutResponse _, Etcd.DeleteRangeResponse _, Etcd.TxnResponse _ ->
+                    Optional.of(ResponseHeader.getDefaultInstance());
             default -> Optional.empty();
         };
     }

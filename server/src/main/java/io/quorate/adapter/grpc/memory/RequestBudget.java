@@ -46,7 +46,7 @@ public final class RequestBudget {
     }
 
     /** Counts a refused request. */
-    void countRefusal() {
+    public void countRefusal() {
         refused.increment();
     }
 

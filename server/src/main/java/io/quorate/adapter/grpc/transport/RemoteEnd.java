@@ -39,9 +39,14 @@ public record RemoteEnd(
 
     /** Cheap enough for each call. */
     public static RemoteEnd of(ServerCall<?, ?> call) {
-        RemoteEnd known = call.getAttributes().get(KEY);
+        return of(call.getAttributes());
+    }
+
+    /** The same from the attributes of a call. */
+    public static RemoteEnd of(Attributes connection) {
+        RemoteEnd known = connection.get(KEY);
         if (known != null) return known;
-        SocketAddress address = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+        SocketAddress address = connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
         return plain(address instanceof InetSocketAddress ip ? ip : new InetSocketAddress(0));
     }
 

@@ -1,5 +1,6 @@
 package io.quorate.adapter.grpc.watch;
 
+import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.quorate.adapter.grpc.access.GroupContext;
@@ -27,9 +28,16 @@ import io.quorate.v1.WatchRequest;
 import io.quorate.v1.WatchResponse;
 
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** Serves watches. It checks requests, and the hub sends the changes. */
 public final class WatchService extends WatchGrpc.WatchImplBase {
+
+    /**
+     * A caller within the process gets here what makes its watch respond soon, even without events.
+     */
+    public static final Context.Key<Consumer<Runnable>> PROGRESS_TRIGGER =
+            Context.keyWithDefault("progress-trigger", _ -> {});
 
     /** The least time between two responses without events that a client may ask for. */
     private static final long PROGRESS_MS_MIN = 100;
@@ -88,6 +96,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
                         responseBudget,
                         events);
         ReadGuard guard = Permit.ofCall().reading(keyspace -> keys(request, keyspace));
+        PROGRESS_TRIGGER.get().accept(stream::requestProgress);
         stream.begin(level, request.getContext().getKeyspace(), guard, names);
     }
 

@@ -106,6 +106,10 @@ final class WatchStream implements WatchSink {
         return new ReplicaInput.ReadAtLeast(from - 1, callback);
     }
 
+    void requestProgress() {
+        signal(WatchSignal.ProgressWanted::new);
+    }
+
     private void signal(LongFunction<WatchSignal> what) {
         watch.ifPresent(id -> mailbox.post(new ReplicaInput.FromWatch(what.apply(id))));
     }

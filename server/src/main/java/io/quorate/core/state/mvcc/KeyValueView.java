@@ -60,6 +60,11 @@ public final class KeyValueView implements AutoCloseable {
         return new DigestScan(view);
     }
 
+    /** The rows between two keys that describe the state, such as those of leases; to be closed. */
+    public StoreCursor metaRows(Bytes from, Bytes to) {
+        return view.cursor(ColumnFamily.META, from, to);
+    }
+
     /** The live version of a key. */
     public Optional<Version> get(int keyspace, Bytes key) {
         return view.get(ColumnFamily.LATEST, RowLayout.latest(keyspace, key))

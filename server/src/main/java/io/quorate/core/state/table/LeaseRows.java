@@ -1,8 +1,15 @@
 package io.quorate.core.state.table;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.state.mvcc.KeyValueView;
+import io.quorate.core.state.row.RowLayout;
 import io.quorate.core.store.BigEndian;
 import io.quorate.core.store.ColumnFamily;
+import io.quorate.core.store.StoreCursor;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * The rows of leases in {@link ColumnFamily#META}: {@code 'l', lease} has a {@link LeaseRecord},
@@ -50,6 +57,26 @@ public final class LeaseRows {
         byte[] to = head(ATTACHED, lease, latest.size()).array();
         System.arraycopy(latest.array(), latest.arrayOffset(), to, HEAD_BYTES, latest.size());
         return Bytes.wrap(to);
+    }
+
+    /**
+     * The keys of one keyspace that are attached to a lease, ascending; empty if they take too
+     * much.
+     */
+    public static Optional<List<Bytes>> keys(
+            KeyValueView view, long lease, int keyspace, int bytesMax) {
+        List<Bytes> keys = new ArrayList<>();
+        long bytes = 0;
+        Bytes from = attached(lease, RowLayout.begin(keyspace, Bytes.EMPTY));
+        Bytes to = attached(lease, RowLayout.end(keyspace, Bytes.EMPTY));
+        try (StoreCursor rows = view.metaRows(from, to)) {
+            for (; rows.isValid(); rows.next()) {
+                bytes += rows.key().size();
+                if (bytes > bytesMax) return Optional.empty();
+                keys.add(RowLayout.key(latest(rows.key())));
+            }
+        }
+        return Optional.of(keys);
     }
 
     /** The key's row in LATEST. */

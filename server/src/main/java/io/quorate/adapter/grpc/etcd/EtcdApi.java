@@ -1,0 +1,353 @@
+package io.quorate.adapter.grpc.etcd;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.ServiceDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
+import io.netty.channel.EventLoop;
+import io.quorate.adapter.grpc.access.ViewReads;
+import io.quorate.adapter.grpc.auth.RightsSync;
+import io.quorate.adapter.grpc.memory.ResponseBudget;
+import io.quorate.adapter.grpc.peer.LocalNodeInfo;
+import io.quorate.adapter.grpc.transport.Responses;
+import io.quorate.core.engine.EngineView;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.etcd.AuthGrpc;
+import io.quorate.etcd.ClusterGrpc;
+import io.quorate.etcd.ElectionGrpc;
+import io.quorate.etcd.Etcd;
+import io.quorate.etcd.KVGrpc;
+import io.quorate.etcd.LeaseGrpc;
+import io.quorate.etcd.LockGrpc;
+import io.quorate.etcd.MaintenanceGrpc;
+import io.quorate.etcd.WatchGrpc;
+import io.quorate.replica.api.ReplicaMailbox;
+import io.quorate.v1.Member;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** The services of etcd's v3 API. On the loop. */
+public final class EtcdApi {
+
+    /** Clients choose features by it. Kubernetes needs progress requests, which 3.5.13 has. */
+    public static final String VERSION = "3.6.7";
+
+    private static final Logger LOG = LoggerFactory.getLogger(EtcdApi.class);
+
+    /** With "true", a member without a leader refuses the call at once. */
+    private static final Metadata.Key<String> NEEDS_LEADER =
+            Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
+
+    private static final List<ServiceDescriptor> SERVICES =
+            List.of(
+                    KVGrpc.getServiceDescriptor(),
+                    WatchGrpc.getServiceDescriptor(),
+                    LeaseGrpc.getServiceDescriptor(),
+                    ClusterGrpc.getServiceDescriptor(),
+                    MaintenanceGrpc.getServiceDescriptor(),
+                    AuthGrpc.getServiceDescriptor(),
+                    LockGrpc.getServiceDescriptor(),
+                    ElectionGrpc.getServiceDescriptor());
+
+    /** What to do instead of the calls that are not served. */
+    private static final Map<String, String> INSTEAD =
+            Map.of(
+                    "MemberAdd",
+                    "kvctl member add",
+                    "MemberUpdate",
+                    "kvctl member update",
+                    "Snapshot",
+                    "kvctl snapshot save",
+                    "Downgrade",
+                    "a restart with the older kvd");
+
+    /** The parts of group 1 that the API reads by itself. */
+    public record FirstGroup(
+            KeyValueMachine state,
+            EngineView engine,
+            ReplicaMailbox mailbox,
+            ViewReads reads,
+            Supplier<List<Member>> members) {}
+
+    private final Function<FirstGroup, EtcdNode> newNode;
+    private final Map<String, ServerCallHandler<?, ?>> handlers = new HashMap<>();
+    private Optional<EtcdNode> node = Optional.empty();
+
+    /**
+     * @param own the services of Quorate's API behind their guard
+     */
+    public EtcdApi(
+            EventLoop loop,
+            LocalNodeInfo self,
+            List<ServerServiceDefinition> own,
+            RightsSync sync,
+            ResponseBudget responses) {
+        Map<String, ServerCallHandler<?, ?>> byName = new HashMap<>();
+        for (ServerServiceDefinition service : own) {
+            for (var method : service.getMethods())
+                byName.put(
+                        method.getMethodDescriptor().getFullMethodName(),
+                        method.getServerCallHandler());
+        }
+        newNode =
+                first ->
+                        new EtcdNode(
+                                loop,
+                                byName,
+                                first,
+                                sync,
+                                responses,
+                                self.clusterId(),
+                                EtcdNode.memberId(self.node().name()));
+        addKeys(new PartialRevisions(loop, responses.bytesMax() / 6));
+        addLeasesAndLocks();
+        addCluster();
+        addUsers();
+    }
+
+    private void addKeys(PartialRevisions partial) {
+        var kv = new EtcdKv();
+        ofData(KVGrpc.getRangeMethod(), kv::range);
+        ofData(KVGrpc.getPutMethod(), kv::put);
+        ofData(KVGrpc.getDeleteRangeMethod(), kv::delete);
+        ofData(KVGrpc.getTxnMethod(), kv::txn);
+        ofData(KVGrpc.getCompactMethod(), kv::compact);
+
+        add(
+                WatchGrpc.getWatchMethod(),
+                (call, headers) ->
+                        ServerCalls.asyncBidiStreamingCall(
+                                responses ->
+                                        new EtcdWatchStream(
+                                                call,
+                                                stream(responses),
+                                                EtcdErrors.unauthenticated(headers),
+                                                partial)));
+    }
+
+    private void addLeasesAndLocks() {
+        ofData(LeaseGrpc.getLeaseGrantMethod(), EtcdLeases::grant);
+        ofData(LeaseGrpc.getLeaseRevokeMethod(), EtcdLeases::revoke);
+        ofData(LeaseGrpc.getLeaseTimeToLiveMethod(), EtcdLeases::timeToLive);
+        ofData(LeaseGrpc.getLeaseLeasesMethod(), (call, _) -> EtcdLeases.list(call));
+        add(
+                LeaseGrpc.getLeaseKeepAliveMethod(),
+                (call, _) ->
+                        ServerCalls.asyncBidiStreamingCall(
+                                responses -> new KeepAliveStream(call, stream(responses))));
+        ofData(LockGrpc.getLockMethod(), EtcdLocks::lock);
+        ofData(LockGrpc.getUnlockMethod(), EtcdLocks::unlock);
+        ofData(ElectionGrpc.getCampaignMethod(), EtcdLocks::campaign);
+        ofData(ElectionGrpc.getProclaimMethod(), EtcdLocks::proclaim);
+        ofData(ElectionGrpc.getLeaderMethod(), EtcdLocks::leader);
+        ofData(ElectionGrpc.getResignMethod(), EtcdLocks::resign);
+        add(
+                ElectionGrpc.getObserveMethod(),
+                (call, _) ->
+                        ServerCalls.asyncServerStreamingCall(
+                                (request, responses) ->
+                                        EtcdLocks.observe(call, request, stream(responses))));
+    }
+
+    private void addCluster() {
+        unary(ClusterGrpc.getMemberListMethod(), (call, _) -> EtcdCluster.members(call));
+        unary(ClusterGrpc.getMemberRemoveMethod(), EtcdCluster::remove);
+        unary(ClusterGrpc.getMemberPromoteMethod(), EtcdCluster::promote);
+        unary(MaintenanceGrpc.getStatusMethod(), (call, _) -> EtcdCluster.ofMember(call));
+        unary(MaintenanceGrpc.getAlarmMethod(), EtcdCluster::alarm);
+        unary(MaintenanceGrpc.getDefragmentMethod(), (call, _) -> EtcdCluster.defragment(call));
+        unary(MaintenanceGrpc.getMoveLeaderMethod(), EtcdCluster::moveLeader);
+        ofData(MaintenanceGrpc.getHashMethod(), (call, _) -> EtcdCluster.hash(call, 0));
+        ofData(
+                MaintenanceGrpc.getHashKVMethod(),
+                (call, request) -> EtcdCluster.hash(call, request.getRevision()));
+    }
+
+    private void addUsers() {
+        unary(AuthGrpc.getAuthenticateMethod(), EtcdAuth::authenticate);
+        unary(AuthGrpc.getAuthStatusMethod(), (call, _) -> EtcdAuth.authStatus(call));
+        unary(AuthGrpc.getAuthEnableMethod(), (call, _) -> EtcdAuth.enable(call));
+        unary(AuthGrpc.getAuthDisableMethod(), (call, _) -> EtcdAuth.disable(call));
+        unary(AuthGrpc.getUserAddMethod(), EtcdAuth::addUser);
+        unary(AuthGrpc.getUserGetMethod(), EtcdAuth::getUser);
+        unary(AuthGrpc.getUserListMethod(), (call, _) -> EtcdAuth.listUsers(call));
+        unary(AuthGrpc.getUserDeleteMethod(), EtcdAuth::deleteUser);
+        unary(AuthGrpc.getUserChangePasswordMethod(), EtcdAuth::setPassword);
+        unary(AuthGrpc.getUserGrantRoleMethod(), EtcdAuth::grantRole);
+        unary(
+                AuthGrpc.getUserRevokeRoleMethod(),
+                (call, its) -> EtcdAuth.revokeRole(call, its.getName(), its.getRole()));
+        unary(AuthGrpc.getRoleAddMethod(), EtcdAuth::addRole);
+        unary(AuthGrpc.getRoleGetMethod(), EtcdAuth::getRole);
+        unary(AuthGrpc.getRoleListMethod(), (call, _) -> EtcdAuth.listRoles(call));
+        unary(AuthGrpc.getRoleDeleteMethod(), EtcdAuth::deleteRole);
+        unary(AuthGrpc.getRoleGrantPermissionMethod(), EtcdAuth::grant);
+        unary(AuthGrpc.getRoleRevokePermissionMethod(), EtcdAuth::revoke);
+    }
+
+    /** Serves calls from now on. */
+    public void serve(FirstGroup first) {
+        node = Optional.of(newNode.apply(first));
+    }
+
+    /**
+     * @param before what sees each call, the first of them first
+     */
+    public List<ServerServiceDefinition> services(List<ServerInterceptor> before) {
+        List<ServerServiceDefinition> services = new ArrayList<>();
+        for (ServiceDescriptor descriptor : SERVICES) {
+            var service = ServerServiceDefinition.builder(descriptor);
+            for (MethodDescriptor<?, ?> method : descriptor.getMethods()) bind(service, method);
+            services.add(
+                    ServerInterceptors.intercept(
+                            ServerInterceptors.interceptForward(service.build(), before),
+                            new EtcdErrors()));
+        }
+        return services;
+    }
+
+    @SuppressWarnings("unchecked") // Methods with the same name have the same types.
+    private <Q, A> void bind(
+            ServerServiceDefinition.Builder service, MethodDescriptor<Q, A> method) {
+        String instead = INSTEAD.get(method.getBareMethodName());
+        ServerCallHandler<Q, A> refusal =
+                (call, _) -> refuse(call, unimplemented("use " + instead).getStatus());
+        service.addMethod(
+                method,
+                (ServerCallHandler<Q, A>)
+                        handlers.getOrDefault(method.getFullMethodName(), refusal));
+    }
+
+    private static <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, Status why) {
+        call.close(why, new Metadata());
+        return new ServerCall.Listener<>() {};
+    }
+
+    static StatusRuntimeException unimplemented(String advice) {
+        return Status.UNIMPLEMENTED
+                .withDescription("Quorate does not serve this call of etcd: " + advice)
+                .asRuntimeException();
+    }
+
+    private <Q, A> void ofData(
+            MethodDescriptor<Q, A> method, BiFunction<EtcdCall, Q, CompletableFuture<A>> serve) {
+        unary(
+                method,
+                (call, request) -> call.hasRevision().thenCompose(_ -> serve.apply(call, request)));
+    }
+
+    /**
+     * @param serve may throw the call's status
+     */
+    private <Q, A> void unary(
+            MethodDescriptor<Q, A> method, BiFunction<EtcdCall, Q, CompletableFuture<A>> serve) {
+        add(
+                method,
+                (call, _) ->
+                        ServerCalls.asyncUnaryCall(
+                                (request, responses) ->
+                                        whenDone(
+                                                call,
+                                                completedFuture(request)
+                                                        .thenCompose(its -> serve.apply(call, its)),
+                                                responses,
+                                                response -> Responses.send(responses, response))));
+    }
+
+    private <Q, A> void add(
+            MethodDescriptor<Q, A> method,
+            BiFunction<EtcdCall, Metadata, ServerCallHandler<Q, A>> handler) {
+        ServerCallHandler<Q, A> start =
+                (client, headers) -> {
+                    boolean needsLeader = "true".equals(headers.get(NEEDS_LEADER));
+                    if (node.isEmpty()
+                            || (needsLeader && node.get().first().engine().leader().isEmpty()))
+                        return refuse(client, EtcdError.NO_LEADER.status());
+                    var call = new EtcdCall(node.get(), client, headers);
+                    return new SimpleForwardingServerCallListener<>(
+                            handler.apply(call, headers).startCall(client, headers)) {
+                        @Override
+                        public void onCancel() {
+                            call.end();
+                            super.onCancel();
+                        }
+
+                        @Override
+                        public void onComplete() {
+                            call.end();
+                            super.onComplete();
+                        }
+                    };
+                };
+        handlers.put(method.getFullMethodName(), start);
+    }
+
+    /** With a handler for cancellation, a response that comes too late is dropped. */
+    private static <A> ServerCallStreamObserver<A> stream(StreamObserver<A> responses) {
+        var stream = (ServerCallStreamObserver<A>) responses;
+        stream.setOnCancelHandler(() -> {});
+        return stream;
+    }
+
+    /** Goes on with a result, or else ends the call with the failure. */
+    static <T> void whenDone(
+            EtcdCall call,
+            CompletableFuture<T> result,
+            StreamObserver<?> responses,
+            Consumer<T> then) {
+        var _ =
+                result.thenAccept(
+                                its -> {
+                                    if (!call.hasEnded()) then.accept(its);
+                                })
+                        .exceptionally(
+                                why -> {
+                                    fail(call, responses, status(why));
+                                    return null;
+                                });
+    }
+
+    private static StatusRuntimeException status(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        if (cause instanceof StatusRuntimeException status) return status;
+        LOG.error("a call of etcd's API has failed", cause);
+        return Status.INTERNAL
+                .withDescription("the call has failed; see the member's log")
+                .asRuntimeException();
+    }
+
+    static void fail(EtcdCall call, StreamObserver<?> responses, StatusRuntimeException why) {
+        if (call.hasEnded()) return;
+        call.end();
+        Responses.fail(responses, why);
+    }
+
+    static Etcd.HeaderResponse response(Etcd.ResponseHeader header) {
+        return Etcd.HeaderResponse.newBuilder().setHeader(header).build();
+    }
+}

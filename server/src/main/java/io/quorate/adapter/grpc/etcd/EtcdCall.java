@@ -1,0 +1,384 @@
+package io.quorate.adapter.grpc.etcd;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.google.protobuf.Message;
+
+import io.grpc.Attributes;
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.quorate.adapter.grpc.call.GrpcErrors;
+import io.quorate.adapter.grpc.memory.CallMeter;
+import io.quorate.adapter.grpc.transport.RemoteEnd;
+import io.quorate.core.command.Keyspaces;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.etcd.Etcd;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReadCallback;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaPosition;
+import io.quorate.v1.AlterKeyspaceRequest;
+import io.quorate.v1.CampaignRequest;
+import io.quorate.v1.ErrorDetail;
+import io.quorate.v1.ErrorReason;
+import io.quorate.v1.GetRequest;
+import io.quorate.v1.KeepLeaseRequest;
+import io.quorate.v1.KeyspacesGrpc;
+import io.quorate.v1.LockRequest;
+import io.quorate.v1.OperationOutcome;
+import io.quorate.v1.RangeRequest;
+import io.quorate.v1.ResponseHeader;
+import io.quorate.v1.TimeToLiveRequest;
+import io.quorate.wire.AuthorizationHeader;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+
+/**
+ * One call of an etcd client. It makes calls of Quorate's API under that client's name, and cancels
+ * them when the client leaves. On the loop, where all its futures complete too.
+ */
+final class EtcdCall {
+
+    /** etcd's clients do not repeat writes, so this bridges an election, as long as etcd waits. */
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(7);
+
+    private static final long RETRY_MILLIS = 25;
+
+    /** How long an attempt that can be repeated waits for a leader, which may be frozen. */
+    private static final long ATTEMPT_MILLIS = 2_000;
+
+    private static final Metadata.Key<String> TOKEN =
+            Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+
+    private final EtcdNode node;
+    private final Attributes connection;
+    private final Optional<String> authorization;
+    private final Context context;
+    private final Set<Exchange<?, ?>> open = new LinkedHashSet<>();
+    private boolean hasEnded;
+
+    EtcdCall(EtcdNode node, ServerCall<?, ?> call, Metadata headers) {
+        this(node, call.getAttributes(), authorization(headers), Context.current());
+    }
+
+    private EtcdCall(
+            EtcdNode node, Attributes connection, Optional<String> authorization, Context context) {
+        this.node = node;
+        this.connection = connection;
+        this.authorization = authorization;
+        this.context = context;
+    }
+
+    static Optional<String> authorization(Metadata headers) {
+        return Optional.ofNullable(headers.get(TOKEN))
+                .or(() -> Optional.ofNullable(headers.get(AuthorizationHeader.KEY)))
+                .filter(secret -> !secret.isEmpty())
+                .map(secret -> secret.contains(" ") ? secret : AuthorizationHeader.text(secret));
+    }
+
+    /** The same client, for work that has to go on after it has left. */
+    EtcdCall detached() {
+        return new EtcdCall(node, connection, authorization, context.fork());
+    }
+
+    EtcdNode node() {
+        return node;
+    }
+
+    boolean isEncrypted() {
+        return RemoteEnd.of(connection).isEncrypted();
+    }
+
+    /** The client has left, or has its last response. */
+    void end() {
+        hasEnded = true;
+        for (Exchange<?, ?> exchange : List.copyOf(open)) {
+            exchange.cancel();
+            exchange.caller.ended(Optional.of(Status.CANCELLED.asRuntimeException()));
+        }
+    }
+
+    boolean hasEnded() {
+        return hasEnded;
+    }
+
+    /** An open call of Quorate's API. */
+    final class Exchange<Q, A> implements LocalCall.Caller<A> {
+
+        private final LocalCall.Caller<A> caller;
+        private final LocalCall<Q, A> call;
+
+        private Exchange(MethodDescriptor<Q, A> method, Context its, LocalCall.Caller<A> caller) {
+            this.caller = caller;
+            this.call = new LocalCall<>(node.loop(), its, connection, method, this);
+        }
+
+        /** The caller may learn the end before this returns. */
+        void start(Q request) {
+            if (hasEnded()) {
+                caller.ended(Optional.of(Status.CANCELLED.asRuntimeException()));
+                return;
+            }
+            var headers = new Metadata();
+            authorization.ifPresent(secret -> headers.put(AuthorizationHeader.KEY, secret));
+            open.add(this);
+            call.start(node.handler(call.getMethodDescriptor()), headers, request);
+        }
+
+        void cancel() {
+            if (open.remove(this)) call.cancel();
+        }
+
+        void ready() {
+            if (open.contains(this)) call.ready();
+        }
+
+        @Override
+        public void received(A response) {
+            caller.received(response);
+        }
+
+        @Override
+        public void ended(Optional<StatusRuntimeException> failure) {
+            open.remove(this);
+            caller.ended(failure);
+        }
+
+        @Override
+        public boolean isReady() {
+            return caller.isReady();
+        }
+    }
+
+    <Q, A> Exchange<Q, A> exchange(
+            MethodDescriptor<Q, A> method,
+            UnaryOperator<Context> more,
+            LocalCall.Caller<A> caller) {
+        return new Exchange<>(method, more.apply(context), caller);
+    }
+
+    /** Makes a unary call, and repeats it after a passing failure where that is safe. */
+    <Q extends Message, A> CompletableFuture<A> ask(MethodDescriptor<Q, A> method, Q request) {
+        return ask(method, request, _ -> true);
+    }
+
+    /** The same for the first of several responses. */
+    <Q extends Message, A> CompletableFuture<A> ask(
+            MethodDescriptor<Q, A> method, Q request, Predicate<A> goesOn) {
+        List<A> responses = new ArrayList<>(1);
+        return read(method, request, its -> responses.add(its) && goesOn.test(its))
+                .thenApply(_ -> responses.getFirst());
+    }
+
+    /**
+     * The same for any number of responses. A call that has responded is not repeated.
+     *
+     * @param goesOn takes a response, and says whether it wants more; may throw the call's status
+     */
+    <Q extends Message, A> CompletableFuture<Void> read(
+            MethodDescriptor<Q, A> method, Q request, Predicate<A> goesOn) {
+        var attempts = new Attempts<>(method, request, goesOn);
+        attempts.next();
+        return attempts.result;
+    }
+
+    private final class Attempts<Q extends Message, A> implements LocalCall.Caller<A> {
+
+        private final MethodDescriptor<Q, A> method;
+        private final Q request;
+        private final Predicate<A> goesOn;
+        private final CompletableFuture<Void> result = new CompletableFuture<>();
+        private final long startNanos = System.nanoTime();
+        private Optional<Exchange<Q, A>> current = Optional.empty();
+        private Optional<Future<?>> timer = Optional.empty();
+        private boolean hasResponded;
+
+        Attempts(MethodDescriptor<Q, A> method, Q request, Predicate<A> goesOn) {
+            this.method = method;
+            this.request = request;
+            this.goesOn = goesOn;
+        }
+
+        void next() {
+            current = Optional.of(exchange(method, UnaryOperator.identity(), this));
+            timer =
+                    timeoutMillis()
+                            .map(
+                                    millis ->
+                                            node.loop()
+                                                    .schedule(
+                                                            this::timeOut,
+                                                            millis,
+                                                            TimeUnit.MILLISECONDS));
+            current.get().start(request);
+        }
+
+        /** Only what may be forwarded needs one. A member ends its own reads. */
+        private Optional<Long> timeoutMillis() {
+            return switch (request) {
+                case GetRequest _, RangeRequest _ -> Optional.empty();
+                case LockRequest lock -> Optional.of(lock.getWaitMs() + ATTEMPT_MILLIS);
+                case CampaignRequest campaign -> Optional.of(campaign.getWaitMs() + ATTEMPT_MILLIS);
+                default ->
+                        Optional.of(
+                                isIdempotent()
+                                        ? ATTEMPT_MILLIS
+                                        : TimeUnit.NANOSECONDS.toMillis(PATIENCE_NANOS));
+            };
+        }
+
+        /** As in etcd, it goes on waiting however long an election takes. */
+        private boolean waitsInItsPlace() {
+            return (request instanceof LockRequest lock && lock.getCreateRevision() != 0)
+                    || (request instanceof CampaignRequest campaign
+                            && campaign.getCreateRevision() != 0);
+        }
+
+        private boolean isIdempotent() {
+            return request instanceof KeepLeaseRequest
+                    || request instanceof TimeToLiveRequest
+                    || request instanceof LockRequest
+                    || request instanceof CampaignRequest;
+        }
+
+        private void timeOut() {
+            current.orElseThrow().cancel();
+            var unknown =
+                    ErrorDetail.newBuilder()
+                            .setReason(ErrorReason.OUTCOME_UNKNOWN)
+                            .setOutcome(OperationOutcome.UNKNOWN);
+            ended(
+                    Optional.of(
+                            GrpcErrors.status(
+                                    Status.Code.UNAVAILABLE, "no answer in time", unknown)));
+        }
+
+        @Override
+        public void received(A response) {
+            hasResponded = true;
+            try {
+                if (goesOn.test(response)) return;
+                current.orElseThrow().cancel();
+                result.complete(null);
+            } catch (StatusRuntimeException refusal) {
+                current.orElseThrow().cancel();
+                result.completeExceptionally(refusal);
+            }
+        }
+
+        @Override
+        public void ended(Optional<StatusRuntimeException> failure) {
+            timer.ifPresent(running -> running.cancel(false));
+            if (failure.isEmpty()) {
+                result.complete(null);
+                return;
+            }
+            ErrorDetail detail = EtcdErrors.detail(failure.get());
+            boolean hasTime = isPatient(startNanos) || (waitsInItsPlace() && !hasEnded());
+            if (hasResponded || !hasTime || !mayPass(detail)) {
+                result.completeExceptionally(failure.get());
+                return;
+            }
+            context.run(() -> CallMeter.ofCall().holdAtLeast(request.getSerializedSize()));
+            var _ = pause(Math.max(RETRY_MILLIS, detail.getRetryAfterMs())).thenRun(this::next);
+        }
+
+        /** A write that is turned away as overload may be one whose client has given up. */
+        private boolean mayPass(ErrorDetail detail) {
+            if (detail.getOutcome() == OperationOutcome.UNKNOWN) return isIdempotent();
+            return detail.getOutcome() == OperationOutcome.NOT_DONE
+                    && switch (detail.getReason()) {
+                        case NOT_LEADER, NO_LEADER, NOT_CONFIRMED -> true;
+                        case OVERLOADED -> request instanceof RangeRequest;
+                        default -> false;
+                    };
+        }
+    }
+
+    /** Whether something that began then may be tried again. */
+    boolean isPatient(long startNanos) {
+        return !hasEnded() && System.nanoTime() - startNanos < PATIENCE_NANOS;
+    }
+
+    CompletableFuture<Void> pause(long millis) {
+        var over = new CompletableFuture<Void>();
+        var _ = node.loop().schedule(() -> over.complete(null), millis, TimeUnit.MILLISECONDS);
+        return over;
+    }
+
+    /** Completes when this node has applied all that was acknowledged before. */
+    CompletableFuture<Void> caughtUp() {
+        return caughtUp(System.nanoTime());
+    }
+
+    private CompletableFuture<Void> caughtUp(long startNanos) {
+        var isCurrent = new CompletableFuture<Boolean>();
+        node.sync().catchUp(isCurrent::complete);
+        return isCurrent.thenCompose(
+                is -> {
+                    if (is) return completedFuture(null);
+                    if (!isPatient(startNanos)) throw EtcdError.NO_LEADER.exception();
+                    return pause(RETRY_MILLIS).thenCompose(_ -> caughtUp(startNanos));
+                });
+    }
+
+    /**
+     * The header for a write that is done. etcd answers once the asked member has applied the
+     * write, and its clients rely on that when they watch or read there next.
+     */
+    CompletableFuture<Etcd.ResponseHeader> applied(ResponseHeader ofWrite) {
+        long revision = ofWrite.getRevision();
+        if (node.revision() >= revision) return completedFuture(node.header(revision));
+        var header = new CompletableFuture<Etcd.ResponseHeader>();
+        var callback =
+                new ReadCallback() {
+                    @Override
+                    public void serve(KeyValueMachine state, ReplicaPosition position) {
+                        node.loop().execute(() -> header.complete(node.header(revision)));
+                    }
+
+                    @Override
+                    public void failed(Failure why) {
+                        header.completeExceptionally(EtcdError.TIMED_OUT.exception());
+                    }
+                };
+        node.first().mailbox().post(new ReplicaInput.ReadAtLeast(revision, callback));
+        return header;
+    }
+
+    /**
+     * Completes when the cluster has a revision. Clients take 0 for "none", so the first call that
+     * finds 0 alters the default keyspace to what it is, which makes revision 1.
+     */
+    CompletableFuture<Void> hasRevision() {
+        if (node.revision() > 0) return completedFuture(null);
+        // At revision 0 it has no limit.
+        var noChange =
+                AlterKeyspaceRequest.newBuilder()
+                        .setName(Keyspaces.DEFAULT_NAME)
+                        .setKeysMax(0)
+                        .build();
+        return caughtUp()
+                .thenCompose(
+                        _ ->
+                                node.revision() > 0
+                                        ? completedFuture(null)
+                                        : ask(KeyspacesGrpc.getAlterMethod(), noChange)
+                                                .thenCompose(
+                                                        altered -> applied(altered.getHeader()))
+                                                .thenAccept(_ -> {}));
+    }
+}

@@ -1,0 +1,149 @@
+package io.quorate.adapter.grpc.etcd;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.grpc.protobuf.StatusProto;
+import io.quorate.v1.ErrorDetail;
+import io.quorate.v1.ErrorReason;
+
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Ends the calls of etcd's API with etcd's errors in place of Quorate's. It comes before all that
+ * may refuse a call.
+ */
+final class EtcdErrors implements ServerInterceptor {
+
+    /** Clients repeat these calls only after UNAVAILABLE, and to repeat them does no harm. */
+    private static final Set<String> REPEATABLE =
+            Set.of(
+                    "Range",
+                    "Watch",
+                    "LeaseKeepAlive",
+                    "LeaseTimeToLive",
+                    "LeaseLeases",
+                    "Leader",
+                    "Observe",
+                    "MemberList",
+                    "Status");
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        var translated =
+                new SimpleForwardingServerCall<>(call) {
+                    @Override
+                    public void close(Status status, Metadata trailers) {
+                        Status ofEtcd =
+                                status.isOk()
+                                        ? status
+                                        : translate(
+                                                call.getMethodDescriptor(),
+                                                headers,
+                                                status,
+                                                trailers);
+                        super.close(ofEtcd, new Metadata());
+                    }
+                };
+        return next.startCall(translated, headers);
+    }
+
+    private static Status translate(
+            MethodDescriptor<?, ?> method, Metadata headers, Status status, Metadata trailers) {
+        ErrorDetail detail = detail(status.asRuntimeException(trailers));
+        String name = method.getBareMethodName();
+        Optional<EtcdError> error =
+                switch (detail.getReason()) {
+                    case OVERLOADED ->
+                            Optional.of(
+                                    REPEATABLE.contains(name)
+                                            ? EtcdError.TIMED_OUT
+                                            : EtcdError.TOO_MANY_REQUESTS);
+                    case UNAUTHENTICATED ->
+                            Optional.of(
+                                    name.equals("Authenticate")
+                                            ? EtcdError.WRONG_PASSWORD
+                                            : unauthenticated(headers));
+                    // What else is invalid about keys was refused before, in etcd's words.
+                    case INVALID ->
+                            Optional.of(EtcdError.TOO_LARGE)
+                                    .filter(_ -> "etcdserverpb.KV".equals(method.getServiceName()));
+                    default -> of(detail.getReason());
+                };
+        return error.map(EtcdError::status).orElse(status);
+    }
+
+    static EtcdError unauthenticated(Metadata headers) {
+        return EtcdCall.authorization(headers).isPresent()
+                ? EtcdError.INVALID_TOKEN
+                : EtcdError.NO_USER;
+    }
+
+    private static Optional<EtcdError> of(ErrorReason reason) {
+        return Optional.ofNullable(
+                switch (reason) {
+                    case NOT_LEADER,
+                            NO_LEADER,
+                            NOT_CONFIRMED,
+                            SHUTTING_DOWN,
+                            STATE_UNSOUND,
+                            STATES_DIVIDED ->
+                            EtcdError.NO_LEADER;
+                    case OUTCOME_UNKNOWN, ANSWER_NOT_KEPT -> EtcdError.TIMED_OUT;
+                    case NO_SPACE, KEYSPACE_FULL -> EtcdError.NO_SPACE;
+                    case FUTURE_REVISION -> EtcdError.FUTURE_REVISION;
+                    case COMPACTED -> EtcdError.COMPACTED;
+                    case TOO_LARGE -> EtcdError.TOO_LARGE;
+                    case LEASE_NOT_FOUND -> EtcdError.LEASE_NOT_FOUND;
+                    case LEASE_EXISTS -> EtcdError.LEASE_EXISTS;
+                    case PERMISSION_DENIED -> EtcdError.DENIED;
+                    case USERS_OFF -> EtcdError.AUTH_OFF;
+                    default -> null;
+                });
+    }
+
+    /** The typed part of a failure of Quorate's API; empty for any other. */
+    static ErrorDetail detail(Throwable failure) {
+        var status = StatusProto.fromThrowable(failure);
+        try {
+            return status == null || status.getDetailsCount() == 0
+                    ? ErrorDetail.getDefaultInstance()
+                    : status.getDetails(0).unpack(ErrorDetail.class);
+        } catch (InvalidProtocolBufferException other) {
+            return ErrorDetail.getDefaultInstance();
+        }
+    }
+
+    /** Turns one reason for a failure into a result. That may throw another status. */
+    static <T> CompletableFuture<T> recover(
+            CompletableFuture<T> attempt, ErrorReason reason, Supplier<T> result) {
+        return attempt.exceptionallyCompose(
+                why ->
+                        detail(why).getReason() == reason
+                                ? completedFuture(result.get())
+                                : CompletableFuture.failedFuture(why));
+    }
+
+    /** Turns one reason for a failure into another status. */
+    static <T> CompletableFuture<T> replace(
+            CompletableFuture<T> attempt, ErrorReason reason, Status status) {
+        return recover(
+                attempt,
+                reason,
+                () -> {
+                    throw status.asRuntimeException();
+                });
+    }
+}

@@ -1,0 +1,288 @@
+package io.quorate.adapter.grpc.etcd;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.quorate.etcd.Etcd;
+import io.quorate.etcd.EtcdElection;
+import io.quorate.etcd.EtcdLock;
+import io.quorate.v1.CampaignRequest;
+import io.quorate.v1.DeleteRequest;
+import io.quorate.v1.ElectionsGrpc;
+import io.quorate.v1.ErrorReason;
+import io.quorate.v1.Fence;
+import io.quorate.v1.GrantLeaseRequest;
+import io.quorate.v1.KvGrpc;
+import io.quorate.v1.LeaderRequest;
+import io.quorate.v1.LeaderResponse;
+import io.quorate.v1.LeaseResponse;
+import io.quorate.v1.LeasesGrpc;
+import io.quorate.v1.LockRequest;
+import io.quorate.v1.LocksGrpc;
+import io.quorate.v1.ProclaimRequest;
+import io.quorate.v1.ResignRequest;
+import io.quorate.v1.ResponseHeader;
+import io.quorate.v1.UnlockRequest;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+
+/**
+ * The calls of etcd's Lock and Election services. Quorate's queues have etcd's keys. On the loop.
+ */
+final class EtcdLocks {
+
+    /** What etcd grants to a caller that brings no lease. */
+    private static final long OWN_LEASE_MILLIS = 60_000;
+
+    /** Short, so that a waiter soon notices a leader that is frozen. */
+    private static final long WAIT_MILLIS = 3_000;
+
+    private static final Status NO_LEASE =
+            Status.UNKNOWN.withDescription(EtcdError.LEASE_NOT_FOUND.status().getDescription());
+    private static final Status PLACE_LOST =
+            Status.UNKNOWN.withDescription("mutex: session is expired");
+    private static final Status NOT_LEADER = Status.UNKNOWN.withDescription("election: not leader");
+    private static final Status NO_LEADER = Status.UNKNOWN.withDescription("election: no leader");
+
+    private record Place(ResponseHeader header, Fence fence, long lease, boolean isFirst) {}
+
+    /** Takes a place, or waits in the one with a create revision. */
+    private interface Attempt {
+        CompletableFuture<Place> make(
+                EtcdCall caller, long lease, long createRevision, long waitMillis);
+    }
+
+    private EtcdLocks() {}
+
+    static CompletableFuture<EtcdLock.LockResponse> lock(
+            EtcdCall call, EtcdLock.LockRequest request) {
+        Attempt attempt =
+                (caller, lease, created, millis) ->
+                        caller.ask(
+                                        LocksGrpc.getLockMethod(),
+                                        LockRequest.newBuilder()
+                                                .setName(request.getName())
+                                                .setLease(lease)
+                                                .setCreateRevision(created)
+                                                .setWaitMs(millis)
+                                                .build())
+                                .thenApply(
+                                        its ->
+                                                new Place(
+                                                        its.getHeader(),
+                                                        its.getFence(),
+                                                        lease,
+                                                        its.getHeld()));
+        return acquire(call, request.getLease(), attempt)
+                .thenCompose(
+                        place ->
+                                call.applied(place.header())
+                                        .thenApply(
+                                                header ->
+                                                        EtcdLock.LockResponse.newBuilder()
+                                                                .setHeader(header)
+                                                                .setKey(place.fence().getKey())
+                                                                .build()));
+    }
+
+    static CompletableFuture<EtcdElection.CampaignResponse> campaign(
+            EtcdCall call, EtcdElection.CampaignRequest request) {
+        Attempt attempt =
+                (caller, lease, created, millis) ->
+                        caller.ask(
+                                        ElectionsGrpc.getCampaignMethod(),
+                                        CampaignRequest.newBuilder()
+                                                .setName(request.getName())
+                                                .setValue(request.getValue())
+                                                .setLease(lease)
+                                                .setCreateRevision(created)
+                                                .setWaitMs(millis)
+                                                .build())
+                                .thenApply(
+                                        its ->
+                                                new Place(
+                                                        its.getHeader(),
+                                                        its.getFence(),
+                                                        lease,
+                                                        its.getElected()));
+        return acquire(call, request.getLease(), attempt)
+                .thenCompose(
+                        place -> {
+                            var leader =
+                                    EtcdElection.LeaderKey.newBuilder()
+                                            .setName(request.getName())
+                                            .setKey(place.fence().getKey())
+                                            .setRev(place.fence().getCreateRevision())
+                                            .setLease(place.lease());
+                            return call.applied(place.header())
+                                    .thenApply(
+                                            header ->
+                                                    EtcdElection.CampaignResponse.newBuilder()
+                                                            .setHeader(header)
+                                                            .setLeader(leader)
+                                                            .build());
+                        });
+    }
+
+    /** The first attempt neither waits nor ends with the caller, so that its place is known. */
+    private static CompletableFuture<Place> acquire(
+            EtcdCall call, long requested, Attempt attempt) {
+        EtcdLeases.checkId(requested);
+        CompletableFuture<Long> lease =
+                requested != 0
+                        ? completedFuture(requested)
+                        : call.ask(
+                                        LeasesGrpc.getGrantMethod(),
+                                        GrantLeaseRequest.newBuilder()
+                                                .setTtlMs(OWN_LEASE_MILLIS)
+                                                .build())
+                                .thenApply(LeaseResponse::getLease);
+        var first = new CompletableFuture<Place>();
+        await(
+                call,
+                lease.thenCompose(id -> attempt.make(call.detached(), id, 0, 1)),
+                Optional.empty(),
+                attempt,
+                first);
+        return EtcdErrors.replace(
+                EtcdErrors.replace(first, ErrorReason.LEASE_NOT_FOUND, NO_LEASE),
+                ErrorReason.FENCE_STALE,
+                PLACE_LOST);
+    }
+
+    /** As in etcd, a caller that stops waiting, or is told of a failure, gives up its place. */
+    private static void await(
+            EtcdCall call,
+            CompletableFuture<Place> result,
+            Optional<Fence> taken,
+            Attempt attempt,
+            CompletableFuture<Place> first) {
+        var _ =
+                result.whenComplete(
+                        (place, why) -> {
+                            if (why != null) {
+                                taken.ifPresent(fence -> leave(call.detached(), fence));
+                                first.completeExceptionally(why);
+                            } else if (call.hasEnded()) {
+                                leave(call.detached(), place.fence());
+                                first.completeExceptionally(Status.CANCELLED.asRuntimeException());
+                            } else if (place.isFirst()) {
+                                first.complete(place);
+                            } else {
+                                var next =
+                                        attempt.make(
+                                                call,
+                                                place.lease(),
+                                                place.fence().getCreateRevision(),
+                                                WAIT_MILLIS);
+                                await(call, next, Optional.of(place.fence()), attempt, first);
+                            }
+                        });
+    }
+
+    private static void leave(EtcdCall call, Fence place) {
+        var _ =
+                call.ask(
+                        LocksGrpc.getUnlockMethod(),
+                        UnlockRequest.newBuilder().setFence(place).build());
+    }
+
+    /** etcd's request has no revision that could serve as a fence. */
+    static CompletableFuture<Etcd.HeaderResponse> unlock(
+            EtcdCall call, EtcdLock.UnlockRequest request) {
+        var delete =
+                DeleteRequest.newBuilder().setKey(EtcdKeys.one(request.getKey()).start()).build();
+        return call.ask(KvGrpc.getDeleteMethod(), delete)
+                .thenCompose(done -> call.applied(done.getHeader()))
+                .thenApply(EtcdApi::response);
+    }
+
+    private static Fence fence(EtcdElection.LeaderKey leader) {
+        if (leader.getKey().isEmpty())
+            throw Status.UNKNOWN
+                    .withDescription("\"leader\" field must be provided")
+                    .asRuntimeException();
+        return Fence.newBuilder()
+                .setKey(leader.getKey())
+                .setCreateRevision(leader.getRev())
+                .build();
+    }
+
+    static CompletableFuture<Etcd.HeaderResponse> proclaim(
+            EtcdCall call, EtcdElection.ProclaimRequest request) {
+        var proclaim =
+                ProclaimRequest.newBuilder()
+                        .setFence(fence(request.getLeader()))
+                        .setValue(request.getValue())
+                        .build();
+        return EtcdErrors.replace(
+                        call.ask(ElectionsGrpc.getProclaimMethod(), proclaim),
+                        ErrorReason.FENCE_STALE,
+                        NOT_LEADER)
+                .thenCompose(done -> call.applied(done.getHeader()))
+                .thenApply(EtcdApi::response);
+    }
+
+    static CompletableFuture<Etcd.HeaderResponse> resign(
+            EtcdCall call, EtcdElection.ResignRequest request) {
+        return call.ask(
+                        ElectionsGrpc.getResignMethod(),
+                        ResignRequest.newBuilder().setFence(fence(request.getLeader())).build())
+                .thenCompose(done -> call.applied(done.getHeader()))
+                .thenApply(EtcdApi::response);
+    }
+
+    static CompletableFuture<EtcdElection.LeaderResponse> leader(
+            EtcdCall call, EtcdElection.LeaderRequest request) {
+        return call.ask(
+                        ElectionsGrpc.getLeaderMethod(),
+                        LeaderRequest.newBuilder().setName(request.getName()).build())
+                .thenApply(found -> toEtcd(call, found).orElseThrow(NO_LEADER::asRuntimeException));
+    }
+
+    private static Optional<EtcdElection.LeaderResponse> toEtcd(
+            EtcdCall call, LeaderResponse found) {
+        if (!found.hasLeader()) return Optional.empty();
+        return Optional.of(
+                EtcdElection.LeaderResponse.newBuilder()
+                        .setHeader(call.node().header(found.getHeader().getRevision()))
+                        .setKv(EtcdKeys.toEtcd(found.getLeader()))
+                        .build());
+    }
+
+    /** etcd says nothing while there is no leader. */
+    static void observe(
+            EtcdCall call,
+            EtcdElection.LeaderRequest request,
+            ServerCallStreamObserver<EtcdElection.LeaderResponse> responses) {
+        var observer =
+                call.exchange(
+                        ElectionsGrpc.getObserveMethod(),
+                        UnaryOperator.identity(),
+                        new LocalCall.Caller<>() {
+                            @Override
+                            public void received(LeaderResponse found) {
+                                toEtcd(call, found).ifPresent(responses::onNext);
+                            }
+
+                            @Override
+                            public void ended(Optional<StatusRuntimeException> failure) {
+                                EtcdApi.fail(
+                                        call,
+                                        responses,
+                                        failure.orElseGet(EtcdError.NO_LEADER::exception));
+                            }
+
+                            @Override
+                            public boolean isReady() {
+                                return responses.isReady();
+                            }
+                        });
+        responses.setOnReadyHandler(observer::ready);
+        observer.start(LeaderRequest.newBuilder().setName(request.getName()).build());
+    }
+}

@@ -1,0 +1,58 @@
+package io.quorate.adapter.grpc.etcd;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCallHandler;
+import io.netty.channel.EventLoop;
+import io.quorate.adapter.grpc.auth.RightsSync;
+import io.quorate.adapter.grpc.memory.ResponseBudget;
+import io.quorate.etcd.Etcd;
+
+import java.util.Map;
+import java.util.UUID;
+
+/**
+ * What all calls of etcd's API share at this node.
+ *
+ * @param own the handlers of Quorate's API behind their guard, by the full names of their methods
+ * @param first group 1, which holds the default keyspace
+ */
+record EtcdNode(
+        EventLoop loop,
+        Map<String, ServerCallHandler<?, ?>> own,
+        EtcdApi.FirstGroup first,
+        RightsSync sync,
+        ResponseBudget responses,
+        long clusterId,
+        long memberId) {
+
+    /** etcd numbers its members. This is never 0, which means none. */
+    static long memberId(String name) {
+        return UUID.nameUUIDFromBytes(name.getBytes(UTF_8)).getMostSignificantBits();
+    }
+
+    /** The revision that this node has applied. */
+    long revision() {
+        return first.state().revision();
+    }
+
+    Etcd.ResponseHeader header() {
+        return header(revision());
+    }
+
+    /** An empty etcd is at revision 1. */
+    Etcd.ResponseHeader header(long revision) {
+        return Etcd.ResponseHeader.newBuilder()
+                .setClusterId(clusterId)
+                .setMemberId(memberId)
+                .setRevision(Math.max(1, revision))
+                .setRaftTerm(first.engine().round())
+                .build();
+    }
+
+    @SuppressWarnings("unchecked") // Methods with the same name have the same types.
+    <Q, A> ServerCallHandler<Q, A> handler(MethodDescriptor<Q, A> method) {
+        return (ServerCallHandler<Q, A>) own.get(method.getFullMethodName());
+    }
+}

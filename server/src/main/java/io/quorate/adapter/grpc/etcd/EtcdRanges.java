@@ -1,0 +1,192 @@
+package io.quorate.adapter.grpc.etcd;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.google.protobuf.ByteString;
+
+import io.quorate.adapter.grpc.memory.ResponseBudget;
+import io.quorate.etcd.Etcd;
+import io.quorate.v1.GetRequest;
+import io.quorate.v1.KeyValue;
+import io.quorate.v1.KvGrpc;
+import io.quorate.v1.RangeResponse;
+import io.quorate.v1.RequestContext;
+
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Serves ranges. etcd sends a range as one response, so its pages are gathered. Only one call at a
+ * time gathers more than a page: several that each held a part could use up the memory and wait for
+ * each other. On the loop.
+ */
+final class EtcdRanges {
+
+    /** What a key takes on the heap beside its bytes. */
+    private static final int KEY_OVERHEAD_BYTES = 160;
+
+    private static final int COUNTS_MAX = 64;
+
+    private record RangeAt(ByteString start, ByteString end, long revision) {}
+
+    /**
+     * The counts of what is left of lists that are read in pages. Otherwise each page would scan
+     * the rest.
+     */
+    private final SequencedMap<RangeAt, Long> restCounts = new LinkedHashMap<>();
+
+    private CompletableFuture<?> lastTurn = completedFuture(null);
+
+    CompletableFuture<Etcd.RangeResponse> range(EtcdCall call, Etcd.RangeRequest request) {
+        RangeQuery query = RangeQuery.of(request);
+        // Quorate reads the past from what the member has. etcd also tells the newest revision.
+        CompletableFuture<Void> current =
+                query.isOfPast() && !request.getSerializable()
+                        ? call.caughtUp()
+                        : completedFuture(null);
+        return current.thenCompose(_ -> read(call, query))
+                .thenApply(
+                        response -> {
+                            long revision =
+                                    query.isOfPast()
+                                            ? call.node().revision()
+                                            : response.getHeader().getRevision();
+                            return response.setHeader(call.node().header(revision)).build();
+                        });
+    }
+
+    private CompletableFuture<Etcd.RangeResponse.Builder> read(EtcdCall call, RangeQuery query) {
+        if (query.keys().isEmpty() || (query.keys().isOne() && !query.isFiltered()))
+            return get(call, query);
+        if (query.showsNoKeys())
+            return count(call, query, query.context(), Etcd.RangeResponse.newBuilder());
+        var page = new Pages(call, query, true);
+        return page.gather()
+                .thenCompose(
+                        _ -> page.isComplete ? counted(call, query, page) : inTurn(call, query));
+    }
+
+    private static CompletableFuture<Etcd.RangeResponse.Builder> get(
+            EtcdCall call, RangeQuery query) {
+        var get =
+                GetRequest.newBuilder()
+                        .setContext(query.context())
+                        .setKey(query.keys().start())
+                        .build();
+        return call.ask(KvGrpc.getGetMethod(), get)
+                .thenApply(
+                        found -> {
+                            var response = Etcd.RangeResponse.newBuilder();
+                            response.getHeaderBuilder()
+                                    .setRevision(found.getHeader().getRevision());
+                            if (!found.hasKv() || query.keys().isEmpty()) return response;
+                            KeyValue kv =
+                                    query.request().getKeysOnly()
+                                            ? found.getKv().toBuilder().clearValue().build()
+                                            : found.getKv();
+                            if (!query.showsNoKeys()) response.addKvs(EtcdKeys.toEtcd(kv));
+                            return response.setCount(1);
+                        });
+    }
+
+    private CompletableFuture<Etcd.RangeResponse.Builder> inTurn(EtcdCall call, RangeQuery query) {
+        var pages = new Pages(call, query, false);
+        var response =
+                lastTurn.thenCompose(_ -> pages.gather())
+                        .thenCompose(_ -> counted(call, query, pages))
+                        .thenCompose(whole -> whenThereIsRoom(call, whole));
+        // The next turn begins after this response was sent, and so counts in the budget.
+        lastTurn = response.handleAsync((_, _) -> null, call.node().loop());
+        return response;
+    }
+
+    private static <T> CompletableFuture<T> whenThereIsRoom(EtcdCall call, T response) {
+        ResponseBudget budget = call.node().responses();
+        if (call.hasEnded() || budget.hasCapacity()) return completedFuture(response);
+        var chance = new CompletableFuture<Void>();
+        budget.whenAvailable(() -> chance.complete(null));
+        return chance.thenCompose(_ -> whenThereIsRoom(call, response));
+    }
+
+    private CompletableFuture<Etcd.RangeResponse.Builder> counted(
+            EtcdCall call, RangeQuery query, Pages pages) {
+        Etcd.RangeResponse.Builder response = pages.response;
+        if (!response.getMore() && !query.isFiltered())
+            return completedFuture(response.setCount(response.getKvsCount()));
+        long revision = response.getHeader().getRevision();
+        Long known =
+                restCounts.remove(new RangeAt(query.keys().start(), query.keys().end(), revision));
+        return (known == null
+                        ? count(call, query, RangeQuery.at(revision), response)
+                        : completedFuture(response.setCount(known)))
+                .thenApply(page -> rememberRest(query, page));
+    }
+
+    private Etcd.RangeResponse.Builder rememberRest(
+            RangeQuery query, Etcd.RangeResponse.Builder page) {
+        if (query.isFiltered() || query.isSorted() || page.getKvsCount() == 0) return page;
+        ByteString next = page.getKvs(page.getKvsCount() - 1).getKey().concat(EtcdKeys.ZERO);
+        restCounts.put(
+                new RangeAt(next, query.keys().end(), page.getHeader().getRevision()),
+                page.getCount() - page.getKvsCount());
+        if (restCounts.size() > COUNTS_MAX) restCounts.pollFirstEntry();
+        return page;
+    }
+
+    private static CompletableFuture<Etcd.RangeResponse.Builder> count(
+            EtcdCall call,
+            RangeQuery query,
+            RequestContext context,
+            Etcd.RangeResponse.Builder response) {
+        return call.ask(KvGrpc.getRangeMethod(), RangeQuery.alone(query.count(), context))
+                .thenApply(
+                        counted -> {
+                            response.getHeaderBuilder()
+                                    .setRevision(counted.getHeader().getRevision());
+                            return response.setCount(counted.getCount());
+                        });
+    }
+
+    /** The pages of one attempt. */
+    private static final class Pages {
+
+        private final EtcdCall call;
+        private final RangeQuery query;
+        private final boolean takesOnlyOne;
+        private final Etcd.RangeResponse.Builder response = Etcd.RangeResponse.newBuilder();
+        private long bytes;
+        private boolean isComplete;
+
+        Pages(EtcdCall call, RangeQuery query, boolean takesOnlyOne) {
+            this.call = call;
+            this.query = query;
+            this.takesOnlyOne = takesOnlyOne;
+        }
+
+        CompletableFuture<Void> gather() {
+            return call.read(
+                    KvGrpc.getRangeMethod(),
+                    RangeQuery.alone(query.read(), query.context()),
+                    this::add);
+        }
+
+        /**
+         * Kubernetes asks for the rest of a range with a limit, but ignores {@code more} without
+         * one.
+         */
+        private boolean add(RangeResponse page) {
+            isComplete = page.getLast();
+            if (takesOnlyOne && !isComplete) return false;
+            response.getHeaderBuilder().setRevision(page.getHeader().getRevision());
+            response.addAllKvs(EtcdKeys.toEtcd(page.getKvsList()))
+                    .setMore(page.getMore() || !isComplete);
+            bytes += page.getSerializedSize() + (long) KEY_OVERHEAD_BYTES * page.getKvsCount();
+            long budget = call.node().responses().bytesMax();
+            if (isComplete) return true;
+            if (query.isLimited()) return bytes < budget / 3;
+            if (bytes > budget / 2) throw EtcdError.TOO_LARGE.exception();
+            return true;
+        }
+    }
+}

@@ -1,0 +1,242 @@
+package io.quorate.adapter.grpc.etcd;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.quorate.adapter.grpc.watch.WatchService;
+import io.quorate.etcd.Etcd;
+import io.quorate.etcd.Mvcc;
+import io.quorate.v1.ErrorDetail;
+import io.quorate.v1.Event;
+import io.quorate.v1.WatchFilter;
+import io.quorate.v1.WatchGrpc;
+import io.quorate.v1.WatchRequest;
+import io.quorate.v1.WatchResponse;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** One watch of an etcd stream, over one of Quorate's. On the loop. */
+final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
+
+    /** What kubeadm sets for etcd. */
+    private static final long PROGRESS_MILLIS = 5_000;
+
+    private static final long NO_PROGRESS_MILLIS = TimeUnit.DAYS.toMillis(1);
+    private static final int FRAGMENT_BYTES = 1 << 20;
+
+    /** What an event takes on the heap beside its bytes. */
+    private static final int EVENT_OVERHEAD_BYTES = 200;
+
+    private final EtcdWatchStream stream;
+    private final EtcdNode node;
+    private final PartialRevisions partial;
+    private final long id;
+    private final Etcd.WatchCreateRequest request;
+    private final long createdAt;
+    private final EtcdCall.Exchange<WatchRequest, WatchResponse> exchange;
+
+    /** The events of a revision that has not arrived whole. */
+    private final List<Mvcc.Event> held = new ArrayList<>();
+
+    private Runnable requestProgress = () -> {};
+    private long heldBytes;
+
+    /** The part of them that {@link #partial} does not count yet. */
+    private long unreportedBytes;
+
+    private long through;
+    private long lastSent;
+    private boolean isCreated;
+    private boolean isInFragments;
+
+    EtcdWatch(EtcdWatchStream stream, EtcdCall call, long id, Etcd.WatchCreateRequest request) {
+        this.stream = stream;
+        this.node = call.node();
+        this.partial = stream.partial();
+        this.id = id;
+        this.request = request;
+        this.createdAt = node.revision();
+        Consumer<Runnable> opened = trigger -> requestProgress = trigger;
+        this.exchange =
+                call.exchange(
+                        WatchGrpc.getWatchMethod(),
+                        context -> context.withValue(WatchService.PROGRESS_TRIGGER, opened),
+                        this);
+    }
+
+    /** A watch from a future revision begins at the next one, and leaves out what is earlier. */
+    void start(EtcdKeys keys) {
+        long start = request.getStartRevision();
+        var watch =
+                WatchRequest.newBuilder()
+                        .setFromRevision(
+                                start == 0 ? createdAt + 1 : Math.min(start, createdAt + 1))
+                        .setPrevious(request.getPrevKv())
+                        .setProgressMs(
+                                request.getProgressNotify() ? PROGRESS_MILLIS : NO_PROGRESS_MILLIS);
+        if (keys.isOne()) watch.setKey(keys.start());
+        else watch.setRange(keys.range());
+        if (leavesOut(Etcd.WatchCreateRequest.FilterType.NOPUT))
+            watch.addFilters(WatchFilter.NO_PUT);
+        else if (leavesOutDeletes()) watch.addFilters(WatchFilter.NO_DELETE);
+        exchange.start(watch.build());
+    }
+
+    private boolean leavesOut(Etcd.WatchCreateRequest.FilterType filter) {
+        return request.getFiltersList().contains(filter);
+    }
+
+    private boolean leavesOutDeletes() {
+        return leavesOut(Etcd.WatchCreateRequest.FilterType.NODELETE);
+    }
+
+    long id() {
+        return id;
+    }
+
+    /** It has sent all events up to this revision. */
+    long through() {
+        return through;
+    }
+
+    /** The revision of the last event that it has sent. */
+    long lastSent() {
+        return lastSent;
+    }
+
+    /** Has the hub respond soon, if only to say how far this watch is. */
+    void requestProgress() {
+        requestProgress.run();
+    }
+
+    void ready() {
+        exchange.ready();
+    }
+
+    void cancel() {
+        exchange.cancel();
+        partial.release(this);
+        held.clear();
+    }
+
+    @Override
+    public boolean isReady() {
+        return partial.mayRead(this, () -> stream.isReady(this));
+    }
+
+    @Override
+    public void received(WatchResponse batch) {
+        boolean isFirst = !isCreated;
+        confirm();
+        through = batch.getThrough();
+        long bytes = 0;
+        for (Event event : batch.getEventsList()) {
+            boolean isDelete = event.getType() == Event.Type.DELETE;
+            if (event.getKv().getModRevision() < request.getStartRevision()
+                    || (isDelete && leavesOutDeletes())) continue;
+            var its =
+                    Mvcc.Event.newBuilder()
+                            .setType(
+                                    isDelete
+                                            ? Mvcc.Event.EventType.DELETE
+                                            : Mvcc.Event.EventType.PUT)
+                            .setKv(EtcdKeys.toEtcd(event.getKv()));
+            if (event.hasPrevious()) its.setPrevKv(EtcdKeys.toEtcd(event.getPrevious()));
+            held.add(its.build());
+            bytes += size(held.getLast());
+        }
+        heldBytes += bytes;
+        unreportedBytes += bytes;
+        if (!held.isEmpty() || isInFragments) sendEvents();
+        else if (!isFirst && wantsProgress(batch)) stream.send(response(through));
+        if (unreportedBytes > 0) partial.add(this, unreportedBytes);
+        unreportedBytes = 0;
+        stream.responded(this);
+    }
+
+    private static long size(Mvcc.Event event) {
+        return (long) event.getSerializedSize() + EVENT_OVERHEAD_BYTES;
+    }
+
+    private boolean wantsProgress(WatchResponse batch) {
+        return request.getProgressNotify()
+                && batch.getEventsCount() == 0
+                && through >= Math.max(batch.getHeader().getRevision(), request.getStartRevision())
+                && !stream.awaits(this);
+    }
+
+    /** Clients resume after the revision of their last event, so a revision is sent whole. */
+    private void sendEvents() {
+        int whole = 0;
+        while (whole < held.size() && held.get(whole).getKv().getModRevision() <= through) whole++;
+        if (whole > 0 || (isInFragments && through >= lastSent)) send(whole, false);
+        if (request.getFragment() && heldBytes > FRAGMENT_BYTES) send(held.size(), true);
+    }
+
+    private void send(int count, boolean isFragment) {
+        List<Mvcc.Event> events = held.subList(0, count);
+        if (count > 0) lastSent = events.getLast().getKv().getModRevision();
+        var response =
+                response(Math.max(through, lastSent)).addAllEvents(events).setFragment(isFragment);
+        long bytes = events.stream().mapToLong(EtcdWatch::size).sum();
+        events.clear();
+        heldBytes -= bytes;
+        partial.release(this);
+        unreportedBytes = heldBytes;
+        isInFragments = isFragment;
+        stream.send(response);
+    }
+
+    private Etcd.WatchResponse.Builder response(long revision) {
+        return Etcd.WatchResponse.newBuilder().setHeader(node.header(revision)).setWatchId(id);
+    }
+
+    private void confirm() {
+        if (isCreated) return;
+        isCreated = true;
+        stream.created(response(createdAt));
+    }
+
+    /**
+     * A cancelled watch is final for a client, and a broken stream is resumed at another member.
+     */
+    @Override
+    public void ended(Optional<StatusRuntimeException> failure) {
+        StatusRuntimeException why = failure.orElseGet(EtcdError.NO_LEADER::exception);
+        ErrorDetail detail = EtcdErrors.detail(why);
+        stream.remove(this);
+        switch (detail.getReason()) {
+            case COMPACTED -> {
+                confirm();
+                stream.send(
+                        response(node.revision())
+                                .setCanceled(true)
+                                .setCompactRevision(detail.getCompactedRevision()));
+            }
+            case PERMISSION_DENIED -> refuse(EtcdError.DENIED.status());
+            case INVALID -> refuse(why.getStatus());
+            case UNAUTHENTICATED -> {
+                if (isCreated) stream.fail(EtcdError.TIMED_OUT.exception());
+                else refuse(stream.unauthenticated().status());
+            }
+            default -> stream.fail(why);
+        }
+    }
+
+    /** etcd's Go client knows these reasons in the form in which Go prints a status. */
+    private void refuse(Status why) {
+        String code =
+                switch (why.getCode()) {
+                    case PERMISSION_DENIED -> "PermissionDenied";
+                    case UNAUTHENTICATED -> "Unauthenticated";
+                    default -> "InvalidArgument";
+                };
+        String reason = "rpc error: code = " + code + " desc = " + why.getDescription();
+        if (isCreated)
+            stream.send(response(node.revision()).setCanceled(true).setCancelReason(reason));
+        else stream.refuse(reason);
+    }
+}

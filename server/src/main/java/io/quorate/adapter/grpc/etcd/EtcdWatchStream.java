@@ -1,0 +1,216 @@
+package io.quorate.adapter.grpc.etcd;
+
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.quorate.etcd.Etcd;
+
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * One stream of etcd's Watch service, with any number of watches. Clients match confirmations to
+ * their requests by order, so it takes a request only when the last one is answered. On the loop.
+ */
+final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
+
+    private static final long NO_WATCH = -1;
+    private static final long PROGRESS_RETRY_MILLIS = 20;
+
+    private final EtcdCall call;
+    private final EtcdNode node;
+    private final ServerCallStreamObserver<Etcd.WatchResponse> responses;
+    private final EtcdError unauthenticated;
+
+    private final PartialRevisions partial;
+
+    private final Map<Long, EtcdWatch> watches = new LinkedHashMap<>();
+    private final Set<EtcdWatch> blocked = new LinkedHashSet<>();
+
+    /** The watches that have yet to say how far they are. */
+    private final Set<EtcdWatch> awaited = new HashSet<>();
+
+    /** The revision that a progress request has to reach; 0 if there is none. */
+    private long progressTarget;
+
+    private long nextId;
+    private boolean isBusy;
+    private boolean isRequested;
+
+    EtcdWatchStream(
+            EtcdCall call,
+            ServerCallStreamObserver<Etcd.WatchResponse> responses,
+            EtcdError unauthenticated,
+            PartialRevisions partial) {
+        this.call = call;
+        this.node = call.node();
+        this.responses = responses;
+        this.unauthenticated = unauthenticated;
+        this.partial = partial;
+        responses.disableAutoRequest();
+        responses.setOnReadyHandler(this::ready);
+    }
+
+    private void ready() {
+        List<EtcdWatch> waiting = List.copyOf(blocked);
+        blocked.clear();
+        waiting.forEach(EtcdWatch::ready);
+        requestNext();
+    }
+
+    /** In a later task, because a client may have sent very many requests ahead. */
+    private void requestNext() {
+        if (isBusy || isRequested || call.hasEnded() || !responses.isReady()) return;
+        isRequested = true;
+        node.loop().execute(() -> responses.request(1));
+    }
+
+    @Override
+    public void onNext(Etcd.WatchRequest request) {
+        isRequested = false;
+        if (request.hasCreateRequest()) {
+            isBusy = true;
+            EtcdApi.whenDone(
+                    call, call.hasRevision(), responses, _ -> create(request.getCreateRequest()));
+        } else if (request.hasCancelRequest()) {
+            cancel(request.getCancelRequest().getWatchId());
+        } else if (request.hasProgressRequest() && !watches.isEmpty()) {
+            boolean isUnderWay = progressTarget != 0;
+            progressTarget = node.revision();
+            if (!isUnderWay) checkProgress(true);
+        }
+        requestNext();
+    }
+
+    private void create(Etcd.WatchCreateRequest request) {
+        var keys =
+                new EtcdKeys(
+                        request.getKey().isEmpty() ? EtcdKeys.ZERO : request.getKey(),
+                        request.getRangeEnd());
+        if (request.getStartRevision() < 0) {
+            refuse(EtcdError.COMPACTED.status().getDescription());
+        } else if (keys.isEmpty()) {
+            refuse("mvcc: watcher range is empty");
+        } else if (request.getWatchId() != 0 && watches.containsKey(request.getWatchId())) {
+            refuse("mvcc: duplicate watch ID provided on the WatchStream");
+        } else {
+            var watch =
+                    new EtcdWatch(
+                            this,
+                            call,
+                            request.getWatchId() == 0 ? freeId() : request.getWatchId(),
+                            request);
+            watches.put(watch.id(), watch);
+            watch.start(keys);
+        }
+    }
+
+    private long freeId() {
+        while (watches.containsKey(nextId)) nextId++;
+        return nextId++;
+    }
+
+    private void cancel(long id) {
+        EtcdWatch watch = watches.get(id);
+        if (watch == null) return;
+        remove(watch);
+        send(
+                Etcd.WatchResponse.newBuilder()
+                        .setHeader(node.header())
+                        .setWatchId(id)
+                        .setCanceled(true));
+    }
+
+    /**
+     * Clients resume all watches after the revision of the answer. A higher one than a watch has
+     * reached would lose events, and a lower one than it has sent would repeat them.
+     */
+    private void checkProgress(boolean asksAtOnce) {
+        if (watches.isEmpty()) progressTarget = 0;
+        if (progressTarget == 0 || !awaited.isEmpty() || call.hasEnded()) return;
+        long reached = watches.values().stream().mapToLong(EtcdWatch::through).min().orElseThrow();
+        long needed =
+                Math.max(
+                        progressTarget,
+                        watches.values().stream()
+                                .mapToLong(EtcdWatch::lastSent)
+                                .max()
+                                .orElseThrow());
+        if (reached >= needed) {
+            progressTarget = 0;
+            send(
+                    Etcd.WatchResponse.newBuilder()
+                            .setHeader(node.header(reached))
+                            .setWatchId(NO_WATCH));
+        } else if (asksAtOnce) {
+            awaited.addAll(watches.values());
+            watches.values().forEach(EtcdWatch::requestProgress);
+        } else {
+            var _ = call.pause(PROGRESS_RETRY_MILLIS).thenRun(() -> checkProgress(true));
+        }
+    }
+
+    boolean awaits(EtcdWatch watch) {
+        return awaited.contains(watch);
+    }
+
+    /** A watch has got a response from the hub. */
+    void responded(EtcdWatch watch) {
+        if (awaited.remove(watch)) checkProgress(false);
+    }
+
+    PartialRevisions partial() {
+        return partial;
+    }
+
+    void remove(EtcdWatch watch) {
+        watch.cancel();
+        watches.remove(watch.id());
+        blocked.remove(watch);
+        if (awaited.remove(watch)) checkProgress(false);
+    }
+
+    boolean isReady(EtcdWatch watch) {
+        if (responses.isReady()) return true;
+        blocked.add(watch);
+        return false;
+    }
+
+    void created(Etcd.WatchResponse.Builder response) {
+        send(response.setCreated(true));
+        isBusy = false;
+        requestNext();
+    }
+
+    void refuse(String reason) {
+        created(
+                Etcd.WatchResponse.newBuilder()
+                        .setHeader(node.header())
+                        .setWatchId(NO_WATCH)
+                        .setCanceled(true)
+                        .setCancelReason(reason));
+    }
+
+    EtcdError unauthenticated() {
+        return unauthenticated;
+    }
+
+    void send(Etcd.WatchResponse.Builder response) {
+        if (!call.hasEnded()) responses.onNext(response.build());
+    }
+
+    void fail(StatusRuntimeException why) {
+        EtcdApi.fail(call, responses, why);
+    }
+
+    @Override
+    public void onError(Throwable broken) {}
+
+    /** The watches go on. */
+    @Override
+    public void onCompleted() {}
+}

@@ -1,0 +1,91 @@
+package io.quorate.adapter.grpc.etcd;
+
+import com.google.protobuf.ByteString;
+
+import io.quorate.v1.DeleteRequest;
+import io.quorate.v1.DeleteResponse;
+import io.quorate.v1.ErrorReason;
+import io.quorate.v1.KeyRange;
+import io.quorate.v1.KvGrpc;
+import io.quorate.v1.RangeContent;
+import io.quorate.v1.RangeRequest;
+
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Deletes a range that is too large for one entry, in parts that each have their own revision. On
+ * the loop.
+ */
+final class LargeDelete {
+
+    private static final int PART_KEYS_MAX = 4_096;
+
+    private final EtcdCall call;
+    private final ByteString end;
+    private final CompletableFuture<DeleteResponse> result = new CompletableFuture<>();
+    private ByteString start;
+    private int partKeys = PART_KEYS_MAX;
+    private long deleted;
+
+    private LargeDelete(EtcdCall call, KeyRange range) {
+        this.call = call;
+        this.start = range.getStart();
+        this.end = range.getEnd();
+    }
+
+    static boolean isTooLarge(Throwable failure) {
+        return EtcdErrors.detail(failure).getReason() == ErrorReason.TOO_LARGE;
+    }
+
+    static CompletableFuture<DeleteResponse> run(EtcdCall call, KeyRange range) {
+        var delete = new LargeDelete(call, range);
+        delete.next();
+        return delete.result;
+    }
+
+    private void next() {
+        var keys =
+                RangeRequest.newBuilder()
+                        .setStart(start)
+                        .setEnd(end)
+                        .setLimit(partKeys + 1L)
+                        .setContent(RangeContent.RANGE_CONTENT_KEYS);
+        // The part ends before the last key of the first page, or with the range.
+        var _ =
+                call.ask(KvGrpc.getRangeMethod(), keys.build(), _ -> false)
+                        .thenCompose(
+                                page ->
+                                        delete(
+                                                page.getLast() && page.getKvsCount() <= partKeys
+                                                        ? end
+                                                        : page.getKvsList().getLast().getKey()))
+                        .exceptionally(this::failed);
+    }
+
+    private CompletableFuture<Void> delete(ByteString until) {
+        var part =
+                DeleteRequest.newBuilder()
+                        .setRange(KeyRange.newBuilder().setStart(start).setEnd(until));
+        return call.ask(KvGrpc.getDeleteMethod(), part.build())
+                .thenAccept(
+                        done -> {
+                            deleted += done.getDeleted();
+                            start = until;
+                            partKeys = Math.min(PART_KEYS_MAX, partKeys + 1 + partKeys / 8);
+                            if (until.equals(end))
+                                result.complete(done.toBuilder().setDeleted(deleted).build());
+                            else next();
+                        });
+    }
+
+    /** Once a part is done, no failure may say that nothing was. */
+    private Void failed(Throwable why) {
+        if (isTooLarge(why) && partKeys > 1) {
+            partKeys /= 2;
+            next();
+        } else {
+            result.completeExceptionally(deleted == 0 ? why : EtcdError.TIMED_OUT.exception());
+        }
+        return null;
+    }
+}

@@ -1,0 +1,60 @@
+package io.quorate.adapter.grpc.etcd;
+
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Limits what the watches of a node hold of revisions that have not arrived whole. Beyond the limit
+ * only the oldest holder goes on, even if its client reads nothing: what it sends counts in the
+ * budget of responses. On the loop.
+ */
+final class PartialRevisions {
+
+    private final Executor loop;
+    private final long bytesMax;
+    private final SequencedMap<EtcdWatch, Long> holders = new LinkedHashMap<>();
+    private final Set<EtcdWatch> waiting = new LinkedHashSet<>();
+    private long bytes;
+
+    PartialRevisions(Executor loop, long bytesMax) {
+        this.loop = loop;
+        this.bytesMax = bytesMax;
+    }
+
+    /** Whether a watch may take more events. If it may not, it is told when to ask again. */
+    boolean mayRead(EtcdWatch watch, BooleanSupplier clientIsReady) {
+        if (bytes <= bytesMax) return clientIsReady.getAsBoolean();
+        if (watch.equals(holders.firstEntry().getKey())) return true;
+        waiting.add(watch);
+        return false;
+    }
+
+    void add(EtcdWatch watch, long more) {
+        boolean wasBelow = bytes <= bytesMax;
+        holders.merge(watch, more, Long::sum);
+        bytes += more;
+        if (wasBelow) wake();
+    }
+
+    /** The watch has sent a revision, or has ended. */
+    void release(EtcdWatch watch) {
+        waiting.remove(watch);
+        Long held = holders.remove(watch);
+        if (held == null) return;
+        bytes -= held;
+        wake();
+    }
+
+    private void wake() {
+        if (bytes > bytesMax) {
+            loop.execute(holders.firstEntry().getKey()::ready);
+        } else {
+            waiting.forEach(watch -> loop.execute(watch::ready));
+            waiting.clear();
+        }
+    }
+}

@@ -1,0 +1,136 @@
+package io.quorate.adapter.grpc.gateway;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageOrBuilder;
+import com.google.protobuf.util.JsonFormat;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufOutputStream;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.DefaultLastHttpContent;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+
+import java.io.IOException;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
+import java.util.Optional;
+
+/**
+ * Gathers one HTTP response, in buffers that count in the budget of responses. One thread at a time
+ * writes to it, and the loop sends what is written.
+ */
+final class ResponseWriter {
+
+    static final String JSON = "application/json";
+
+    private static final JsonFormat.Printer PRINTER =
+            JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
+
+    private enum State {
+        NEW,
+        WHOLE,
+        STREAMING,
+        ABORTED
+    }
+
+    private final ByteBufAllocator buffers;
+    private Optional<HttpResponse> unsentHead = Optional.empty();
+    private Optional<ByteBuf> unsentBody = Optional.empty();
+    private State state = State.NEW;
+    private boolean isHeadSent;
+
+    ResponseWriter(ByteBufAllocator buffers) {
+        this.buffers = buffers;
+    }
+
+    /** Begins the response, in place of all that is not sent. No browser runs or shows it. */
+    HttpHeaders begin(HttpResponseStatus status, String contentType) {
+        release();
+        state = State.WHOLE;
+        unsentHead = Optional.of(new DefaultHttpResponse(HttpVersion.HTTP_1_1, status));
+        return unsentHead
+                .get()
+                .headers()
+                .set("content-type", contentType)
+                .set("x-content-type-options", "nosniff")
+                .set("content-security-policy", "default-src 'none'; sandbox")
+                .set("cross-origin-resource-policy", "same-origin")
+                .set("cache-control", "no-store");
+    }
+
+    /** From now on, what is written is sent without waiting for the end. */
+    void stream() {
+        state = State.STREAMING;
+    }
+
+    boolean isStreaming() {
+        return state == State.STREAMING;
+    }
+
+    /** The response gets no end, so that the client sees that it is incomplete. */
+    void abort() {
+        state = State.ABORTED;
+    }
+
+    private ByteBuf body() {
+        if (unsentBody.isEmpty()) unsentBody = Optional.of(buffers.buffer());
+        return unsentBody.get();
+    }
+
+    ResponseWriter text(String text) {
+        body().writeCharSequence(text, UTF_8);
+        return this;
+    }
+
+    ResponseWriter string(String text) {
+        return text('"' + new String(JsonStringEncoder.getInstance().quoteAsString(text)) + '"');
+    }
+
+    ResponseWriter json(MessageOrBuilder message) throws IOException {
+        try (Writer out = new OutputStreamWriter(new ByteBufOutputStream(body()), UTF_8)) {
+            PRINTER.appendTo(message, out);
+        }
+        return this;
+    }
+
+    void bytes(ByteString bytes) {
+        body().writeBytes(bytes.asReadOnlyByteBuffer());
+    }
+
+    /** How the connection is to go on after the response. */
+    record Framing(boolean isChunked, boolean staysOpen) {}
+
+    /** Sends what is written, if the response streams or has its end. */
+    ChannelFuture send(ChannelHandlerContext context, boolean isLast, Framing framing) {
+        if (state == State.ABORTED || (state == State.NEW && isLast)) return context.close();
+        if (!isLast && !isStreaming()) return context.newSucceededFuture();
+        ByteBuf body = body();
+        unsentBody = Optional.empty();
+        if (!isHeadSent) {
+            HttpResponse head = unsentHead.orElseThrow();
+            if (isLast) HttpUtil.setContentLength(head, body.readableBytes());
+            else HttpUtil.setTransferEncodingChunked(head, framing.isChunked());
+            HttpUtil.setKeepAlive(head, framing.staysOpen());
+            var _ = context.write(head);
+            isHeadSent = true;
+        }
+        return context.writeAndFlush(
+                isLast ? new DefaultLastHttpContent(body) : new DefaultHttpContent(body));
+    }
+
+    void release() {
+        unsentBody.ifPresent(ByteBuf::release);
+        unsentBody = Optional.empty();
+    }
+}
