@@ -20,13 +20,13 @@ import javax.net.ssl.SSLEngine;
  */
 public final class TlsPort {
 
-    private static final String USE_TLS =
+    private static final String BAD_REQUEST =
             """
             HTTP/1.1 400 Bad Request\r
             content-type: text/plain\r
             connection: close\r
             \r
-            this port takes only TLS
+            this port takes %s TLS
             """;
 
     private final Port port;
@@ -119,10 +119,13 @@ public final class TlsPort {
             }
             String why = "it speaks plain text, and " + port.flag() + " is only";
             failures.add(HandshakeFailure.PLAIN_TEXT, context.channel(), why);
-            String answer = protocol == Protocol.HTTP_1 ? USE_TLS : "";
+            close(context, protocol == Protocol.HTTP_1 ? BAD_REQUEST.formatted("only") : "");
+            return false;
+        }
+
+        private static void close(ChannelHandlerContext context, String answer) {
             context.writeAndFlush(Unpooled.copiedBuffer(answer, US_ASCII))
                     .addListener(ChannelFutureListener.CLOSE);
-            return false;
         }
 
         @Override
@@ -130,7 +133,8 @@ public final class TlsPort {
             if (handshaker.isEmpty()) {
                 String why = "it speaks TLS, and " + port.flag() + " is off";
                 failures.add(HandshakeFailure.TLS_OFF, context.channel(), why);
-                var _ = context.close();
+                // By an answer that is no TLS, the other end learns what is wrong.
+                close(context, BAD_REQUEST.formatted("no"));
                 return false;
             }
 
