@@ -223,6 +223,8 @@ class EtcdDifferentialIT {
     private static List<Object> watch(
             EtcdClient store, Etcd.WatchCreateRequest.Builder create, long end) throws Exception {
         List<Object> seen = new ArrayList<>();
+        // A watch begins at what its member has applied, and a read makes that catch up.
+        store.range(Etcd.RangeRequest.newBuilder().setKey(create.getKey()));
         var stream = store.watch(create);
         for (boolean isOver = false; !isOver; ) {
             Etcd.WatchResponse response = stream.read();

@@ -122,26 +122,40 @@ final class EtcdLeases {
             EtcdCall call, Etcd.LeaseTimeToLiveRequest request) {
         var response = Etcd.LeaseTimeToLiveResponse.newBuilder().setID(request.getID());
         return EtcdErrors.recover(
-                ask(
-                                call,
-                                LeasesGrpc.getTimeToLiveMethod(),
-                                TimeToLiveRequest.newBuilder().setLease(request.getID()).build())
-                        .thenCompose(
-                                lease -> {
-                                    response.setHeader(header(call, lease))
-                                            .setTTL(
-                                                    TimeUnit.MILLISECONDS.toSeconds(
-                                                            lease.getLeftMs()))
-                                            .setGrantedTTL(
-                                                    TimeUnit.MILLISECONDS.toSeconds(
-                                                            lease.getTtlMs()));
-                                    return request.getKeys()
-                                            ? keys(call, request.getID())
-                                            : completedFuture(List.<ByteString>of());
-                                })
-                        .thenApply(keys -> response.addAllKeys(keys).build()),
-                ErrorReason.LEASE_NOT_FOUND,
-                () -> response.setHeader(call.node().header()).setTTL(-1).build());
+                        ask(
+                                        call,
+                                        LeasesGrpc.getTimeToLiveMethod(),
+                                        TimeToLiveRequest.newBuilder()
+                                                .setLease(request.getID())
+                                                .build())
+                                .thenCompose(
+                                        lease -> {
+                                            response.setHeader(header(call, lease))
+                                                    .setTTL(
+                                                            TimeUnit.MILLISECONDS.toSeconds(
+                                                                    lease.getLeftMs()))
+                                                    .setGrantedTTL(
+                                                            TimeUnit.MILLISECONDS.toSeconds(
+                                                                    lease.getTtlMs()));
+                                            return request.getKeys()
+                                                    ? keys(call, request.getID())
+                                                    : completedFuture(List.<ByteString>of());
+                                        })
+                                .thenApply(keys -> response.addAllKeys(keys).build()),
+                        ErrorReason.LEASE_NOT_FOUND,
+                        () -> response.setTTL(-1).build())
+                .thenCompose(
+                        found ->
+                                found.hasHeader()
+                                        ? completedFuture(found)
+                                        : call.caughtUp()
+                                                .thenApply(
+                                                        _ ->
+                                                                found.toBuilder()
+                                                                        .setHeader(
+                                                                                call.node()
+                                                                                        .header())
+                                                                        .build()));
     }
 
     /** The user must have the right to read from the first of the keys to the last. */
