@@ -171,7 +171,8 @@ class OtherTlsClientsIT {
         assertSays("PERMISSION_DENIED", SystemCommands.run(withKey(apiKey, get)));
         assertSays(
                 "HTTP/1.1 200",
-                SystemCommands.run(withKey(apiKey, get.replace("other", "k -X PUT -d v"))));
+                SystemCommands.run(
+                        withKey(apiKey, get.replace("/default/other", "/default/k -X PUT -d v"))));
         assertSays("HTTP/1.1 401", SystemCommands.run(words(get)));
         assertSays("HTTP/1.1 401", SystemCommands.run(withKey(wrongKey(), get)));
     }

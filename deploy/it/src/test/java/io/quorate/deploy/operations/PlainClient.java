@@ -59,7 +59,8 @@ final class PlainClient {
             for (KeyspaceKind kind : KeyspaceKind.values()) {
                 String url =
                         "%s/v1/kv/%s/%s".formatted(address, kind.keyspace(), key.toStringUtf8());
-                assertEquals(key.toStringUtf8(), curl(url), kind::keyspace);
+                // Each has a new connection, which the balancer may give to a faulty member.
+                Eventually.holds(() -> assertEquals(key.toStringUtf8(), curl(url), kind::keyspace));
             }
         } catch (StatusRuntimeException failed) {
             throw new AssertionError("a plain client is not served", failed);
