@@ -172,7 +172,7 @@ class OtherTlsClientsIT {
         assertSays(
                 "HTTP/1.1 200",
                 SystemCommands.run(
-                        withKey(apiKey, get.replace("/default/other", "/default/k -X PUT -d v"))));
+                        withKey(apiKey, get.replace("/default/other", "/default/k -X DELETE"))));
         assertSays("HTTP/1.1 401", SystemCommands.run(words(get)));
         assertSays("HTTP/1.1 401", SystemCommands.run(withKey(wrongKey(), get)));
     }

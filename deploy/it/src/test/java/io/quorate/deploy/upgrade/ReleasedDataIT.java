@@ -89,8 +89,9 @@ class ReleasedDataIT {
             String first = ReleasedDistribution.FIRST;
             oldKvctl(first, cluster, "--keyspace=apart", "put", "k", "v").expect(0);
             assertEquals("v\n", oldKvctl(first, cluster, "--keyspace=apart", "get", "k").text());
+            String fresh = released.resolve("new-session").toString();
             ProgramResult refused =
-                    oldKvctl(first, cluster, "--keyspace=apart", "get", "--session", session, "k")
+                    oldKvctl(first, cluster, "--keyspace=apart", "get", "--session", fresh, "k")
                             .expect(1);
             assertTrue(refused.err().contains("use a client that knows groups"), refused::toString);
         }
