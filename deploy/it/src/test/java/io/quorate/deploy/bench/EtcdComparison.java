@@ -111,7 +111,7 @@ final class EtcdComparison extends Scenario {
         reportLoad("put_256", "put, 256 clients", phases);
         reportLoad("get_256", "get, 256 clients", phases);
         reportLoad("put_1", "put, 1 client", phases);
-        if (etcdApi) reportLoad("page_1", "first page of 500, 1 client", phases);
+        if (etcdApi) reportLoad("page_1", "page of 500, 1 client", phases);
         if (kills > 0) reportFailover(failovers);
         writeJson();
     }
