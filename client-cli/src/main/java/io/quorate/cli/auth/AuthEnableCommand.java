@@ -20,7 +20,7 @@ import java.io.IOException;
             "backup.",
             "",
             "After 'auth disable', root keeps its old password unless it gets a new one, also",
-            "with --no-password. The role unrestricted is made anew, and anonymous gets it.",
+            "with --no-password. The role unrestricted is reset, and anonymous gets it.",
             "",
             "Examples:",
             "  kvctl auth enable",

@@ -1,5 +1,6 @@
 package io.quorate.cli.auth;
 
+import io.quorate.cli.base.UserCertificate;
 import io.quorate.cli.output.FileErrors;
 import io.quorate.cli.output.Streams;
 import io.quorate.client.KvClient;
@@ -17,7 +18,6 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.HexFormat;
 import java.util.Locale;
-import java.util.regex.Pattern;
 
 @Command(
         name = "revoke-cert",
@@ -32,8 +32,6 @@ import java.util.regex.Pattern;
             "  kvctl user revoke-cert certs/alice/tls.crt"
         })
 final class UserRevokeCertCommand extends AccountsCommand {
-
-    private static final Pattern NODE_URI = Pattern.compile("quorate://[^/]+/node/");
 
     @Parameters(index = "0", paramLabel = "FILE|FINGERPRINT", description = "The certificate.")
     private String certificate;
@@ -61,7 +59,7 @@ final class UserRevokeCertCommand extends AccountsCommand {
                         file
                                 + " is a CA, and what it has signed would stay valid:"
                                 + " name a user's certificate, or change the CA");
-            if (NODE_URI.matcher(String.valueOf(first.getSubjectAlternativeNames())).find())
+            if (UserCertificate.isOfNode(first))
                 throw usageError(
                         file
                                 + " is a node's certificate, which cannot be revoked:"

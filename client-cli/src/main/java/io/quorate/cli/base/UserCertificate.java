@@ -5,12 +5,13 @@ import io.quorate.wire.PemFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
 import java.util.regex.Pattern;
 
 /** Tells a directory for {@code --tls-dir} that proves a user from one that only encrypts. */
-final class UserCertificate {
+public final class UserCertificate {
 
     private static final Pattern NODE = Pattern.compile("quorate://[^/]*/node/.*");
 
@@ -23,14 +24,19 @@ final class UserCertificate {
     static boolean isIn(Path directory) {
         try {
             PemFile file = PemFile.read(directory.resolve("tls.crt"));
-            Collection<List<?>> names = file.certificates().getFirst().getSubjectAlternativeNames();
-            return names == null
-                    || names.stream()
-                            .map(name -> String.valueOf(name.get(1)))
-                            .noneMatch(NODE.asMatchPredicate());
+            return !isOfNode(file.certificates().getFirst());
         } catch (IOException | CertificateParsingException _) {
             // If the file exists, the client says what is wrong with it.
             return false;
         }
+    }
+
+    /** Whether a certificate names a node. */
+    public static boolean isOfNode(X509Certificate certificate) throws CertificateParsingException {
+        Collection<List<?>> names = certificate.getSubjectAlternativeNames();
+        return names != null
+                && names.stream()
+                        .map(name -> String.valueOf(name.get(1)))
+                        .anyMatch(NODE.asMatchPredicate());
     }
 }

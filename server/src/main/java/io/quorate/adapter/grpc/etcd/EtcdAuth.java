@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.quorate.core.access.User;
 import io.quorate.etcd.Etcd;
 import io.quorate.v1.AccountsResponse;
 import io.quorate.v1.AddUserRequest;
@@ -35,8 +36,6 @@ import java.util.concurrent.CompletableFuture;
 
 /** The calls of etcd's Auth service, over Quorate's users and roles. On the loop. */
 final class EtcdAuth {
-
-    private static final String ANONYMOUS = "anonymous";
 
     private static final Status ENABLE_FIRST =
             Status.FAILED_PRECONDITION.withDescription(
@@ -72,13 +71,14 @@ final class EtcdAuth {
 
     /** Users are on already. As in etcd, a caller without a credential may then do nothing. */
     static CompletableFuture<Etcd.HeaderResponse> enable(EtcdCall call) {
-        return user(call, ANONYMOUS)
+        return user(call, User.ANONYMOUS)
                 .thenCompose(
                         anonymous -> {
                             var revoked = completedFuture(EtcdApi.response(call.node().header()));
                             for (String role : anonymous.getRolesList())
                                 revoked =
-                                        revoked.thenCompose(_ -> revokeRole(call, ANONYMOUS, role));
+                                        revoked.thenCompose(
+                                                _ -> revokeRole(call, User.ANONYMOUS, role));
                             return revoked;
                         });
     }

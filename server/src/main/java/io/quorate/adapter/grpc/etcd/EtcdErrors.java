@@ -2,8 +2,6 @@ package io.quorate.adapter.grpc.etcd;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import com.google.protobuf.InvalidProtocolBufferException;
-
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -12,6 +10,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.protobuf.StatusProto;
+import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.v1.ErrorDetail;
 import io.quorate.v1.ErrorReason;
 
@@ -117,13 +116,9 @@ final class EtcdErrors implements ServerInterceptor {
     /** The typed part of a failure of Quorate's API; empty for any other. */
     static ErrorDetail detail(Throwable failure) {
         var status = StatusProto.fromThrowable(failure);
-        try {
-            return status == null || status.getDetailsCount() == 0
-                    ? ErrorDetail.getDefaultInstance()
-                    : status.getDetails(0).unpack(ErrorDetail.class);
-        } catch (InvalidProtocolBufferException other) {
-            return ErrorDetail.getDefaultInstance();
-        }
+        return status == null || status.getDetailsCount() == 0
+                ? ErrorDetail.getDefaultInstance()
+                : GrpcErrors.detail(status);
     }
 
     /** Turns one reason for a failure into a result. That may throw another status. */

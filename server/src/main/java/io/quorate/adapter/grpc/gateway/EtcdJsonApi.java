@@ -203,9 +203,6 @@ final class EtcdJsonApi implements HttpApi {
         }
 
         @Override
-        public void complete(ResponseWriter out) {}
-
-        @Override
         public void fail(Status status, ResponseWriter out) {
             HttpResponseStatus http = httpStatus(status);
             if (method.getType().serverSendsOneMessage()) {
@@ -244,9 +241,6 @@ final class EtcdJsonApi implements HttpApi {
                                             EtcdApi.VERSION.replaceFirst("[0-9]+$", "0"))
                             : "{\"health\":\"" + isServing + "\"}");
         }
-
-        @Override
-        public void complete(ResponseWriter out) {}
 
         @Override
         public void fail(Status status, ResponseWriter out) {

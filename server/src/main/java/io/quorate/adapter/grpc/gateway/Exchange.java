@@ -133,9 +133,9 @@ final class Exchange {
         } else if (end.isPresent()) {
             write(
                     0,
-                    end.get().getCode() == Code.OK_VALUE
-                            ? () -> its.complete(out)
-                            : () -> its.fail(end.get(), out),
+                    () -> {
+                        if (end.get().getCode() != Code.OK_VALUE) its.fail(end.get(), out);
+                    },
                     true);
         }
     }

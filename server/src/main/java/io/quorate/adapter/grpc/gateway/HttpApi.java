@@ -22,12 +22,10 @@ interface HttpApi {
             Map<String, String> metadata,
             Responder responder) {}
 
-    /** Writes what a call returns. The last two methods end the response. */
+    /** Writes what a call returns. A failure ends the response. */
     interface Responder {
 
         void respond(InputStream message, ResponseWriter out) throws IOException;
-
-        void complete(ResponseWriter out) throws IOException;
 
         void fail(Status status, ResponseWriter out) throws IOException;
     }

@@ -112,9 +112,6 @@ final class KeyResponses {
     interface Read extends HttpApi.Responder {
 
         @Override
-        default void complete(ResponseWriter out) {}
-
-        @Override
         default void fail(Status status, ResponseWriter out) throws IOException {
             if (out.isStreaming()) out.abort();
             else KeyResponses.fail(status, false, out);
@@ -249,9 +246,6 @@ final class KeyResponses {
             out.json(response).text("\n");
             return describe(headers, header);
         }
-
-        @Override
-        public void complete(ResponseWriter out) {}
 
         @Override
         public void fail(Status status, ResponseWriter out) throws IOException {
