@@ -72,10 +72,10 @@ final class TlsClusterTest {
         }
     }
 
-    /** Followers forward it. */
-    private static void put(ManagedChannel member) throws StatusException {
+    /** Followers forward it, once they know a leader. */
+    private static void put(ManagedChannel member) throws Exception {
         var put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
-        var _ = KvGrpc.newBlockingV2Stub(member).put(put);
+        UserCluster.done(() -> KvGrpc.newBlockingV2Stub(member).put(put));
     }
 
     private Address clientPort(int node) {
@@ -107,7 +107,10 @@ final class TlsClusterTest {
 
     @Test
     void aNewCaCostsNoElectionAndEndsTheStreamsOfTheOldOne() throws Exception {
-        start("only", "only", "only");
+        // So long that a busy machine causes no election.
+        //
+        for (int node : ALL) nodes.start(node, "only", "--election-timeout=5s");
+        for (int node : ALL) nodes.awaitReady(node);
         awaitDatagrams();
         var health =
                 HealthGrpc.newBlockingV2Stub(

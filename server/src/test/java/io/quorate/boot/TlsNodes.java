@@ -54,6 +54,7 @@ final class TlsNodes implements AutoCloseable {
         var all = new ArrayList<>(flags.get(node - 1));
         all.addAll(
                 List.of("--tls-dir=" + files(node), "--client-tls=" + mode, "--peer-tls=" + mode));
+        for (String flag : more) all.removeIf(its -> its.startsWith(flag.split("=")[0] + "="));
         all.addAll(List.of(more));
         configs.put(node, NodeFlags.config(all));
         running.put(node, Node.start(config(node), fatal::add));
