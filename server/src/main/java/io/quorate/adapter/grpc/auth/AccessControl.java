@@ -20,6 +20,7 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.v1.AccessPolicy;
+import io.quorate.v1.KvGrpc;
 import io.quorate.wire.AuthorizationHeader;
 
 import java.time.Duration;
@@ -124,10 +125,28 @@ public final class AccessControl {
                     call.close(refusal.getStatus(), refusal.getTrailers());
                     return new ServerCall.Listener<>() {};
                 }
+                if (needsNoGuard(port, group, call, headers)) return next.startCall(call, headers);
                 AccessPolicy policy = policies.of(call.getMethodDescriptor());
                 return guard(port, policy, group, call, headers, next);
             }
         };
+    }
+
+    /**
+     * The guard would add a twentieth to the cost of a get. One that shows no credential is that of
+     * anonymous in any case, and the state that serves it judges it, should users be on by then.
+     */
+    private boolean needsNoGuard(
+            Port port, GroupId group, ServerCall<?, ?> call, Metadata headers) {
+        return port == Port.CLIENTS
+                && group.isFirst()
+                && audit.isEmpty()
+                && !rights.first().isEnabled()
+                && call.getMethodDescriptor()
+                        .getFullMethodName()
+                        .equals(KvGrpc.getGetMethod().getFullMethodName())
+                && !headers.containsKey(AuthorizationHeader.KEY)
+                && !RemoteEnd.of(call).isEncrypted();
     }
 
     private <Q, A> ServerCall.Listener<Q> guard(
