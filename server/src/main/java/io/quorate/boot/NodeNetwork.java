@@ -116,7 +116,8 @@ record NodeNetwork(
                                                 config.addresses().clientListen().host(),
                                                 config.addresses().advertiseClient().host(),
                                                 config.advertisePeer().host()))
-                                ::isOwnHost);
+                                ::isOwnHost,
+                        config.operation().etcdVersion());
         servers.limitUsers(config.users().limits());
         audit.ifPresent(file -> access.setAudit(new AuditLog(file, threads.eventLoop())));
         MetricsWiring.watchUsers(metrics, access, audit);

@@ -149,6 +149,7 @@ public final class GrpcServers {
      * @param mailboxes receive the peers' messages
      * @param connectionsMax the limit on clients' connections
      * @param hosts the names by which clients of the HTTP API may know this node
+     * @param etcdVersion the version that etcd's API reports
      */
     public GrpcServers(
             ServiceContext context,
@@ -157,7 +158,8 @@ public final class GrpcServers {
             NodeTls tls,
             Mailboxes mailboxes,
             int connectionsMax,
-            HttpGateway.Hosts hosts) {
+            HttpGateway.Hosts hosts,
+            String etcdVersion) {
         this.context = context;
         this.loop = context.loop();
         this.memory = context.memory();
@@ -171,7 +173,7 @@ public final class GrpcServers {
                         PEER_CONNECTIONS_MAX,
                         pipeline -> addHandlers(pipeline, peerTls, Optional.empty()),
                         peerTls::evictOldest);
-        var gateway = new HttpGateway(memory, context.pool(), hosts);
+        var gateway = new HttpGateway(memory, context.pool(), hosts, etcdVersion);
         clientConnections =
                 new ConnectionTracker(
                         connectionsMax,
@@ -217,7 +219,8 @@ public final class GrpcServers {
                         links.self(),
                         intercept(own, List.of(expiredWrites), List.of(guard)),
                         access.sync(),
-                        memory.responses());
+                        memory.responses(),
+                        etcdVersion);
         own.add(health.getHealthService().bindService());
         own.addAll(REFLECTION);
         clients =

@@ -134,6 +134,7 @@ final class EffectiveConfig {
             case STORE_CACHE_SIZE -> Quantities.format(config.storage().storeCacheBytes());
             case STORE_MEMTABLE_SIZE -> Quantities.format(config.storage().storeMemtableBytes());
             case CONSOLE_WRITES -> SettingParsers.lowerCaseName(config.operation().consoleWrites());
+            case ETCD_VERSION -> config.operation().etcdVersion();
             case LOG_LEVEL -> SettingParsers.lowerCaseName(config.operation().logLevel());
             case CONFIG -> "";
         };

@@ -150,8 +150,9 @@ public record KvdConfig(
      *
      * @param consoleWrites whether the console may change keys
      * @param logLevel how much is logged
+     * @param etcdVersion the version that etcd's API reports
      */
-    public record Operation(ConsoleWrites consoleWrites, LogLevel logLevel) {}
+    public record Operation(ConsoleWrites consoleWrites, LogLevel logLevel, String etcdVersion) {}
 
     /**
      * How this node treats users.

@@ -264,6 +264,11 @@ enum Setting {
             fixed("off"),
             "Whether the page /console may put and delete keys. While users are off, anyone who"
                     + " can reach --http-listen then may."),
+    ETCD_VERSION(
+            Group.OPERATION,
+            "X.Y.Z",
+            fixed("3.6.7"),
+            "The version that etcd's API reports. Its clients choose features by it."),
     LOG_LEVEL(
             Group.OPERATION,
             "LEVEL",

@@ -410,4 +410,11 @@ final class SettingParsers {
         }
         return bytes;
     }
+
+    /** Digits alone, because Patroni parses them. */
+    static String version(String text) throws InvalidSettingException {
+        if (text.matches("[0-9]{1,4}\\.[0-9]{1,4}\\.[0-9]{1,4}")) return text;
+        throw new InvalidSettingException(
+                InvalidSettingException.quoted(text) + " is no version such as 3.6.7");
+    }
 }

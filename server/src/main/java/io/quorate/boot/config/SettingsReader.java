@@ -66,6 +66,7 @@ final class SettingsReader {
         var memtable = read(Setting.STORE_MEMTABLE_SIZE, SettingParsers::storeBytes);
         var consoleWrites = read(Setting.CONSOLE_WRITES, SettingParsers::consoleWrites);
         var level = read(Setting.LOG_LEVEL, SettingParsers::logLevel);
+        var etcdVersion = read(Setting.ETCD_VERSION, SettingParsers::version);
         var dataDir = read(Setting.DATA_DIR, SettingParsers::directory);
         var zone = read(Setting.ZONE, SettingParsers::name);
         var election = read(Setting.ELECTION_TIMEOUT, SettingParsers::electionTimeout);
@@ -126,7 +127,10 @@ final class SettingsReader {
                                 scrub.orElseThrow(),
                                 cache.orElseThrow(),
                                 memtable.orElseThrow()),
-                        new KvdConfig.Operation(consoleWrites.orElseThrow(), level.orElseThrow())));
+                        new KvdConfig.Operation(
+                                consoleWrites.orElseThrow(),
+                                level.orElseThrow(),
+                                etcdVersion.orElseThrow())));
     }
 
     /** The value of a setting; empty if it has none, or if it is invalid and now a problem. */

@@ -15,6 +15,9 @@ public sealed interface AccountChange {
      */
     record Enable(String rootPasswordHash) implements AccountChange {}
 
+    /** Turns users on, and gives anonymous the role root, so that setting up needs no sign-in. */
+    record EnableOpenly() implements AccountChange {}
+
     /** Turns users off, and keeps them. */
     record Disable() implements AccountChange {}
 
@@ -46,4 +49,9 @@ public sealed interface AccountChange {
 
     /** Stores the key that verifies one process's tokens. This makes no revision. */
     record AddSigningKey(Bytes publicKey) implements AccountChange {}
+
+    /** Whether it turns users on. No other change is possible while they are off. */
+    default boolean enables() {
+        return this instanceof Enable || this instanceof EnableOpenly;
+    }
 }

@@ -30,6 +30,7 @@ public final class AccountCodec {
     private static final int ADD_GRANTS = 14;
     private static final int REMOVE_GRANTS = 15;
     private static final int ADD_SIGNING_KEY = 16;
+    private static final int ENABLE_OPENLY = 17;
 
     /** Only members write these lists, after they have checked their limits. */
     private static final int ANY_SIZE = Integer.MAX_VALUE;
@@ -124,6 +125,7 @@ public final class AccountCodec {
     public static void write(RowWriter to, AccountChange change) {
         switch (change) {
             case AccountChange.Enable(String hash) -> to.unsignedByte(ENABLE).text(hash);
+            case AccountChange.EnableOpenly() -> to.unsignedByte(ENABLE_OPENLY);
             case AccountChange.Disable() -> to.unsignedByte(DISABLE);
             case AccountChange.AddUser(String user, String hash, List<String> roles) ->
                     to.unsignedByte(ADD_USER).text(user).text(hash).list(roles, to::text);
@@ -156,6 +158,7 @@ public final class AccountCodec {
         int kind = from.unsignedByte();
         return switch (kind) {
             case ENABLE -> new AccountChange.Enable(from.text());
+            case ENABLE_OPENLY -> new AccountChange.EnableOpenly();
             case DISABLE -> new AccountChange.Disable();
             case ADD_USER ->
                     new AccountChange.AddUser(

@@ -67,14 +67,13 @@ public final class AccountEditor {
 
     /** Makes the change, or says why not. */
     public Optional<AccountRefusal> apply(AccountChange change) {
-        if (!isEnabled && !(change instanceof AccountChange.Enable))
-            return Optional.of(AccountRefusal.USERS_OFF);
+        if (!isEnabled && !change.enables()) return Optional.of(AccountRefusal.USERS_OFF);
         return edit(change).or(() -> alwaysFits(change) ? DONE : whyTooLarge());
     }
 
     /** These add only a bounded number of bytes in all, and nothing could replace them. */
     private static boolean alwaysFits(AccountChange change) {
-        return change instanceof AccountChange.Enable
+        return change.enables()
                 || change instanceof AccountChange.SignOut
                 || change instanceof AccountChange.AddSigningKey;
     }
@@ -88,7 +87,8 @@ public final class AccountEditor {
 
     private Optional<AccountRefusal> edit(AccountChange change) {
         return switch (change) {
-            case AccountChange.Enable(String hash) -> enable(hash);
+            case AccountChange.Enable(String hash) -> enable(hash, UNRESTRICTED_ROLE);
+            case AccountChange.EnableOpenly() -> enable("", ROOT_ROLE);
             case AccountChange.Disable() -> done(() -> isEnabled = false);
             case AccountChange.AddUser add -> addUser(add);
             case AccountChange.DeleteUser(String name) ->
@@ -122,7 +122,7 @@ public final class AccountEditor {
         };
     }
 
-    private Optional<AccountRefusal> enable(String rootPasswordHash) {
+    private Optional<AccountRefusal> enable(String rootPasswordHash, String roleOfAnonymous) {
         if (isEnabled) return Optional.of(AccountRefusal.USERS_ON);
         isEnabled = true;
         roles.put(ROOT_ROLE, List.of(Grant.of(Right.ROOT)));
@@ -140,7 +140,10 @@ public final class AccountEditor {
         User anonymous =
                 before.named(User.ANONYMOUS)
                         .orElse(User.named(Caller.ANONYMOUS.user(), User.ANONYMOUS));
-        users.put(anonymous.number(), anonymous.withRoles(its -> its.add(UNRESTRICTED_ROLE)));
+        // An open set-up may have been turned off before it was finished.
+        //
+        anonymous = anonymous.withRoles(its -> its.remove(ROOT_ROLE));
+        users.put(anonymous.number(), anonymous.withRoles(its -> its.add(roleOfAnonymous)));
         User root = before.named(User.ROOT).orElseGet(() -> User.named(++lastUser, User.ROOT));
         if (!rootPasswordHash.isEmpty()) root = root.withPassword(rootPasswordHash).signedOut();
         return put(root.withRoles(its -> its.add(ROOT_ROLE)));

@@ -24,7 +24,8 @@ final class AccountLimits {
 
     static Optional<String> whyInvalid(AccountChange change) {
         return switch (change) {
-            case AccountChange.Enable _, AccountChange.Disable _ -> Optional.empty();
+            case AccountChange.Enable _, AccountChange.EnableOpenly _, AccountChange.Disable _ ->
+                    Optional.empty();
             case AccountChange.AddUser(String user, _, List<String> roles) ->
                     roles.size() > AccountEditor.ROLES_PER_USER_MAX
                             ? Optional.of(

@@ -116,6 +116,16 @@ final class AccountEditorTest {
     }
 
     @Test
+    void anOpenSetUpThatWasTurnedOffLeavesAnonymousNoRoot() {
+        Accounts open = TestAccounts.after(Accounts.NONE, new AccountChange.EnableOpenly());
+        assertEquals(Access.ALLOWED, open.judge(Caller.ANONYMOUS, its -> its.has(Right.ROOT)));
+        Accounts later =
+                TestAccounts.after(open, new AccountChange.Disable(), new AccountChange.Enable(""));
+        assertEquals(
+                Access.UNAUTHENTICATED, later.judge(Caller.ANONYMOUS, its -> its.has(Right.ROOT)));
+    }
+
+    @Test
     void aPasswordThatComesWithEnableSignsRootOut() {
         change(new AccountChange.Disable(), new AccountChange.Enable("new"));
         assertEquals(Access.UNAUTHENTICATED, reads(TestAccounts.ROOT));

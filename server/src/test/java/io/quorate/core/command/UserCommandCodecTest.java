@@ -126,7 +126,7 @@ final class UserCommandCodecTest {
             strings = {
                 "012984 02 00 011600 05",
                 "012a01 02",
-                "012a00 11",
+                "012a00 12",
                 "012a00 0f 0172 01 08 00 00 00"
             })
     void anUnknownFlagChangeOrRightIsRefused(String hex) {

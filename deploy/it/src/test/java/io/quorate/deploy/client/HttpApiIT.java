@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import com.google.gson.Gson;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 
+import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.KvdProcess;
 import io.quorate.deploy.harness.LocalCluster;
 
@@ -18,6 +20,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
 
 import java.io.IOException;
 import java.net.Socket;
@@ -25,13 +29,16 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Both HTTP APIs of the client port, at the followers of a cluster with each kind of keyspace. */
@@ -313,11 +320,67 @@ class HttpApiIT {
             400 | GET /v1/range/default?limit=-1     | x                                | limit is no number
             400 | PUT /v1/kv/carts/k?w=9             | x                                | NOT_DONE
             400 | GET /v1/watch/carts                | x                                | UNSUPPORTED
-            405 | POST /v1/kv/default/k              | x                                | use GET, PUT or DELETE
+            405 | POST /v1/kv/default/k              | x                                | use GET, PUT, DELETE
             """)
     void badInputIsRefusedWithItsCause(int status, String line, String body, String cause) {
         String refusal = json(call(status, line, body).body()).toString();
         assertTrue(refusal.contains(cause), refusal);
+    }
+
+    @Test
+    void theOpenApiFileHasTheMethodsAndParametersOfEachPath() throws Exception {
+        String text = Files.readString(Distribution.project().resolve("docs/users/openapi.yaml"));
+        JsonObject api =
+                new Gson()
+                        .toJsonTree(new Load(LoadSettings.builder().build()).loadFromString(text))
+                        .getAsJsonObject();
+        for (var path : api.getAsJsonObject("paths").entrySet()) {
+            String url = path.getKey().replace("{keyspace}", "default").replace("{key}", "openapi");
+            JsonObject item = path.getValue().getAsJsonObject();
+            List<String> methods =
+                    item.keySet().stream().filter(its -> !its.equals("parameters")).toList();
+            assertEquals(
+                    String.join(", ", methods),
+                    header(call(405, "PATCH " + url, ""), "Allow").toLowerCase(Locale.ROOT));
+            for (String method : methods) {
+                String query =
+                        Stream.of(item, item.getAsJsonObject(method))
+                                .filter(its -> its.has("parameters"))
+                                .flatMap(its -> its.getAsJsonArray("parameters").asList().stream())
+                                .map(its -> resolved(api, its.getAsJsonObject()))
+                                .filter(its -> its.get("in").getAsString().equals("query"))
+                                .map(
+                                        its ->
+                                                its.get("name").getAsString()
+                                                        + "="
+                                                        + example(its.getAsJsonObject("schema")))
+                                .collect(Collectors.joining("&"));
+                String line = method.toUpperCase(Locale.ROOT) + " " + url + "?unlisted=1&" + query;
+                // A prefix excludes an end, and a key excludes a range.
+                //
+                for (String some :
+                        List.of(
+                                line.replaceAll("&(key|prefix)=1", ""),
+                                line.replaceAll("&(key|end)=1", "")))
+                    assertEquals(
+                            "this request has no parameter unlisted",
+                            json(call(400, some, "").body()).get("message").getAsString(),
+                            some);
+            }
+        }
+    }
+
+    private static JsonObject resolved(JsonObject api, JsonObject parameter) {
+        if (!parameter.has("$ref")) return parameter;
+        String name = parameter.get("$ref").getAsString().replace("#/components/parameters/", "");
+        return api.getAsJsonObject("components")
+                .getAsJsonObject("parameters")
+                .getAsJsonObject(name);
+    }
+
+    private static String example(JsonObject schema) {
+        if (schema.has("enum")) return schema.getAsJsonArray("enum").get(0).getAsString();
+        return schema.get("type").getAsString().equals("boolean") ? "true" : "1";
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.quorate.deploy.etcd;
 import static io.quorate.deploy.etcd.EtcdClient.bytes;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -19,9 +18,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +57,47 @@ class EtcdctlIT {
             user list
             role list
             get c --from-key
+            """;
+
+    /** They go on from the state that the others have left. */
+    private static final String COMMANDS_OF_USERS =
+            """
+            auth enable
+            user get ann
+            role add app
+            role grant-permission app --prefix readwrite app/
+            role grant-permission app readwrite shared
+            role grant-permission app read shared
+            role get app
+            user add ann:pw
+            user grant-role ann app
+            user grant-role ann none
+            user get ann
+            user add root:secret
+            role add root
+            user grant-role root root
+            user list
+            role list
+            --user ann:wrong put a 1
+            auth enable
+            --user ann:pw put app/a 1
+            --user ann:pw get app/a
+            --user ann:pw lock app/job -- true
+            --user ann:pw put shared 1
+            --user ann:pw user list
+            --user ann:wrong get app/a
+            get app/a
+            user add eve:pw
+            --user root:secret user add ann:x
+            --user root:secret role revoke-permission app --prefix app/
+            --user ann:pw get app/a
+            --user root:secret auth disable
+            --user ann:pw get app/a
+            auth enable
+            get app/a
+            --user root:secret user delete ann
+            --user root:secret user list
+            --user root:secret auth disable
             """;
 
     private static RunningProgram start(String address, String command) {
@@ -114,6 +151,8 @@ class EtcdctlIT {
             cluster.kvctl(0, "keyspace", "create", "copy");
             cluster.kvctl(0, "--keyspace", "copy", "import", "--from-etcd", quorate);
             assertEquals("5\n", cluster.kvctl(0, "--keyspace", "copy", "get", "c").text());
+            for (String command : COMMANDS_OF_USERS.lines().toList())
+                assertEquals(run(etcd.address(), command), run(quorate, command), command);
         }
     }
 
@@ -138,59 +177,5 @@ class EtcdctlIT {
                 mirror.awaitEnd();
             }
         }
-    }
-
-    @Test
-    void etcdctlManagesUsersAndRoles() throws IOException {
-        Path password =
-                Files.writeString(
-                        Distribution.freshDirectory("etcdctl-password").resolve("root"), "secret");
-        Files.setPosixFilePermissions(password, PosixFilePermissions.fromString("rw-------"));
-        try (var cluster = LocalCluster.started("etcdctl-users", 1)) {
-            String address = cluster.endpoints();
-            assertSays("kvctl auth enable", run(address, "role add app"));
-            cluster.kvctl(0, "auth", "enable", "--new-password-file", password.toString());
-            for (String command :
-                    List.of(
-                            "role add app",
-                            "role grant-permission app --prefix readwrite app/",
-                            "role grant-permission app readwrite shared",
-                            "role grant-permission app read shared",
-                            "user add ann:pw",
-                            "user grant-role ann app",
-                            "auth enable"))
-                start(address, "--user root:secret " + command).awaitEnd().expect(0);
-
-            assertEquals(
-                    "Role app\nKV Read:\n\t[app/, app0) (prefix app/)\n\tshared\n"
-                            + "KV Write:\n\t[app/, app0) (prefix app/)\n",
-                    run(address, "--user root:secret role get app").get(1));
-            for (String command :
-                    List.of("put app/a 1", "get shared", "lease grant 60", "lock app/job -- true"))
-                start(address, "--user ann:pw " + command).awaitEnd().expect(0);
-            assertSays("etcdserver: permission denied", run(address, "--user ann:pw put shared 1"));
-            assertSays(
-                    "etcdserver: permission denied",
-                    run(address, "--user ann:pw watch --prefix a"));
-            assertSays("etcdserver: permission denied", run(address, "--user ann:pw user list"));
-            assertSays("etcdserver: user name is empty", run(address, "get app/a"));
-            assertSays("invalid user ID or password", run(address, "--user ann:wrong get app/a"));
-            assertSays(
-                    "etcdserver: user name already exists",
-                    run(address, "--user root:secret user add ann:x"));
-            assertSays(
-                    "etcdserver: role name not found",
-                    run(address, "--user root:secret user grant-role ann none"));
-            start(address, "--user root:secret role revoke-permission app --prefix app/")
-                    .awaitEnd()
-                    .expect(0);
-            assertSays("etcdserver: permission denied", run(address, "--user ann:pw get app/a"));
-            start(address, "--user root:secret auth disable").awaitEnd().expect(0);
-            assertEquals("app/a\n1\n", run(address, "--user ann:pw get app/a").get(1));
-        }
-    }
-
-    private static void assertSays(String text, List<Object> result) {
-        assertTrue(result.toString().contains(text), result::toString);
     }
 }

@@ -54,9 +54,6 @@ import java.util.function.Supplier;
 /** The services of etcd's v3 API. On the loop. */
 public final class EtcdApi {
 
-    /** Clients choose features by it. Kubernetes needs progress requests, which 3.5.13 has. */
-    public static final String VERSION = "3.6.7";
-
     private static final Logger LOG = LoggerFactory.getLogger(EtcdApi.class);
 
     /** With "true", a member without a leader refuses the call at once. */
@@ -100,13 +97,15 @@ public final class EtcdApi {
 
     /**
      * @param own the services of Quorate's API behind their guard
+     * @param version the version of etcd that members report
      */
     public EtcdApi(
             EventLoop loop,
             LocalNodeInfo self,
             List<ServerServiceDefinition> own,
             RightsSync sync,
-            ResponseBudget responses) {
+            ResponseBudget responses,
+            String version) {
         Map<String, ServerCallHandler<?, ?>> byName = new HashMap<>();
         for (ServerServiceDefinition service : own) {
             for (var method : service.getMethods())
@@ -123,7 +122,8 @@ public final class EtcdApi {
                                 sync,
                                 responses,
                                 self.clusterId(),
-                                EtcdNode.memberId(self.node().name()));
+                                EtcdNode.memberId(self.node().name()),
+                                version);
         addKeys(new PartialRevisions(loop, responses.bytesMax() / 6));
         addLeasesAndLocks();
         addCluster();
@@ -189,25 +189,25 @@ public final class EtcdApi {
     }
 
     private void addUsers() {
-        unary(AuthGrpc.getAuthenticateMethod(), EtcdAuth::authenticate);
-        unary(AuthGrpc.getAuthStatusMethod(), (call, _) -> EtcdAuth.authStatus(call));
-        unary(AuthGrpc.getAuthEnableMethod(), (call, _) -> EtcdAuth.enable(call));
-        unary(AuthGrpc.getAuthDisableMethod(), (call, _) -> EtcdAuth.disable(call));
-        unary(AuthGrpc.getUserAddMethod(), EtcdAuth::addUser);
+        unary(AuthGrpc.getAuthenticateMethod(), AuthSwitch::authenticate);
+        unary(AuthGrpc.getAuthStatusMethod(), (call, _) -> AuthSwitch.status(call));
+        unary(AuthGrpc.getAuthEnableMethod(), (call, _) -> AuthSwitch.enable(call));
+        unary(AuthGrpc.getAuthDisableMethod(), (call, _) -> AuthSwitch.disable(call));
+        ofAccounts(AuthGrpc.getUserAddMethod(), EtcdAuth::addUser);
         unary(AuthGrpc.getUserGetMethod(), EtcdAuth::getUser);
         unary(AuthGrpc.getUserListMethod(), (call, _) -> EtcdAuth.listUsers(call));
-        unary(AuthGrpc.getUserDeleteMethod(), EtcdAuth::deleteUser);
-        unary(AuthGrpc.getUserChangePasswordMethod(), EtcdAuth::setPassword);
-        unary(AuthGrpc.getUserGrantRoleMethod(), EtcdAuth::grantRole);
-        unary(
+        ofAccounts(AuthGrpc.getUserDeleteMethod(), EtcdAuth::deleteUser);
+        ofAccounts(AuthGrpc.getUserChangePasswordMethod(), EtcdAuth::setPassword);
+        ofAccounts(AuthGrpc.getUserGrantRoleMethod(), EtcdAuth::grantRole);
+        ofAccounts(
                 AuthGrpc.getUserRevokeRoleMethod(),
                 (call, its) -> EtcdAuth.revokeRole(call, its.getName(), its.getRole()));
-        unary(AuthGrpc.getRoleAddMethod(), EtcdAuth::addRole);
+        ofAccounts(AuthGrpc.getRoleAddMethod(), EtcdAuth::addRole);
         unary(AuthGrpc.getRoleGetMethod(), EtcdAuth::getRole);
         unary(AuthGrpc.getRoleListMethod(), (call, _) -> EtcdAuth.listRoles(call));
-        unary(AuthGrpc.getRoleDeleteMethod(), EtcdAuth::deleteRole);
-        unary(AuthGrpc.getRoleGrantPermissionMethod(), EtcdAuth::grant);
-        unary(AuthGrpc.getRoleRevokePermissionMethod(), EtcdAuth::revoke);
+        ofAccounts(AuthGrpc.getRoleDeleteMethod(), EtcdAuth::deleteRole);
+        ofAccounts(AuthGrpc.getRoleGrantPermissionMethod(), EtcdAuth::grant);
+        ofAccounts(AuthGrpc.getRoleRevokePermissionMethod(), EtcdAuth::revoke);
     }
 
     /** Serves calls from now on. */
@@ -259,6 +259,14 @@ public final class EtcdApi {
         unary(
                 method,
                 (call, request) -> call.hasRevision().thenCompose(_ -> serve.apply(call, request)));
+    }
+
+    private <Q, A> void ofAccounts(
+            MethodDescriptor<Q, A> method, BiFunction<EtcdCall, Q, CompletableFuture<A>> serve) {
+        unary(
+                method,
+                (call, request) ->
+                        AuthSwitch.prepare(call).thenCompose(_ -> serve.apply(call, request)));
     }
 
     /**

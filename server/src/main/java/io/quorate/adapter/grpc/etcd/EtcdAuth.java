@@ -1,18 +1,16 @@
 package io.quorate.adapter.grpc.etcd;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.function.Predicate.not;
 
 import com.google.protobuf.Message;
 
 import io.grpc.MethodDescriptor;
-import io.grpc.Status;
+import io.quorate.core.access.AccountEditor;
 import io.quorate.core.access.User;
 import io.quorate.etcd.Etcd;
 import io.quorate.v1.AccountsResponse;
 import io.quorate.v1.AddUserRequest;
-import io.quorate.v1.AuthGrpc;
-import io.quorate.v1.AuthStatusRequest;
-import io.quorate.v1.DisableAuthRequest;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.ListRolesRequest;
 import io.quorate.v1.ListRolesResponse;
@@ -25,7 +23,6 @@ import io.quorate.v1.RoleGrantRequest;
 import io.quorate.v1.RoleRequest;
 import io.quorate.v1.RolesGrpc;
 import io.quorate.v1.SetPasswordRequest;
-import io.quorate.v1.SignInRequest;
 import io.quorate.v1.UserDescription;
 import io.quorate.v1.UserRequest;
 import io.quorate.v1.UserRoleRequest;
@@ -34,68 +31,19 @@ import io.quorate.v1.UsersGrpc;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The calls of etcd's Auth service, over Quorate's users and roles. On the loop. */
+/**
+ * etcd's calls for users and roles, over Quorate's. Its lists leave out the user anonymous and its
+ * role. On the loop.
+ */
 final class EtcdAuth {
-
-    private static final Status ENABLE_FIRST =
-            Status.FAILED_PRECONDITION.withDescription(
-                    "users are off: turn them on with 'kvctl auth enable' first");
 
     private EtcdAuth() {}
 
-    static CompletableFuture<Etcd.AuthenticateResponse> authenticate(
-            EtcdCall call, Etcd.AuthenticateRequest request) {
-        var signIn =
-                SignInRequest.newBuilder()
-                        .setUser(request.getName())
-                        .setPassword(request.getPassword())
-                        .build();
-        return call.ask(AuthGrpc.getSignInMethod(), signIn)
-                .thenApply(
-                        signedIn ->
-                                Etcd.AuthenticateResponse.newBuilder()
-                                        .setHeader(call.node().header())
-                                        .setToken(signedIn.getToken())
-                                        .build());
-    }
-
-    static CompletableFuture<Etcd.AuthStatusResponse> authStatus(EtcdCall call) {
-        return call.ask(AuthGrpc.getStatusMethod(), AuthStatusRequest.getDefaultInstance())
-                .thenApply(
-                        status ->
-                                Etcd.AuthStatusResponse.newBuilder()
-                                        .setHeader(call.node().header())
-                                        .setEnabled(status.getEnabled())
-                                        .build());
-    }
-
-    /** Users are on already. As in etcd, a caller without a credential may then do nothing. */
-    static CompletableFuture<Etcd.HeaderResponse> enable(EtcdCall call) {
-        return user(call, User.ANONYMOUS)
-                .thenCompose(
-                        anonymous -> {
-                            var revoked = completedFuture(EtcdApi.response(call.node().header()));
-                            for (String role : anonymous.getRolesList())
-                                revoked =
-                                        revoked.thenCompose(
-                                                _ -> revokeRole(call, User.ANONYMOUS, role));
-                            return revoked;
-                        });
-    }
-
-    static CompletableFuture<Etcd.HeaderResponse> disable(EtcdCall call) {
-        return EtcdErrors.recover(
-                        call.ask(
-                                        AuthGrpc.getDisableMethod(),
-                                        DisableAuthRequest.getDefaultInstance())
-                                .thenCompose(done -> call.applied(done.getHeader())),
-                        ErrorReason.USERS_OFF,
-                        call.node()::header)
-                .thenApply(EtcdApi::response);
-    }
-
+    /** Quorate makes root by itself, so during the set-up that only gets its password. */
     static CompletableFuture<Etcd.HeaderResponse> addUser(
             EtcdCall call, Etcd.UserPasswordRequest request) {
+        if (request.getName().equals(User.ROOT) && AuthSwitch.isOpen(call))
+            return request.getPassword().isEmpty() ? unchanged(call) : setPassword(call, request);
         var add =
                 AddUserRequest.newBuilder()
                         .setName(request.getName())
@@ -163,32 +111,32 @@ final class EtcdAuth {
     }
 
     static CompletableFuture<Etcd.UsersResponse> listUsers(EtcdCall call) {
-        return EtcdErrors.recover(users(call), ErrorReason.USERS_OFF, List::of)
+        return users(call)
+                .thenApply(users -> users.stream().map(UserDescription::getName))
+                .thenApply(names -> names.filter(not(User.ANONYMOUS::equals)))
                 .thenApply(
-                        users ->
+                        names ->
                                 Etcd.UsersResponse.newBuilder()
                                         .setHeader(call.node().header())
-                                        .addAllUsers(
-                                                users.stream()
-                                                        .map(UserDescription::getName)
-                                                        .toList())
+                                        .addAllUsers(names.toList())
                                         .build());
     }
 
     static CompletableFuture<Etcd.RolesResponse> listRoles(EtcdCall call) {
-        return EtcdErrors.recover(roles(call), ErrorReason.USERS_OFF, List::of)
+        return roles(call)
+                .thenApply(roles -> roles.stream().map(RoleDescription::getName))
+                .thenApply(names -> names.filter(not(AccountEditor.UNRESTRICTED_ROLE::equals)))
                 .thenApply(
-                        roles ->
+                        names ->
                                 Etcd.RolesResponse.newBuilder()
                                         .setHeader(call.node().header())
-                                        .addAllRoles(
-                                                roles.stream()
-                                                        .map(RoleDescription::getName)
-                                                        .toList())
+                                        .addAllRoles(names.toList())
                                         .build());
     }
 
     static CompletableFuture<Etcd.HeaderResponse> addRole(EtcdCall call, Etcd.NameRequest request) {
+        if (request.getName().equals(AccountEditor.ROOT_ROLE) && AuthSwitch.isOpen(call))
+            return unchanged(call);
         return change(
                 call,
                 RolesGrpc.getAddMethod(),
@@ -266,17 +214,27 @@ final class EtcdAuth {
     }
 
     private static CompletableFuture<List<UserDescription>> users(EtcdCall call) {
-        return call.ask(UsersGrpc.getListMethod(), ListUsersRequest.getDefaultInstance())
-                .thenApply(ListUsersResponse::getUsersList);
+        return noneWhileOff(
+                call.ask(UsersGrpc.getListMethod(), ListUsersRequest.getDefaultInstance())
+                        .thenApply(ListUsersResponse::getUsersList));
     }
 
     private static CompletableFuture<List<RoleDescription>> roles(EtcdCall call) {
-        return call.ask(RolesGrpc.getListMethod(), ListRolesRequest.getDefaultInstance())
-                .thenApply(ListRolesResponse::getRolesList);
+        return noneWhileOff(
+                call.ask(RolesGrpc.getListMethod(), ListRolesRequest.getDefaultInstance())
+                        .thenApply(ListRolesResponse::getRolesList));
     }
 
-    private static CompletableFuture<UserDescription> user(EtcdCall call, String name) {
-        return whileOn(users(call))
+    private static <T> CompletableFuture<List<T>> noneWhileOff(CompletableFuture<List<T>> list) {
+        return EtcdErrors.recover(list, ErrorReason.USERS_OFF, List::of);
+    }
+
+    private static CompletableFuture<Etcd.HeaderResponse> unchanged(EtcdCall call) {
+        return completedFuture(EtcdApi.response(call.node().header()));
+    }
+
+    static CompletableFuture<UserDescription> user(EtcdCall call, String name) {
+        return users(call)
                 .thenApply(
                         users ->
                                 users.stream()
@@ -286,7 +244,7 @@ final class EtcdAuth {
     }
 
     private static CompletableFuture<List<RoleGrant>> grants(EtcdCall call, String role) {
-        return whileOn(roles(call))
+        return roles(call)
                 .thenApply(
                         roles ->
                                 roles.stream()
@@ -294,10 +252,6 @@ final class EtcdAuth {
                                         .findAny()
                                         .orElseThrow(EtcdError.ROLE_NOT_FOUND::exception)
                                         .getGrantsList());
-    }
-
-    private static <T> CompletableFuture<T> whileOn(CompletableFuture<T> attempt) {
-        return EtcdErrors.replace(attempt, ErrorReason.USERS_OFF, ENABLE_FIRST);
     }
 
     private static CompletableFuture<Etcd.HeaderResponse> change(
@@ -320,7 +274,7 @@ final class EtcdAuth {
             MethodDescriptor<Q, AccountsResponse> method,
             Q request,
             EtcdError ofName) {
-        var done = whileOn(call.ask(method, request));
+        var done = call.ask(method, request);
         for (ErrorReason reason :
                 List.of(ErrorReason.ACCOUNT_EXISTS, ErrorReason.ACCOUNT_NOT_FOUND))
             done = EtcdErrors.replace(done, reason, ofName.status());

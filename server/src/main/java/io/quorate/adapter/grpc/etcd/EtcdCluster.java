@@ -132,7 +132,7 @@ final class EtcdCluster {
                             var response =
                                     Etcd.StatusResponse.newBuilder()
                                             .setHeader(call.node().header())
-                                            .setVersion(EtcdApi.VERSION)
+                                            .setVersion(call.node().version())
                                             .setDbSize(bytes)
                                             .setDbSizeInUse(bytes)
                                             .setRaftIndex(status.getCommitIndex())

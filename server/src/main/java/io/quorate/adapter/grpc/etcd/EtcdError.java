@@ -25,6 +25,7 @@ enum EtcdError {
     TOO_MANY_REQUESTS(Status.Code.RESOURCE_EXHAUSTED, "too many requests"),
     NO_LEADER(Status.Code.UNAVAILABLE, "no leader"),
     TIMED_OUT(Status.Code.UNAVAILABLE, "request timed out"),
+    NO_ROOT(Status.Code.FAILED_PRECONDITION, "root user does not exist"),
     AUTH_OFF(Status.Code.FAILED_PRECONDITION, "authentication is not enabled"),
     WRONG_PASSWORD(
             Status.Code.INVALID_ARGUMENT, "authentication failed, invalid user ID or password"),

@@ -120,42 +120,34 @@ final class EtcdLeases {
 
     static CompletableFuture<Etcd.LeaseTimeToLiveResponse> timeToLive(
             EtcdCall call, Etcd.LeaseTimeToLiveRequest request) {
-        var response = Etcd.LeaseTimeToLiveResponse.newBuilder().setID(request.getID());
-        return EtcdErrors.recover(
-                        ask(
-                                        call,
-                                        LeasesGrpc.getTimeToLiveMethod(),
-                                        TimeToLiveRequest.newBuilder()
-                                                .setLease(request.getID())
-                                                .build())
-                                .thenCompose(
-                                        lease -> {
-                                            response.setHeader(header(call, lease))
-                                                    .setTTL(
-                                                            TimeUnit.MILLISECONDS.toSeconds(
-                                                                    lease.getLeftMs()))
-                                                    .setGrantedTTL(
-                                                            TimeUnit.MILLISECONDS.toSeconds(
-                                                                    lease.getTtlMs()));
-                                            return request.getKeys()
-                                                    ? keys(call, request.getID())
-                                                    : completedFuture(List.<ByteString>of());
-                                        })
-                                .thenApply(keys -> response.addAllKeys(keys).build()),
-                        ErrorReason.LEASE_NOT_FOUND,
-                        () -> response.setTTL(-1).build())
-                .thenCompose(
-                        found ->
-                                found.hasHeader()
-                                        ? completedFuture(found)
-                                        : call.caughtUp()
-                                                .thenApply(
-                                                        _ ->
-                                                                found.toBuilder()
-                                                                        .setHeader(
-                                                                                call.node()
-                                                                                        .header())
-                                                                        .build()));
+        var query = TimeToLiveRequest.newBuilder().setLease(request.getID()).build();
+        var found =
+                ask(call, LeasesGrpc.getTimeToLiveMethod(), query)
+                        .thenCompose(lease -> describe(call, request, lease));
+        return found.exceptionallyCompose(
+                        why ->
+                                EtcdErrors.detail(why).getReason() == ErrorReason.LEASE_NOT_FOUND
+                                        ? describeUnknown(call)
+                                        : CompletableFuture.failedFuture(why))
+                .thenApply(response -> response.setID(request.getID()).build());
+    }
+
+    private static CompletableFuture<Etcd.LeaseTimeToLiveResponse.Builder> describe(
+            EtcdCall call, Etcd.LeaseTimeToLiveRequest request, LeaseResponse lease) {
+        var response =
+                Etcd.LeaseTimeToLiveResponse.newBuilder()
+                        .setHeader(header(call, lease))
+                        .setTTL(TimeUnit.MILLISECONDS.toSeconds(lease.getLeftMs()))
+                        .setGrantedTTL(TimeUnit.MILLISECONDS.toSeconds(lease.getTtlMs()));
+        return request.getKeys()
+                ? keys(call, request.getID()).thenApply(response::addAllKeys)
+                : completedFuture(response);
+    }
+
+    private static CompletableFuture<Etcd.LeaseTimeToLiveResponse.Builder> describeUnknown(
+            EtcdCall call) {
+        var response = Etcd.LeaseTimeToLiveResponse.newBuilder().setTTL(-1);
+        return call.caughtUp().thenApply(_ -> response.setHeader(call.node().header()));
     }
 
     /** The user must have the right to read from the first of the keys to the last. */

@@ -25,7 +25,8 @@ record EtcdNode(
         RightsSync sync,
         ResponseBudget responses,
         long clusterId,
-        long memberId) {
+        long memberId,
+        String version) {
 
     /** etcd numbers its members. This is never 0, which means none. */
     static long memberId(String name) {

@@ -11,10 +11,10 @@ import io.grpc.MethodDescriptor;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.health.v1.HealthGrpc;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.quorate.adapter.grpc.etcd.EtcdApi;
 import io.quorate.core.command.Limits;
 import io.quorate.etcd.AuthGrpc;
 import io.quorate.etcd.ClusterGrpc;
@@ -35,8 +35,6 @@ import java.util.regex.Pattern;
 
 /** etcd's API as JSON, as its gRPC gateway serves it. */
 final class EtcdJsonApi implements HttpApi {
-
-    static final EtcdJsonApi INSTANCE = new EtcdJsonApi();
 
     /** The largest gRPC request in base64. */
     private static final int BODY_BYTES_MAX = 3 << 20;
@@ -97,7 +95,11 @@ final class EtcdJsonApi implements HttpApi {
                     entry("election/observe", ElectionGrpc.getObserveMethod()),
                     entry("election/resign", ElectionGrpc.getResignMethod()));
 
-    private EtcdJsonApi() {}
+    private final String version;
+
+    EtcdJsonApi(String version) {
+        this.version = version;
+    }
 
     static boolean serves(String uri) {
         return uri.startsWith("/v3") || Set.of("/version", "/health").contains(path(uri));
@@ -120,12 +122,11 @@ final class EtcdJsonApi implements HttpApi {
                     HealthGrpc.getCheckMethod(),
                     List.of(HealthCheckRequest.getDefaultInstance()),
                     Map.of(),
-                    new Probe(path.equals("/version")));
+                    new Probe(path.equals("/version"), version));
         MethodDescriptor<?, ?> method = METHODS.get(PREFIX.matcher(path).replaceFirst(""));
         if (method == null)
             throw new HttpRefusal(HttpResponseStatus.NOT_FOUND, "etcd has no such call");
-        if (!request.method().equals(HttpMethod.POST))
-            throw new HttpRefusal(HttpResponseStatus.METHOD_NOT_ALLOWED, "use POST");
+        if (!request.method().equals(HttpMethod.POST)) throw HttpRefusal.wrongMethod("POST");
         List<Message> requests = JsonRequests.read(body, prototype(method.getRequestMarshaller()));
         if (requests.size() > 1 && method.getType().clientSendsOneMessage())
             throw HttpRefusal.invalid("this call takes one JSON object");
@@ -158,17 +159,18 @@ final class EtcdJsonApi implements HttpApi {
                     case 503 -> Code.UNAVAILABLE;
                     default -> Code.INVALID_ARGUMENT;
                 };
-        error(why.status(), code.getNumber(), why.getMessage(), out);
+        why.addTo(error(why.status(), code.getNumber(), why.getMessage(), out));
     }
 
-    private static void error(
+    private static HttpHeaders error(
             HttpResponseStatus status, int code, String message, ResponseWriter out) {
-        out.begin(status, ResponseWriter.JSON);
+        HttpHeaders headers = out.begin(status, ResponseWriter.JSON);
         out.text("{\"error\":")
                 .string(message)
                 .text(",\"message\":")
                 .string(message)
                 .text(",\"code\":" + code + "}");
+        return headers;
     }
 
     private static HttpResponseStatus httpStatus(Status status) {
@@ -221,7 +223,7 @@ final class EtcdJsonApi implements HttpApi {
     }
 
     /** {@code /version} and {@code /health}. Like gRPC's health check, they need no credential. */
-    private record Probe(boolean isVersion) implements Responder {
+    private record Probe(boolean isVersion, String version) implements Responder {
 
         @Override
         public void respond(InputStream message, ResponseWriter out) throws IOException {
@@ -236,9 +238,7 @@ final class EtcdJsonApi implements HttpApi {
             out.text(
                     isVersion
                             ? "{\"etcdserver\":\"%s\",\"etcdcluster\":\"%s\"}"
-                                    .formatted(
-                                            EtcdApi.VERSION,
-                                            EtcdApi.VERSION.replaceFirst("[0-9]+$", "0"))
+                                    .formatted(version, version.replaceFirst("[0-9]+$", "0"))
                             : "{\"health\":\"" + isServing + "\"}");
         }
 

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * Reads the requests of one HTTP connection, within limits on their size and time. It serves one at
@@ -37,7 +38,7 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
     private static final int PIECE_BYTES = 1 << 10;
 
     private final GrpcTunnel tunnel;
-    private final KeyApi keys;
+    private final Function<String, HttpApi> apiOfUri;
     private final Uploads uploads;
     private final CallMemory memory;
     private final Executor pool;
@@ -47,6 +48,7 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
     /** The request whose body arrives now. */
     private Optional<HttpRequest> reading = Optional.empty();
 
+    private int bodyBytesMax;
     private ByteString.Output body = ByteString.newOutput(PIECE_BYTES);
     private Optional<Exchange> exchange = Optional.empty();
 
@@ -60,9 +62,13 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
     private boolean isDraining;
 
     GatewayConnection(
-            GrpcTunnel tunnel, KeyApi keys, Uploads uploads, CallMemory memory, Executor pool) {
+            GrpcTunnel tunnel,
+            Function<String, HttpApi> apiOfUri,
+            Uploads uploads,
+            CallMemory memory,
+            Executor pool) {
         this.tunnel = tunnel;
-        this.keys = keys;
+        this.apiOfUri = apiOfUri;
         this.uploads = uploads;
         this.memory = memory;
         this.pool = pool;
@@ -119,7 +125,7 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
         if (part.decoderResult().isFailure())
             throw HttpRefusal.invalid("the request is no valid HTTP, or its head is too long");
         if (part instanceof HttpRequest) admit(request);
-        if (part instanceof HttpContent content) append(request, content.content());
+        if (part instanceof HttpContent content) append(content.content());
         if (!(part instanceof LastHttpContent)) return;
         stopTimer();
         ByteString whole = body.toByteString();
@@ -137,7 +143,8 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
         if (headers.contains("origin") || !"none".equals(headers.get("sec-fetch-site", "none")))
             throw new HttpRefusal(
                     HttpResponseStatus.FORBIDDEN, "pages in a browser cannot use this API");
-        checkSize(request, HttpUtil.getContentLength(request, 0L));
+        bodyBytesMax = apiOfUri.apply(request.uri()).bodyBytesMax();
+        checkSize(HttpUtil.getContentLength(request, 0L));
         if (HttpUtil.is100ContinueExpected(request)) {
             var _ =
                     context.writeAndFlush(
@@ -146,28 +153,23 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
         }
     }
 
-    private void checkSize(HttpRequest request, long bytes) {
-        int bytesMax = api(request).bodyBytesMax();
-        if (bytes > bytesMax)
+    private void checkSize(long bytes) {
+        if (bytes > bodyBytesMax)
             throw new HttpRefusal(
                     HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
-                    "a body has at most " + bytesMax + " bytes");
+                    "a body has at most " + bodyBytesMax + " bytes");
     }
 
-    private void append(HttpRequest request, ByteBuf piece) {
+    private void append(ByteBuf piece) {
         byte[] bytes = ByteBufUtil.getBytes(piece);
         body.write(bytes, 0, bytes.length);
         boolean fits = uploads.add(bytes.length);
-        checkSize(request, body.size());
+        checkSize(body.size());
         if (fits || body.size() <= PIECE_BYTES) return;
         memory.requests().countRefusal();
         throw new HttpRefusal(
                 HttpResponseStatus.TOO_MANY_REQUESTS,
                 "this member is overloaded (limit reached: bytes of requests)");
-    }
-
-    private HttpApi api(HttpRequest request) {
-        return EtcdJsonApi.serves(request.uri()) ? EtcdJsonApi.INSTANCE : keys;
     }
 
     private static boolean isHttp11(HttpRequest request) {
@@ -195,7 +197,7 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
                 Optional.of(
                         new Exchange(
                                 context,
-                                api(request),
+                                apiOfUri.apply(request.uri()),
                                 memory,
                                 pool,
                                 () -> new ResponseWriter.Framing(isChunked, !isClosing),

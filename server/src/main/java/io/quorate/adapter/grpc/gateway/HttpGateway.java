@@ -39,15 +39,17 @@ public final class HttpGateway extends ChannelInboundHandlerAdapter {
     private final CallMemory memory;
     private final Executor pool;
     private final Hosts hosts;
+    private final EtcdJsonApi etcd;
     private final Uploads uploads;
 
     /**
      * @param pool translates large messages; must not be the loop
      */
-    public HttpGateway(CallMemory memory, Executor pool, Hosts hosts) {
+    public HttpGateway(CallMemory memory, Executor pool, Hosts hosts, String etcdVersion) {
         this.memory = memory;
         this.pool = pool;
         this.hosts = hosts;
+        this.etcd = new EtcdJsonApi(etcdVersion);
         this.uploads = new Uploads(memory.requests());
     }
 
@@ -70,7 +72,12 @@ public final class HttpGateway extends ChannelInboundHandlerAdapter {
         for (ChannelHandler handler :
                 List.of(
                         tunnel,
-                        new GatewayConnection(tunnel, keys, uploads, memory, pool),
+                        new GatewayConnection(
+                                tunnel,
+                                uri -> EtcdJsonApi.serves(uri) ? etcd : keys,
+                                uploads,
+                                memory,
+                                pool),
                         new HttpRequestDecoder(limits),
                         new HttpResponseEncoder()))
             context.pipeline().addAfter(context.name(), null, handler);

@@ -1,5 +1,6 @@
 package io.quorate.adapter.grpc.gateway;
 
+import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
 /** Why a request does not become a call. So it is not done. */
@@ -9,9 +10,25 @@ final class HttpRefusal extends RuntimeException {
 
     private final int status;
 
+    /** For the header Allow; empty unless the method is wrong. */
+    private final String allowed;
+
     HttpRefusal(HttpResponseStatus status, String message) {
+        this(status, message, "");
+    }
+
+    private HttpRefusal(HttpResponseStatus status, String message, String allowed) {
         super(message, null, false, false);
         this.status = status.code();
+        this.allowed = allowed;
+    }
+
+    static HttpRefusal wrongMethod(String allowed) {
+        return new HttpRefusal(HttpResponseStatus.METHOD_NOT_ALLOWED, "use " + allowed, allowed);
+    }
+
+    void addTo(HttpHeaders response) {
+        if (!allowed.isEmpty()) response.set("Allow", allowed);
     }
 
     static HttpRefusal invalid(String message) {

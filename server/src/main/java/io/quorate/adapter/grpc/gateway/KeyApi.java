@@ -30,7 +30,6 @@ import io.quorate.wire.GroupHeader;
 import io.quorate.wire.TokenText;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -39,6 +38,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Makes the calls for Quorate's HTTP API, which {@code docs/users/openapi.yaml} describes. */
 final class KeyApi implements HttpApi {
@@ -110,10 +110,7 @@ final class KeyApi implements HttpApi {
                     case "DELETE kv" -> translation.delete(Parameters.bytes(path.group(2)));
                     case "GET range" -> translation.range();
                     case "GET watch" -> translation.watch();
-                    default ->
-                            throw new HttpRefusal(
-                                    HttpResponseStatus.METHOD_NOT_ALLOWED,
-                                    isOfKey ? "use GET, PUT or DELETE" : "use GET");
+                    default -> throw HttpRefusal.wrongMethod(isOfKey ? "GET, PUT, DELETE" : "GET");
                 };
         query.refuseRest();
         return call;
@@ -173,37 +170,26 @@ final class KeyApi implements HttpApi {
 
         /** A key's ETag is its mod revision. */
         private List<Compare> conditions(ByteString key) {
-            var compare =
-                    Compare.newBuilder()
-                            .setKey(key)
-                            .setRelation(Relation.EQUAL)
-                            .setModRevision(0)
-                            .build();
-            List<Compare> conditions = new ArrayList<>();
-            header("If-Match")
-                    .ifPresent(
-                            tag ->
-                                    conditions.add(
-                                            tag.equals("*")
-                                                    ? compare.toBuilder()
-                                                            .setRelation(Relation.GREATER)
-                                                            .build()
-                                                    : compare.toBuilder()
-                                                            .setModRevision(
-                                                                    Parameters.number(
-                                                                            "If-Match",
-                                                                            tag.replaceFirst(
-                                                                                    "^\"(.*)\"$",
-                                                                                    "$1")))
-                                                            .build()));
-            header("If-None-Match")
-                    .ifPresent(
-                            tag -> {
-                                if (!tag.equals("*"))
-                                    throw HttpRefusal.invalid("If-None-Match takes only *");
-                                conditions.add(compare);
-                            });
-            return conditions;
+            return Stream.concat(
+                            header("If-Match").map(Translation::matching).stream(),
+                            header("If-None-Match").map(Translation::absent).stream())
+                    .map(compare -> compare.setKey(key).build())
+                    .toList();
+        }
+
+        private static Compare.Builder matching(String tag) {
+            if (tag.equals("*")) return modRevision(Relation.GREATER, 0);
+            String unquoted = tag.replaceFirst("^\"(.*)\"$", "$1");
+            return modRevision(Relation.EQUAL, Parameters.number("If-Match", unquoted));
+        }
+
+        private static Compare.Builder absent(String tag) {
+            if (!tag.equals("*")) throw HttpRefusal.invalid("If-None-Match takes only *");
+            return modRevision(Relation.EQUAL, 0);
+        }
+
+        private static Compare.Builder modRevision(Relation relation, long revision) {
+            return Compare.newBuilder().setRelation(relation).setModRevision(revision);
         }
 
         Call range() {

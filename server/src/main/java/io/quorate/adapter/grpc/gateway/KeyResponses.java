@@ -58,7 +58,7 @@ final class KeyResponses {
                     case 503 -> ErrorReason.SHUTTING_DOWN;
                     default -> ErrorReason.ERROR_REASON_UNSPECIFIED;
                 };
-        error(why.status(), why.getMessage(), GrpcErrors.notDone(reason).build(), out);
+        why.addTo(error(why.status(), why.getMessage(), GrpcErrors.notDone(reason).build(), out));
     }
 
     private static HttpHeaders error(

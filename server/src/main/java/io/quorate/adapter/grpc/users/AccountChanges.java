@@ -81,7 +81,7 @@ public final class AccountChanges {
 
     /** The log trusts a change without a user, so none may leave a call that nobody has judged. */
     private void requireUsers(Permit permit, Command.ChangeAccounts command) {
-        if (command.change() instanceof AccountChange.Enable) return;
+        if (command.change().enables()) return;
         boolean isJudged = permit.caller().isEmpty() || permit.bind(command) instanceof Command.By;
         if (!isJudged || !access.rights().first().isEnabled())
             throw AccessErrors.of(AccountRefusal.USERS_OFF);

@@ -7,6 +7,7 @@ import io.quorate.adapter.grpc.auth.Permit;
 import io.quorate.adapter.grpc.auth.Secrets;
 import io.quorate.adapter.grpc.auth.Tokens;
 import io.quorate.adapter.grpc.call.AccessErrors;
+import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.call.Requests;
 import io.quorate.adapter.grpc.transport.Responses;
 import io.quorate.core.access.AccountChange;
@@ -144,15 +145,16 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
                 () -> {
                     if (access.rights().first().isEnabled())
                         throw AccessErrors.of(AccountRefusal.USERS_ON);
-                    canEnable.require(
-                            call,
-                            () ->
-                                    changes.submit(
-                                            Permit.NODE,
-                                            request.getRootPassword(),
-                                            AccountChange.Enable::new,
-                                            call));
+                    if (request.getOpen() && !request.getRootPassword().isEmpty())
+                        throw GrpcErrors.invalid("with open, set the password of root afterwards");
+                    canEnable.require(call, () -> submit(request, call));
                 });
+    }
+
+    private void submit(EnableAuthRequest request, StreamObserver<AccountsResponse> call) {
+        if (request.getOpen()) changes.submit(Permit.NODE, new AccountChange.EnableOpenly(), call);
+        else
+            changes.submit(Permit.NODE, request.getRootPassword(), AccountChange.Enable::new, call);
     }
 
     @Override
