@@ -90,13 +90,17 @@ public final class RunningProgram {
 
     /** Waits for its end, for two minutes at most. */
     public ProgramResult awaitEnd() {
+        return awaitEnd(DEADLINE);
+    }
+
+    public ProgramResult awaitEnd(Duration deadline) {
         try {
-            boolean ended = process.waitFor(DEADLINE.toSeconds(), TimeUnit.SECONDS);
+            boolean ended = process.waitFor(deadline.toSeconds(), TimeUnit.SECONDS);
             var took = Duration.ofNanos(System.nanoTime() - startNanos);
             if (!ended) {
                 process.destroyForcibly().waitFor();
                 throw new AssertionError(
-                        command + " did not end in " + DEADLINE + ":\n" + Files.readString(err));
+                        command + " did not end in " + deadline + ":\n" + Files.readString(err));
             }
             return new ProgramResult(
                     process.exitValue(), Files.readAllBytes(out), Files.readString(err), took);

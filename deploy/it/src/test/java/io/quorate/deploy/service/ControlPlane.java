@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -32,11 +33,13 @@ final class ControlPlane implements AutoCloseable {
 
     private final Path directory;
     private final Path kubeconfig;
+    private final Map<String, String> variables = new HashMap<>();
     private final List<Process> processes = new ArrayList<>();
 
     ControlPlane(Path directory) {
         this.directory = directory;
         kubeconfig = directory.resolve("kubeconfig");
+        variables.putAll(Map.of("KUBECONFIG", kubeconfig.toString(), "HOME", directory.toString()));
     }
 
     /**
@@ -45,6 +48,11 @@ final class ControlPlane implements AutoCloseable {
      * @param store the addresses of etcd or kvd, with commas between
      */
     void startApiServer(String store) throws IOException {
+        startApiServer(store, true);
+    }
+
+    /** Without its cache, the API server hands each list and watch on to the store. */
+    void startApiServer(String store, boolean hasCache) throws IOException {
         int port = FreePorts.take();
         String server = "https://127.0.0.1:" + port;
         String token = UUID.randomUUID().toString();
@@ -57,9 +65,12 @@ final class ControlPlane implements AutoCloseable {
                 key.toString());
         Path certificate = directory.resolve("apiserver.crt");
         Files.writeString(kubeconfig, KUBECONFIG.formatted(server, certificate, token));
+        variables.putAll(
+                Map.of("SERVER", server, "TOKEN", token, "CURL_CA_BUNDLE", certificate.toString()));
         start(
                 "kube-apiserver",
                 "--etcd-servers=http://" + store.replace(",", ",http://"),
+                "--watch-cache=" + hasCache,
                 "--bind-address=127.0.0.1",
                 "--advertise-address=127.0.0.1",
                 "--external-hostname=127.0.0.1",
@@ -98,11 +109,11 @@ final class ControlPlane implements AutoCloseable {
 
     /**
      * Starts a script in which {@code kubectl} reaches this server, and its {@code exec} does
-     * nothing.
+     * nothing. {@code curl} finds the server in {@code SERVER} and {@code TOKEN}.
      */
     RunningProgram start(String script) {
         RequiredTools.find("jq", "jq");
-        var variables = Map.of("KUBECONFIG", kubeconfig.toString(), "HOME", directory.toString());
+
         String kubectl = "kubectl() { [[ $1 == exec ]] || '" + program("kubectl") + "' \"$@\"; }\n";
         return RunningProgram.start(
                 "/bin/bash", variables, new byte[0], "-eo", "pipefail", "-c", kubectl + script);
