@@ -3,8 +3,10 @@ package io.quorate.replica;
 import io.quorate.core.Bytes;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.Operation;
 import io.quorate.core.command.Query;
+import io.quorate.core.command.Usage;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.store.Store;
 import io.quorate.replica.api.Failure;
@@ -25,6 +27,9 @@ final class FullDiskPolicy {
 
     /** Each delete may copy 2 MiB, which the free space does not show until it is applied. */
     static final int DELETES_IN_FLIGHT_MAX = 8;
+
+    /** What a row of the history takes beside its key and value. */
+    private static final int HISTORY_ROW_BYTES = 32;
 
     private enum Need {
         /** It frees space at no cost, or such commands need it. */
@@ -58,6 +63,25 @@ final class FullDiskPolicy {
         if (!fits) return Optional.of(new Failure.NoSpace());
         boolean isTooMany = need == Need.HISTORY && inFlight >= DELETES_IN_FLIGHT_MAX;
         return isTooMany ? Optional.of(new Failure.Overloaded("store")) : Optional.empty();
+    }
+
+    /**
+     * A bulk delete may copy its whole keyspace into the history, and no compaction can overtake
+     * it. So it needs that space beforehand, whether the disk is full or not.
+     */
+    static Optional<Failure> whyNoBulkDelete(KeyValueMachine state, Bytes command) {
+        if (!CommandCodec.isBulkDelete(command)
+                || !(CommandCodec.decode(command).withoutUser()
+                        instanceof Command.BulkDelete delete)) return Optional.empty();
+        Usage usage =
+                state.keyspaces()
+                        .live(delete.keys().keyspace())
+                        .map(Keyspace::usage)
+                        .orElse(Usage.NONE);
+        long needed = 2 * (usage.bytes() + usage.keys() * HISTORY_ROW_BYTES);
+        return state.freeBytes() - needed < Store.DELETES_FREE_BYTES_MIN
+                ? Optional.of(new Failure.NoSpace())
+                : Optional.empty();
     }
 
     /** Whether a command only keeps a client or a lease. It copies nothing into the history. */

@@ -175,6 +175,7 @@ final class ProposalQueue implements Timed {
             if (isTimed && error.isEmpty()) error = whyNoLease(write.command());
             if (error.isEmpty()) error = whyNoUsers(write.command());
             if (error.isEmpty()) error = whyBeyondLimits(write.command());
+            if (error.isEmpty()) error = FullDiskPolicy.whyNoBulkDelete(state, write.command());
             if (reserve.isPresent() && error.isEmpty())
                 error = reserve.get().whyNot(write.command(), size() + admitted.size() - renewals);
             if (!write.callback().mayPropose()) error = Optional.of(new Failure.OutOfOrder());

@@ -18,6 +18,8 @@ import io.quorate.core.access.Right;
 import io.quorate.core.access.TestAccounts;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Keys;
+import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Rejection;
 import io.quorate.core.engine.GroupId;
@@ -148,6 +150,20 @@ final class RightsReplicaTest {
         tell(cluster, TestAccounts.after(TAKEN, give("ann", Grant.of(WRITE))));
         assertEquals(Optional.of(new Outcome.Deleted(0, 0)), cluster.write(DELETE).outcome());
         assertEquals(Optional.of(new Failure.NoSpace()), cluster.write(PUT).failure());
+    }
+
+    @Test
+    void aBulkDeleteNeedsTheVersionAndSpaceForItsKeyspace() {
+        ReplicaCluster cluster = cluster(GroupId.FIRST);
+        var all =
+                new Command.BulkDelete(new Keys.Range(Keyspaces.DEFAULT, Bytes.EMPTY, Bytes.EMPTY));
+        cluster.putUntilDone("a", "1");
+        assertEquals(Optional.of(new Failure.VersionTooOld()), cluster.write(all).failure());
+        cluster.upgradeVersion();
+        cluster.leader().liveStore().leaveFree(Store.DELETES_FREE_BYTES_MIN);
+        assertEquals(Optional.of(new Failure.NoSpace()), cluster.write(all).failure());
+        cluster.leader().liveStore().leaveFree(2 * Store.DELETES_FREE_BYTES_MIN);
+        assertEquals(Optional.of(new Outcome.Deleted(2, 1)), cluster.write(all).outcome());
     }
 
     /** A keyspace can be deleted with less space than other commands need. */

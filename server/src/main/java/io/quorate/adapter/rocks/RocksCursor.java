@@ -78,6 +78,20 @@ final class RocksCursor implements StoreCursor {
     }
 
     @Override
+    public int advance(int rowsMax) {
+        guard.acquire();
+        try {
+            requireOpen();
+            int rows = 0;
+            for (; rows < rowsMax && iterator.isValid(); rows++) iterator.next();
+            load();
+            return rows;
+        } finally {
+            guard.release();
+        }
+    }
+
+    @Override
     public void seek(Bytes to) {
         guard.acquire();
         try {

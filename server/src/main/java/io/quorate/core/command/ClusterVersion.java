@@ -32,7 +32,7 @@ public final class ClusterVersion {
     /** The version that brought users and roles. */
     public static final int WITH_USERS = 5;
 
-    /** The version that brought values of more than 1 MiB, and leases of more than 30 days. */
+    /** The version that brought bulk deletes, values over 1 MiB, and leases over 30 days. */
     public static final int WITH_HIGHER_LIMITS = 5;
 
     /** The highest version that this software understands. */

@@ -65,6 +65,12 @@ public sealed interface Command {
     }
 
     /**
+     * Removes a range that is too large for a {@link Delete}, as one change. Exists from {@link
+     * ClusterVersion#WITH_HIGHER_LIMITS} on.
+     */
+    record BulkDelete(Keys.Range keys) implements Command {}
+
+    /**
      * Executes one of two lists of operations atomically: all of them or, if the command is
      * refused, none. Each operation sees the effects of the earlier ones. All changes get the same
      * revision.

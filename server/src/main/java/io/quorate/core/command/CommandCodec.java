@@ -56,6 +56,7 @@ public final class CommandCodec {
     private static final int BY = 41;
     private static final int CHANGE_ACCOUNTS = 42;
     private static final int SET_RIGHTS = 43;
+    private static final int BULK_DELETE = 44;
 
     private static final int NO_FLAGS = 0;
 
@@ -82,6 +83,9 @@ public final class CommandCodec {
     /** A flag of a user's command: it is for a lock. */
     private static final int FOR_LOCK = 2;
 
+    /** A flag of a user's command: it is a bulk delete. */
+    private static final int IN_BULK = 4;
+
     private CommandCodec() {}
 
     /** The command's bytes, in an array of their own. */
@@ -90,6 +94,8 @@ public final class CommandCodec {
         switch (command) {
             case Command.Change change -> OperationCodec.write(to, change);
             case Command.Fenced fenced -> OperationCodec.write(to, fenced);
+            case Command.BulkDelete(Keys.Range keys) ->
+                    KeysCodec.write(head(to, BULK_DELETE, NO_FLAGS), keys);
             case Command.Clock clock -> head(to, CLOCK, NO_FLAGS).varint(clock.nanos());
             case Command.RegisterClient register ->
                     head(to, REGISTER_CLIENT, flags(register.order())).varint(register.ttlNanos());
@@ -153,6 +159,7 @@ public final class CommandCodec {
         int flags =
                 BY_RULES_OF_VERSION_2
                         | (dependsOnTime(command) ? TIMED : NO_FLAGS)
+                        | (isBulkDelete(command) ? IN_BULK : NO_FLAGS)
                         | (by.purpose() == Command.Purpose.LOCK ? FOR_LOCK : NO_FLAGS);
         head(to, BY, flags)
                 .varint(by.caller().user())
@@ -195,6 +202,7 @@ public final class CommandCodec {
             case Command.Once once -> numbers + once.change().size();
             case Command.By by -> numbers + expectedBytes(by.command());
             case Command.Delete _,
+                    Command.BulkDelete _,
                     Command.Txn _,
                     Command.CompareDigests _,
                     Command.KeepState _,
@@ -241,6 +249,7 @@ public final class CommandCodec {
             throw reader.malformed("has the unknown flags " + flags);
         }
         return switch (kind) {
+            case BULK_DELETE -> new Command.BulkDelete(KeysCodec.readRange(reader));
             case CLOCK -> new Command.Clock(reader.varint());
             case REGISTER_CLIENT -> {
                 var order = flags == UNORDERED ? Command.Order.ANY : Command.Order.BY_SEQUENCE;
@@ -291,7 +300,7 @@ public final class CommandCodec {
         return switch (kind) {
             case REGISTER_CLIENT -> UNORDERED;
             case COMPACT -> BY_AGE;
-            case BY -> TIMED | FOR_LOCK;
+            case BY -> TIMED | FOR_LOCK | IN_BULK;
             case ALTER_KEYSPACE -> KEYS_MAX | BYTES_MAX | VALUE_BYTES_MAX;
             default -> NO_FLAGS;
         };
@@ -352,7 +361,7 @@ public final class CommandCodec {
                         || kind == RAISE_VERSION
                         || kind == EXPIRE_LEASES
                         || kind == KEEP_STATE;
-        return kind > CLOCK && !isToARevision && !isInternal;
+        return kind > CLOCK && kind != BULK_DELETE && !isToARevision && !isInternal;
     }
 
     /** The most keys with a time to live that an encoded command may put. */
@@ -372,6 +381,13 @@ public final class CommandCodec {
      */
     public static boolean comparesDigests(Bytes command) {
         return command.size() > 1 && command.at(1) == COMPARE_DIGESTS;
+    }
+
+    /** Whether an encoded command is a {@link Command.BulkDelete}, of a user or not. */
+    public static boolean isBulkDelete(Bytes command) {
+        return command.size() > FLAGS_AT
+                && (command.at(1) == BULK_DELETE
+                        || (command.at(1) == BY && (command.at(FLAGS_AT) & IN_BULK) != 0));
     }
 
     /** Whether an encoded command exists only from {@link ClusterVersion#WITH_USERS} on. */

@@ -25,6 +25,7 @@ public final class Demands {
             case Command.Change change -> isMet(change, of);
             case Command.Fenced(Fence fence, Command.Change change) ->
                     of.coversLockOf(fence.keyspace(), fence.key()) && isMet(change, of);
+            case Command.BulkDelete delete -> covers(Right.WRITE, delete.keys(), of);
             case Command.Once once -> areMet(CommandCodec.decodeWrite(once.change()), of);
             case Command.RegisterClient _, Command.KeepAliveClient _, Command.UnregisterClient _ ->
                     isSignedIn(of);
@@ -69,6 +70,7 @@ public final class Demands {
     public static boolean isOfMembers(Command command) {
         return switch (command) {
             case Command.Write _,
+                    Command.BulkDelete _,
                     Command.Once _,
                     Command.RegisterClient _,
                     Command.KeepAliveClient _,

@@ -76,6 +76,23 @@ public final class Limits {
     public static final int ENTRY_KEY_BYTES_MAX = 4 << 20;
 
     /**
+     * How many keys a bulk delete may remove. Later entries wait for it, some seconds at this size.
+     * Apply depends on it, so it must never change.
+     */
+    public static final int BULK_KEYS_MAX = 1_000_000;
+
+    /** The same for the bytes of their keys and values. */
+    public static final int BULK_BYTES_MAX = 1 << 30;
+
+    /**
+     * The same for the keys that have a lease, which are in memory all at once. Each counts with
+     * its length and {@link #BULK_LEASED_KEY_BYTES}.
+     */
+    public static final int BULK_LEASED_BYTES_MAX = 8 << 20;
+
+    public static final int BULK_LEASED_KEY_BYTES = 128;
+
+    /**
      * How many bytes of a range are kept while it is sorted. With a limit on the number of keys,
      * fewer are kept.
      */
@@ -133,6 +150,7 @@ public final class Limits {
     /** Whether an encoded command needs {@link ClusterVersion#WITH_HIGHER_LIMITS}. */
     public static boolean exceedsOldLimits(Bytes command) {
         return command.size() > OLD_COMMAND_BYTES_MAX
+                || CommandCodec.isBulkDelete(command)
                 || (CommandCodec.dependsOnTime(command)
                         && CommandCodec.decode(command).withoutUser()
                                 instanceof Command.GrantLease grant
@@ -148,6 +166,7 @@ public final class Limits {
             case Command.Put put ->
                     whyInvalid(put.key(), put.value()).or(() -> whyInvalidLeaseOrTtl(put));
             case Command.Delete delete -> whyInvalid(delete.keys());
+            case Command.BulkDelete delete -> whyInvalid(delete.keys());
             case Command.Txn txn -> TxnLimits.whyInvalid(txn);
             case Command.Fenced fenced ->
                     whyInvalid(fenced.fence()).or(() -> whyInvalid(fenced.change()));

@@ -26,6 +26,7 @@ import io.quorate.core.state.batch.WatchEventBuffer;
 import io.quorate.core.state.digest.IncrementalDigest;
 import io.quorate.core.state.mvcc.KeyValueView;
 import io.quorate.core.state.mvcc.PurgeRows;
+import io.quorate.core.state.mvcc.RangeCounts;
 import io.quorate.core.state.row.EmptyRanges;
 import io.quorate.core.state.row.LatestCache;
 import io.quorate.core.state.row.RowLayout;
@@ -93,6 +94,11 @@ public final class KeyValueMachine {
     private IncrementalDigest digest;
     private CorruptionCheckTable comparison;
     private ClusterVersionTable version;
+    private RangeCounts counts;
+    private BulkDeletion.Tables ofDeletions;
+
+    /** That of the next entry, if it has begun. */
+    private Optional<BulkDeletion> deletion = Optional.empty();
 
     /** All tables, in the order in which they write: the digest counts the rows of the others. */
     private List<StateTable> tables = List.of();
@@ -157,6 +163,11 @@ public final class KeyValueMachine {
                         digest);
         var entryChanges = new EntryChanges(pending, this.new ChangeDispatcher(), empty);
         this.executor = new CommandExecutor(store::view, entryChanges, leases, keyspaces);
+        this.counts = new RangeCounts();
+        this.ofDeletions =
+                new BulkDeletion.Tables(
+                        store, entryChanges, pending, digest, keyspaces, leases, events);
+        this.deletion = Optional.empty();
         keyspaces.nextDeleted().ifPresent(executor::skipTombstones);
     }
 
@@ -309,18 +320,23 @@ public final class KeyValueMachine {
      *
      * @param entries the first follows {@link #applied()}, and each other one follows the one
      *     before; about {@link Limits#APPLY_BYTES_MAX} at most
-     * @return one outcome for each applied entry, at least one; empty if the store cannot take them
-     *     now. Nothing has then changed, and the caller has to apply them again later
+     * @return one outcome for each applied entry; none after a step of a {@link BulkDeletion}.
+     *     Empty if the store cannot take them now. Nothing has then changed, and the caller has to
+     *     apply them again later
      */
     public Optional<List<Outcome>> apply(List<Entry> entries) {
         if (entries.isEmpty()) return Optional.of(List.of());
         events.clear();
         if (store.isThrottled()) return Optional.empty();
         tables.forEach(StateTable::begin);
+        if (deletion.isEmpty()) deletion = beginDeletion(entries.getFirst());
+        if (deletion.isPresent() && !deletion.get().isReady())
+            return deletion.get().step(batch) ? Optional.of(List.of()) : Optional.empty();
         List<Outcome> outcomes = new ArrayList<>(entries.size());
         long index = applied.index();
         for (Entry entry : entries) {
-            if (pending.cost().isFull()) break;
+            boolean needsOwnBatch = deletion.isPresent() || isBulkDelete(entry);
+            if (pending.cost().isFull() || (needsOwnBatch && !outcomes.isEmpty())) break;
             index++;
             InvariantViolation.require(
                     entry.index() == index,
@@ -343,7 +359,21 @@ public final class KeyValueMachine {
         }
         tables.forEach(StateTable::commit);
         applied = last;
+        deletion = Optional.empty();
         return Optional.of(outcomes);
+    }
+
+    private static boolean isBulkDelete(Entry entry) {
+        return entry.kind() == Entry.Kind.COMMAND && CommandCodec.isBulkDelete(entry.payload());
+    }
+
+    /** Empty unless the entry is a bulk delete that its user may make. */
+    private Optional<BulkDeletion> beginDeletion(Entry entry) {
+        return isBulkDelete(entry)
+                        && authorizer.judge(CommandCodec.decode(entry.payload()))
+                                instanceof Authorizer.Verdict.Execute(Command.BulkDelete delete, _)
+                ? Optional.of(new BulkDeletion(ofDeletions, delete.keys()))
+                : Optional.empty();
     }
 
     /** About how many bytes of rows the entries of the last {@link #apply} have touched. */
@@ -374,6 +404,7 @@ public final class KeyValueMachine {
         return switch (command) {
             case Command.Write write ->
                     executor.execute(write, index, time.now(), rules, owner, batch);
+            case Command.BulkDelete _ -> deletion.orElseThrow().finish(batch);
             case Command.Once applyOnce -> applyOnce(applyOnce, index, rules, owner);
             case Command.RegisterClient register ->
                     clients.register(register, idBase + index, time.now(), owner);
@@ -485,7 +516,8 @@ public final class KeyValueMachine {
 
     /** A view of the current state. Any thread may read it, and has to close it. */
     public KeyValueView view() {
-        return new KeyValueView(store.view(), applied, revision(), history.revision(), digest());
+        return new KeyValueView(
+                store.view(), applied, revision(), history.revision(), digest(), counts);
     }
 
     /**

@@ -6,6 +6,11 @@ import io.quorate.core.command.Keyspaces;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.state.digest.IncrementalDigest;
+import io.quorate.core.state.mvcc.PurgePage;
+import io.quorate.core.state.mvcc.PurgeRange;
+import io.quorate.core.state.mvcc.PurgeRows;
+import io.quorate.core.state.mvcc.PurgeScan;
+import io.quorate.core.state.row.ChangeId;
 import io.quorate.core.state.row.RowLayout;
 import io.quorate.core.state.table.AccountTable;
 import io.quorate.core.state.table.ClientRows;
@@ -53,6 +58,9 @@ public final class RestoreEpoch {
     /** Keeps each batch small. */
     private static final int ROWS_PER_BATCH = 10_000;
 
+    /** Fewer, because these rows contain keys. */
+    private static final int HISTORY_ROWS_PER_BATCH = 500;
+
     private final Store store;
     private final IncrementalDigest digest;
     private final StoreBatch batch;
@@ -76,7 +84,33 @@ public final class RestoreEpoch {
      *     clients may be gone
      */
     boolean begin() {
-        return removeClients() && write(this::beginRows);
+        return removeClients() && removeUnfinishedHistory() && write(this::beginRows);
+    }
+
+    /** What a {@link BulkDeletion} had copied when the state was saved. */
+    private boolean removeUnfinishedHistory() {
+        long revision = saved().revision() + 1;
+        ChangeId first = ChangeId.first(revision);
+        ChangeId end = ChangeId.first(revision + 1);
+        try (StoreView view = store.view()) {
+            PurgePage page = PurgeScan.page(view, first, end.revision(), HISTORY_ROWS_PER_BATCH);
+            if (page.rows() == 0) return true;
+            while (page.rows() > 0) {
+                if (!remove(page)) return false;
+                page = PurgeScan.page(view, page.next(), end.revision(), HISTORY_ROWS_PER_BATCH);
+            }
+        }
+        return remove(new PurgeRange(first, end));
+    }
+
+    private boolean remove(PurgeRows rows) {
+        return write(() -> rows.remove(batch));
+    }
+
+    private RowLayout.Applied saved() {
+        return store.get(ColumnFamily.META, RowLayout.APPLIED_KEY)
+                .map(RowLayout.Applied::decode)
+                .orElse(RowLayout.Applied.NOTHING);
     }
 
     private boolean removeClients() {
@@ -117,10 +151,7 @@ public final class RestoreEpoch {
                         .orElse(Keyspaces.DEFAULT);
         int keyspacesFrom = Math.min(keyspaces, Integer.MAX_VALUE - KEYSPACES_JUMP);
         digest.put(batch, KeyspaceRows.LAST_KEY, KeyspaceRows.last(keyspacesFrom + KEYSPACES_JUMP));
-        RowLayout.Applied saved =
-                store.get(ColumnFamily.META, RowLayout.APPLIED_KEY)
-                        .map(RowLayout.Applied::decode)
-                        .orElse(RowLayout.Applied.NOTHING);
+        RowLayout.Applied saved = saved();
         long revision = saved.revision() + jump;
         var last = new LogId(saved.id().term(), saved.id().index() + jump);
         batch.put(

@@ -20,6 +20,13 @@ public interface StoreCursor extends AutoCloseable {
     /** Goes to the next row. Only on a row. */
     void next();
 
+    /** Moves past up to so many rows, without reading them, and returns how many there were. */
+    default int advance(int rowsMax) {
+        int rows = 0;
+        for (; rows < rowsMax && isValid(); rows++) next();
+        return rows;
+    }
+
     /** Goes to the first row at or after a key that is not before the cursor's first bound. */
     void seek(Bytes key);
 

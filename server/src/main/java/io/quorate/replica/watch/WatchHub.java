@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The watches of one group. Applying a change only marks the watches that it concerns. Each turn
@@ -136,6 +137,9 @@ public final class WatchHub {
     public void applied() {
         if (watchers.isEmpty()) return;
         if (!state.keyspaces().lastDeleted().isEmpty()) endDeleted();
+        state.events()
+                .unbuffered()
+                .ifPresent(span -> continueFromStore(its -> its.filter.span().overlaps(span)));
         for (KeyEvent event : state.events().all()) {
             recent.add(event);
             for (Watcher watcher : index.matching(event)) wake(watcher, event.change());
@@ -203,9 +207,16 @@ public final class WatchHub {
         endDeleted();
         if (watchers.isEmpty()) return;
         judgeWatches();
+        continueFromStore(_ -> true);
+    }
+
+    /** The buffer lacks the changes since the hub's revision. */
+    private void continueFromStore(Predicate<Watcher> isConcerned) {
         ChangeId missed = ChangeId.first(revision + 1);
         restart();
-        for (Watcher watcher : watchers.values()) wake(watcher, missed);
+        for (Watcher watcher : watchers.values()) {
+            if (isConcerned.test(watcher)) wake(watcher, missed);
+        }
     }
 
     /** Handles a signal. */

@@ -75,6 +75,13 @@ final class UserCommandCodecTest {
                 arguments(by(ANN, new Command.KeepAliveLease(5)), "012981 02 00 011600 05"),
                 change(new AccountChange.Enable("h"), "01 0168"),
                 change(new AccountChange.Disable(), "02"),
+                change(new AccountChange.EnableOpenly(), "11"),
+                arguments(
+                        by(
+                                ANN,
+                                new Command.BulkDelete(
+                                        new Keys.Range(1, Bytes.utf8("a"), Bytes.EMPTY))),
+                        "012984 02 00 012c00 01 0161 00"),
                 change(new AccountChange.AddUser("u", "h", List.of("r")), "03 0175 0168 01 0172"),
                 change(new AccountChange.DeleteUser("u"), "04 0175"),
                 change(new AccountChange.SetPassword("u", "h"), "05 0175 0168"),
@@ -124,7 +131,7 @@ final class UserCommandCodecTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "012984 02 00 011600 05",
+                "012988 02 00 011600 05",
                 "012a01 02",
                 "012a00 12",
                 "012a00 0f 0172 01 08 00 00 00"

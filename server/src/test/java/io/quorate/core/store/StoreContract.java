@@ -102,6 +102,19 @@ public abstract class StoreContract {
     }
 
     @Test
+    void aCursorAdvancesUpToItsBound() {
+        for (String key : List.of("a", "b", "c", "d")) put(ColumnFamily.LATEST, key, key);
+        try (StoreView view = store.view();
+                StoreCursor rows = view.cursor(ColumnFamily.LATEST, bytes("a"), bytes("d"))) {
+            assertEquals(2, rows.advance(2));
+            assertEquals(List.of(bytes("c"), bytes("c")), List.of(rows.key(), rows.value()));
+            assertEquals(1, rows.advance(2));
+            assertFalse(rows.isValid());
+            assertEquals(0, rows.advance(2));
+        }
+    }
+
+    @Test
     void deletesARangeButNotItsEnd() {
         for (String key : List.of("a", "b", "bb", "c", "d")) put(ColumnFamily.CHANGES, key, "1");
         put(ColumnFamily.HISTORY, "b", "1");

@@ -73,15 +73,15 @@ final class WatchedMachine {
                 name, Keyspace.Replication.CONSENSUS, KeyspaceLimits.NONE);
     }
 
-    /** Applies commands as one batch. */
+    /** Applies commands in as few batches as the state allows. */
     void apply(Command... commands) {
         List<Entry> batch = new ArrayList<>();
         for (Command command : commands) {
             batch.add(Entry.command(1, log.size() + 1, CommandCodec.encode(command)));
             log.add(batch.getLast());
         }
-        assertTrue(state.apply(batch).isPresent());
-        hub.applied();
+        for (int done = 0; done < batch.size(); hub.applied())
+            done += state.apply(batch.subList(done, batch.size())).orElseThrow().size();
     }
 
     /** Others commit commands that come here by a snapshot. */

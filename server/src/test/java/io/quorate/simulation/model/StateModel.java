@@ -180,7 +180,8 @@ public final class StateModel {
             case Command.ChangeRing change -> keyspaces.directory().changed(change);
             case Command.Compact compact -> past.compact(compact, revision);
             case Command.CompactOlder older -> past.compact(older, time, revision);
-            case Command.CreateKeyspace _,
+            case Command.BulkDelete _,
+                    Command.CreateKeyspace _,
                     Command.CreateRoutedKeyspace _,
                     Command.SetZones _,
                     Command.AlterKeyspace _,

@@ -17,6 +17,7 @@ import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.etcd.ClusterGrpc;
 import io.quorate.etcd.Etcd;
 import io.quorate.etcd.EtcdLock;
+import io.quorate.etcd.KVGrpc;
 import io.quorate.etcd.LeaseGrpc;
 import io.quorate.etcd.LockGrpc;
 import io.quorate.etcd.MaintenanceGrpc;
@@ -53,7 +54,7 @@ class EtcdApiIT {
 
     @BeforeAll
     static void start() {
-        cluster = LocalCluster.startedWithStableLeader("etcd-api", 3);
+        cluster = LocalCluster.startedWithStableLeader("etcd-api", 3, "--etcd-version=3.5.24");
         follower =
                 new EtcdClient(
                         cluster.nodes().stream()
@@ -122,8 +123,9 @@ class EtcdApiIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"many/, 25000, 10", "wide/, 40, 300000"})
-    void aRangeOfAnySizeIsCountedReadAndDeleted(String prefix, int keys, int valueBytes) {
+    @CsvSource({"many/, 25000, 10", "wide/, 60, 300000"})
+    void aRangeOfAnySizeIsCountedReadAndDeleted(String prefix, int keys, int valueBytes)
+            throws Exception {
         follower.putMany(prefix, keys, valueBytes);
         follower.put(bytes(prefix + "~"), bytes("beyond"));
 
@@ -132,9 +134,50 @@ class EtcdApiIT {
                 List.of(30, (long) keys, true),
                 List.of(page.getKvsCount(), page.getCount(), page.getMore()));
         assertEquals(keys, follower.range(prefix(prefix)).getKvsCount());
-        assertEquals(keys, follower.delete(bytes(prefix), bytes(prefix + "~")).getDeleted());
+        var watch = follower.watch(watchOf(prefix).setPrevKv(true));
+        assertTrue(watch.read().getCreated());
+        long revision = follower.put(bytes("elsewhere"), bytes("v")) + 1;
+        Etcd.DeleteRangeResponse deleted = follower.delete(bytes(prefix), bytes(prefix + "~"));
+        assertEquals(
+                List.of((long) keys, revision),
+                List.of(deleted.getDeleted(), deleted.getHeader().getRevision()));
+        List<Mvcc.Event> events = new ArrayList<>();
+        for (boolean isFragment = true; isFragment; ) {
+            Etcd.WatchResponse response = watch.read();
+            events.addAll(response.getEventsList());
+            isFragment = response.getFragment();
+        }
+        watch.cancel("the test has its events", null);
+        assertEquals(
+                keys,
+                events.stream()
+                        .filter(
+                                its ->
+                                        its.getKv().getModRevision() == revision
+                                                && its.getPrevKv().getValue().size() == valueBytes)
+                        .count());
+        assertEquals(
+                keys,
+                follower.range(prefix(prefix).setRevision(revision - 1).setCountOnly(true))
+                        .getCount());
         assertEquals(
                 1, follower.range(prefix(prefix).setRangeEnd(bytes(prefix + "~~"))).getCount());
+    }
+
+    @Test
+    void aRangeBeyondABulkDeleteGoesInParts() {
+        String prefix = "leased/" + "x".repeat(4_000);
+        var put = Etcd.PutRequest.newBuilder().setLease(grant(600).getID());
+        for (int part = 0; part < 20; part++) {
+            var txn = Etcd.TxnRequest.newBuilder();
+            for (int i = 0; i < 128; i++)
+                txn.addSuccessBuilder().setRequestPut(put.setKey(bytes(prefix + part + "/" + i)));
+            follower.call(KVGrpc.getTxnMethod(), txn.build());
+        }
+        long before = follower.put(bytes("elsewhere"), bytes("v"));
+        Etcd.DeleteRangeResponse deleted = follower.delete(bytes("leased/"), bytes("leased/~"));
+        assertEquals(20 * 128, deleted.getDeleted());
+        assertTrue(deleted.getHeader().getRevision() > before + 1);
     }
 
     @ParameterizedTest
@@ -305,6 +348,7 @@ class EtcdApiIT {
                 Etcd.StatusResponse status = client.call(MaintenanceGrpc.getStatusMethod(), EMPTY);
                 assertEquals(member.getID(), status.getHeader().getMemberId());
                 assertEquals(List.of(), status.getErrorsList());
+                assertEquals("3.5.24", status.getVersion());
                 int hash =
                         client.call(
                                         MaintenanceGrpc.getHashKVMethod(),
@@ -312,7 +356,7 @@ class EtcdApiIT {
                                                 .setRevision(revision)
                                                 .build())
                                 .getHash();
-                answers.add(List.of(status.getLeader(), status.getVersion(), hash));
+                answers.add(List.of(status.getLeader(), hash));
             }
         }
         assertEquals(1, answers.size(), answers::toString);

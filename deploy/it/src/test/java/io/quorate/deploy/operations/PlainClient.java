@@ -1,6 +1,7 @@
 package io.quorate.deploy.operations;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 
@@ -8,13 +9,20 @@ import io.grpc.ChannelCredentials;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import io.quorate.client.Tls;
 import io.quorate.deploy.harness.SystemCommands;
 import io.quorate.deploy.harness.TestCertificates;
 import io.quorate.etcd.Etcd;
+import io.quorate.etcd.EtcdLock;
 import io.quorate.etcd.KVGrpc;
+import io.quorate.etcd.LeaseGrpc;
+import io.quorate.etcd.LockGrpc;
+import io.quorate.etcd.WatchGrpc;
+import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.GetRequest;
+import io.quorate.v1.KeyRange;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.RequestContext;
@@ -49,24 +57,53 @@ final class PlainClient {
                 var get = GetRequest.newBuilder().setContext(context).setKey(key).build();
                 assertEquals(key, kv.get(get).getKv().getValue(), kind::keyspace);
             }
-            var etcd = KVGrpc.newBlockingStub(channel).withDeadlineAfter(TIMEOUT);
-            long revision =
-                    etcd.put(Etcd.PutRequest.newBuilder().setKey(key).build())
-                            .getHeader()
-                            .getRevision();
-            var range = Etcd.RangeRequest.newBuilder().setKey(key).setSerializable(true).build();
-            assertEquals(revision, etcd.range(range).getKvs(0).getModRevision());
+            checkEtcd(channel, key.concat(ByteString.copyFromUtf8("/lock")));
             for (KeyspaceKind kind : KeyspaceKind.values()) {
                 String url =
                         "%s/v1/kv/%s/%s".formatted(address, kind.keyspace(), key.toStringUtf8());
                 // Each has a new connection, which the balancer may give to a faulty member.
                 Eventually.holds(() -> assertEquals(key.toStringUtf8(), curl(url), kind::keyspace));
             }
-        } catch (StatusRuntimeException failed) {
+        } catch (StatusRuntimeException | StatusException | InterruptedException failed) {
             throw new AssertionError("a plain client is not served", failed);
         } finally {
             channel.shutdownNow();
         }
+    }
+
+    /** Takes a lock under a lease, deletes its key in bulk, and watches both. */
+    private static void checkEtcd(ManagedChannel channel, ByteString name)
+            throws StatusException, InterruptedException {
+        var leases = LeaseGrpc.newBlockingStub(channel).withDeadlineAfter(TIMEOUT);
+        long lease =
+                leases.leaseGrant(Etcd.LeaseGrantRequest.newBuilder().setTTL(60).build()).getID();
+        var lock = EtcdLock.LockRequest.newBuilder().setName(name).setLease(lease).build();
+        ByteString key =
+                LockGrpc.newBlockingStub(channel).withDeadlineAfter(TIMEOUT).lock(lock).getKey();
+        var range = Etcd.RangeRequest.newBuilder().setKey(key).setSerializable(true).build();
+        long created =
+                KVGrpc.newBlockingStub(channel)
+                        .withDeadlineAfter(TIMEOUT)
+                        .range(range)
+                        .getKvs(0)
+                        .getModRevision();
+        var watch = WatchGrpc.newBlockingV2Stub(channel).withDeadlineAfter(TIMEOUT).watch();
+        var create = Etcd.WatchCreateRequest.newBuilder().setKey(key).setStartRevision(created + 1);
+        watch.write(Etcd.WatchRequest.newBuilder().setCreateRequest(create).build());
+        assertTrue(watch.read().getCreated());
+        var keys = KeyRange.newBuilder().setStart(key).setEnd(key.concat(key));
+        long deleted =
+                KvGrpc.newBlockingStub(channel)
+                        .withDeadlineAfter(TIMEOUT)
+                        .delete(DeleteRequest.newBuilder().setRange(keys).setBulk(true).build())
+                        .getHeader()
+                        .getRevision();
+        assertEquals(
+                List.of(deleted),
+                watch.read().getEventsList().stream()
+                        .map(its -> its.getKv().getModRevision())
+                        .toList());
+        leases.leaseRevoke(Etcd.LeaseRevokeRequest.newBuilder().setID(lease).build());
     }
 
     private static String curl(String url) {

@@ -98,8 +98,8 @@ public final class GrpcErrors {
             case Failure.VersionTooOld _ ->
                     status(
                             Code.UNAVAILABLE,
-                            "writes of more than 1 MiB and leases of more than 30 days need cluster"
-                                    + " version "
+                            "bulk deletes, writes of more than 1 MiB and leases of more than 30"
+                                    + " days need cluster version "
                                     + ClusterVersion.WITH_HIGHER_LIMITS
                                     + ": finish the upgrade; not done",
                             notDone(ErrorReason.NOT_CONFIRMED).setRetryAfterMs(RETRY_AFTER_MS));

@@ -2,8 +2,6 @@ package io.quorate.adapter.grpc.etcd;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import com.google.protobuf.ByteString;
-
 import io.quorate.adapter.grpc.memory.ResponseBudget;
 import io.quorate.etcd.Etcd;
 import io.quorate.v1.GetRequest;
@@ -12,8 +10,6 @@ import io.quorate.v1.KvGrpc;
 import io.quorate.v1.RangeResponse;
 import io.quorate.v1.RequestContext;
 
-import java.util.LinkedHashMap;
-import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -25,16 +21,6 @@ final class EtcdRanges {
 
     /** What a key takes on the heap beside its bytes. */
     private static final int KEY_OVERHEAD_BYTES = 160;
-
-    private static final int COUNTS_MAX = 64;
-
-    private record RangeAt(ByteString start, ByteString end, long revision) {}
-
-    /**
-     * The counts of what is left of lists that are read in pages. Otherwise each page would scan
-     * the rest.
-     */
-    private final SequencedMap<RangeAt, Long> restCounts = new LinkedHashMap<>();
 
     private CompletableFuture<?> lastTurn = completedFuture(null);
 
@@ -109,29 +95,12 @@ final class EtcdRanges {
         return chance.thenCompose(_ -> whenThereIsRoom(call, response));
     }
 
-    private CompletableFuture<Etcd.RangeResponse.Builder> counted(
+    private static CompletableFuture<Etcd.RangeResponse.Builder> counted(
             EtcdCall call, RangeQuery query, Pages pages) {
         Etcd.RangeResponse.Builder response = pages.response;
         if (!response.getMore() && !query.isFiltered())
             return completedFuture(response.setCount(response.getKvsCount()));
-        long revision = response.getHeader().getRevision();
-        Long known =
-                restCounts.remove(new RangeAt(query.keys().start(), query.keys().end(), revision));
-        return (known == null
-                        ? count(call, query, RangeQuery.at(revision), response)
-                        : completedFuture(response.setCount(known)))
-                .thenApply(page -> rememberRest(query, page));
-    }
-
-    private Etcd.RangeResponse.Builder rememberRest(
-            RangeQuery query, Etcd.RangeResponse.Builder page) {
-        if (query.isFiltered() || query.isSorted() || page.getKvsCount() == 0) return page;
-        ByteString next = page.getKvs(page.getKvsCount() - 1).getKey().concat(EtcdKeys.ZERO);
-        restCounts.put(
-                new RangeAt(next, query.keys().end(), page.getHeader().getRevision()),
-                page.getCount() - page.getKvsCount());
-        if (restCounts.size() > COUNTS_MAX) restCounts.pollFirstEntry();
-        return page;
+        return count(call, query, RangeQuery.at(response.getHeader().getRevision()), response);
     }
 
     private static CompletableFuture<Etcd.RangeResponse.Builder> count(

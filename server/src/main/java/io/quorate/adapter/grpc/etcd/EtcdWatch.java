@@ -27,6 +27,9 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
     private static final long NO_PROGRESS_MILLIS = TimeUnit.DAYS.toMillis(1);
     private static final int FRAGMENT_BYTES = 1 << 20;
 
+    /** Only a bulk delete makes a larger revision. It comes in fragments, asked for or not. */
+    private static final int REVISION_BYTES_MAX = 12 << 20;
+
     /** What an event takes on the heap beside its bytes. */
     private static final int EVENT_OVERHEAD_BYTES = 200;
 
@@ -173,7 +176,8 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
         int whole = 0;
         while (whole < held.size() && held.get(whole).getKv().getModRevision() <= through) whole++;
         if (whole > 0 || (isInFragments && through >= lastSent)) send(whole, false);
-        if (request.getFragment() && heldBytes > FRAGMENT_BYTES) send(held.size(), true);
+        int bytesMax = request.getFragment() || isInFragments ? FRAGMENT_BYTES : REVISION_BYTES_MAX;
+        if (heldBytes > bytesMax) send(held.size(), true);
     }
 
     private void send(int count, boolean isFragment) {

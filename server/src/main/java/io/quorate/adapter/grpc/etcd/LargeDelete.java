@@ -7,14 +7,15 @@ import io.quorate.v1.DeleteResponse;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.KeyRange;
 import io.quorate.v1.KvGrpc;
+import io.quorate.v1.OperationOutcome;
 import io.quorate.v1.RangeContent;
 import io.quorate.v1.RangeRequest;
 
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Deletes a range that is too large for one entry, in parts that each have their own revision. On
- * the loop.
+ * Deletes a range that is too large for an ordinary delete. If a bulk delete is refused too, it
+ * goes in parts that each have their own revision. On the loop.
  */
 final class LargeDelete {
 
@@ -38,6 +39,16 @@ final class LargeDelete {
     }
 
     static CompletableFuture<DeleteResponse> run(EtcdCall call, KeyRange range) {
+        var bulk = DeleteRequest.newBuilder().setRange(range).setBulk(true).build();
+        return call.ask(KvGrpc.getDeleteMethod(), bulk)
+                .exceptionallyCompose(
+                        why ->
+                                EtcdErrors.detail(why).getOutcome() == OperationOutcome.NOT_DONE
+                                        ? inParts(call, range)
+                                        : CompletableFuture.failedFuture(why));
+    }
+
+    private static CompletableFuture<DeleteResponse> inParts(EtcdCall call, KeyRange range) {
         var delete = new LargeDelete(call, range);
         delete.next();
         return delete.result;

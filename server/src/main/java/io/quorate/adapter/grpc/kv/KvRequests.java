@@ -19,6 +19,7 @@ import io.quorate.core.command.Fence;
 import io.quorate.core.command.Keys;
 import io.quorate.core.command.Limits;
 import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Previous;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.v1.DeleteRequest;
@@ -101,11 +102,23 @@ final class KvRequests {
                 request.hasRange()
                         ? TxnRequests.range(keyspace, request.getRange())
                         : new Keys.One(keyspace, Requests.bytes(request.getKey()));
-        return write(
-                new Command.Delete(keys, TxnRequests.previous(request.getReturnPrevious())),
-                context,
-                Outcome.Deleted.class::isInstance,
-                (outcome, position) -> writeResponses.delete(outcome, position, session));
+        ClientWrite<DeleteResponse> write =
+                write(
+                        new Command.Delete(keys, TxnRequests.previous(request.getReturnPrevious())),
+                        context,
+                        Outcome.Deleted.class::isInstance,
+                        (outcome, position) -> writeResponses.delete(outcome, position, session));
+        return request.getBulk() ? inBulk(write) : write;
+    }
+
+    private static <T> ClientWrite<T> inBulk(ClientWrite<T> write) {
+        if (!(write.command() instanceof Command.Delete(Keys.Range range, Previous previous))
+                || previous == Previous.WANTED) {
+            throw GrpcErrors.invalid(
+                    "a bulk delete needs a range, and has no return_previous, fence or client_id");
+        }
+        return new ClientWrite<>(
+                new Command.BulkDelete(range), write.matches(), write.response(), write.receipt());
     }
 
     ClientWrite<TxnResponse> txn(int keyspace, TxnRequest request) {

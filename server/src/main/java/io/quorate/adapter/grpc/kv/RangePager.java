@@ -49,6 +49,9 @@ final class RangePager {
         /** Opens a cursor at a key. It may take long to find the first key. */
         RangeCursor open(Bytes start);
 
+        /** How many keys there are from a key on. That may take long. */
+        long count(Bytes start);
+
         boolean isOpen();
 
         /** Closes the view. Does nothing the second time. */
@@ -64,6 +67,10 @@ final class RangePager {
     private final ServerCallStreamObserver<RangeResponse> call;
     private final RangeContent content;
     private final Selection.Order order;
+
+    /** Whether the caller wants only the number of all keys, so that none has to be read. */
+    private final boolean countsAll;
+
     private final ViewReads reads;
     private final Executor later;
 
@@ -96,6 +103,10 @@ final class RangePager {
         this.left = selection.limit();
         this.order = selection.order();
         this.content = content;
+        this.countsAll =
+                content == RangeContent.RANGE_CONTENT_COUNT
+                        && selection.limit() == Long.MAX_VALUE
+                        && selection.filter().equals(Selection.Filter.ALL);
         this.reads = reads;
         this.later =
                 CompletableFuture.delayedExecutor(IDLE_SECONDS_MAX, TimeUnit.SECONDS, reads.pool());
@@ -130,9 +141,8 @@ final class RangePager {
                     from.reopen();
                     return;
                 }
-                if (cursor.isEmpty()) cursor = Optional.of(open(from));
-                if (cursor.get().isTooLargeToSort()) refuse(from);
-                else sendPage(from, cursor.get());
+                if (countsAll) sendCount(from);
+                else sendKeys(from);
             }
             if (!isFinished && call.isCancelled()) finish(from);
             else if (!isFinished) pause(from);
@@ -140,6 +150,25 @@ final class RangePager {
             finish(from);
             reads.failAsStopping(call);
         }
+    }
+
+    private void sendCount(Source from) {
+        long keys = from.count(next);
+        if (call.isCancelled()) return;
+        call.onNext(
+                RangeResponse.newBuilder()
+                        .setHeader(from.header())
+                        .setLast(true)
+                        .setCount(keys)
+                        .build());
+        call.onCompleted();
+        finish(from);
+    }
+
+    private void sendKeys(Source from) {
+        if (cursor.isEmpty()) cursor = Optional.of(open(from));
+        if (cursor.get().isTooLargeToSort()) refuse(from);
+        else sendPage(from, cursor.get());
     }
 
     /** A sorted range is read from its start again. Its position is the number of its next key. */

@@ -9,6 +9,7 @@ import io.quorate.adapter.grpc.call.Requests;
 import io.quorate.core.Bytes;
 import io.quorate.core.command.Keys;
 import io.quorate.core.command.Selection;
+import io.quorate.core.state.mvcc.KeySpan;
 import io.quorate.core.state.mvcc.KeyValueView;
 import io.quorate.core.state.mvcc.RangeCursor;
 import io.quorate.replica.api.Failure;
@@ -97,6 +98,14 @@ public final class RangeReads {
         public RangeCursor open(Bytes start) {
             return view.rangeAt(
                     keyspace, start, range.end(), header.getRevision(), range.selection());
+        }
+
+        @Override
+        public long count(Bytes start) {
+            return view.countAt(
+                    KeySpan.ofRange(keyspace, start, range.end()),
+                    header.getRevision(),
+                    range.selection().isWanted());
         }
 
         @Override

@@ -1,6 +1,7 @@
 package io.quorate.core.state.batch;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.state.mvcc.KeySpan;
 import io.quorate.core.state.row.BatchCost;
 import io.quorate.core.state.row.EmptyRanges;
 import io.quorate.core.state.row.LatestCache;
@@ -79,6 +80,12 @@ public final class BatchChanges implements StateTable {
     /** Changes a key; an empty value removes it. */
     void set(Bytes key, Optional<VersionRow> row) {
         rows.set(key, row);
+    }
+
+    /** Removes all keys of a span. No other entry may be in the batch. */
+    public void deleteAll(StoreBatch batch, KeySpan span) {
+        batch.deleteRange(ColumnFamily.LATEST, span.from(), span.to());
+        cache.clear();
     }
 
     /** Writes the last version of each changed key. */

@@ -125,8 +125,18 @@ public final class EntryChanges {
 
     /** Removes a key. The caller passes its live row. */
     public void delete(Bytes row, VersionRow live) {
+        add(deletion(row, next(), live));
+    }
+
+    private static Change deletion(Bytes row, ChangeId id, VersionRow live) {
         var head = Optional.of(live.deleted().readHead());
-        add(new Change(row, next(), Optional.of(live), Optional.empty(), head, 0));
+        return new Change(row, id, Optional.of(live), Optional.empty(), head, 0);
+    }
+
+    /** Writes only what the history keeps of a delete. The key stays in LATEST. */
+    public static void writeHistoryOfDelete(
+            StoreBatch batch, Bytes row, ChangeId id, VersionRow live) {
+        supersede(batch, deletion(row, id, live), live.deleted(), new LinkedHashSet<>());
     }
 
     /** Removes a row that no client can see any more. */

@@ -1,9 +1,11 @@
 package io.quorate.core.state.batch;
 
 import io.quorate.core.state.mvcc.KeyEvent;
+import io.quorate.core.state.mvcc.KeySpan;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Buffers the changes of the last batch for watches. Nothing is buffered while there are no
@@ -12,6 +14,7 @@ import java.util.List;
 public final class WatchEventBuffer {
 
     private final List<KeyEvent> events = new ArrayList<>();
+    private Optional<KeySpan> unbuffered = Optional.empty();
     private boolean isEnabled;
 
     /** Buffers changes from now on. This costs a copy of each change. */
@@ -28,11 +31,22 @@ public final class WatchEventBuffer {
     /** Drops the changes of the last batch. */
     public void clear() {
         events.clear();
+        unbuffered = Optional.empty();
     }
 
     public void add(EntryChanges.Change change) {
         if (!isEnabled) return;
         events.add(KeyEvent.copyOf(change.id(), change.row(), change.ended(), change.left()));
+    }
+
+    /** Records that the batch has too many changes for the buffer, all of them in a span. */
+    public void addUnbuffered(KeySpan span) {
+        if (isEnabled) unbuffered = Optional.of(span);
+    }
+
+    /** Where the last batch made changes that only the store has. */
+    public Optional<KeySpan> unbuffered() {
+        return unbuffered;
     }
 
     /** The changes of the last batch, in their order, if they are buffered. */

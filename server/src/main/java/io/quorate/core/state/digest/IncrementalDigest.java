@@ -68,7 +68,13 @@ public final class IncrementalDigest implements StateTable {
         if (after.isPresent()) pending = pending.plus(of(row, after.get()));
     }
 
-    private Digest of(Bytes row, VersionRow version) {
+    /** Counts removed versions of keys, given as the sum of their digests. */
+    public void removed(Digest versions) {
+        pending = pending.minus(versions);
+    }
+
+    /** What the live version of a key adds to the digest. */
+    public Digest of(Bytes row, VersionRow version) {
         return hash.of(ColumnFamily.LATEST, row, version.head(), version.tail());
     }
 

@@ -6,6 +6,7 @@ import io.quorate.core.command.Version;
 import io.quorate.core.state.row.ChangeId;
 import io.quorate.core.state.row.RowLayout;
 import io.quorate.core.state.row.VersionRow;
+import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.StoreCursor;
 import io.quorate.core.store.StoreView;
 
@@ -23,10 +24,10 @@ final class HistoricalKeys implements RangeCursor.Keys {
     private final StoreCursor history;
     private final long revision;
 
-    HistoricalKeys(StoreView view, StoreCursor latest, StoreCursor history, long revision) {
+    HistoricalKeys(StoreView view, KeySpan span, long revision) {
         this.view = view;
-        this.latest = latest;
-        this.history = history;
+        this.latest = view.cursor(ColumnFamily.LATEST, span.from(), span.to());
+        this.history = view.cursor(ColumnFamily.HISTORY, span.from(), span.to());
         this.revision = revision;
     }
 

@@ -40,6 +40,10 @@ public record KeySpan(Bytes from, Bytes to) {
         return from.compareTo(row) <= 0 && row.compareTo(to) < 0;
     }
 
+    public boolean overlaps(KeySpan other) {
+        return from.compareTo(other.to) < 0 && other.from.compareTo(to) < 0;
+    }
+
     /**
      * Whether the span holds a single key. No row is a prefix of another, so no other row lies
      * between the bounds of such a span.

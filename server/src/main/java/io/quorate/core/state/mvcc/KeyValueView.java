@@ -15,6 +15,7 @@ import io.quorate.core.store.StoreCursor;
 import io.quorate.core.store.StoreView;
 
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * A read-only MVCC snapshot: the key-value state at the moment when the view was taken, with all
@@ -27,9 +28,16 @@ public final class KeyValueView implements AutoCloseable {
     private final long revision;
     private final long compacted;
     private final Digest digest;
+    private final RangeCounts counts;
 
     public KeyValueView(
-            StoreView view, LogId applied, long revision, long compacted, Digest digest) {
+            StoreView view,
+            LogId applied,
+            long revision,
+            long compacted,
+            Digest digest,
+            RangeCounts counts) {
+        this.counts = counts;
         this.digest = digest;
         this.view = view;
         this.applied = applied;
@@ -129,11 +137,20 @@ public final class KeyValueView implements AutoCloseable {
 
     private RangeCursor.Keys keysAt(int keyspace, Bytes start, Bytes endOrEmpty, long at) {
         requireReadable(at);
-        Bytes from = RowLayout.begin(keyspace, start);
-        Bytes to = RowLayout.end(keyspace, endOrEmpty);
-        StoreCursor latest = view.cursor(ColumnFamily.LATEST, from, to);
-        if (at == revision) return new LatestKeys(latest);
-        return new HistoricalKeys(view, latest, view.cursor(ColumnFamily.HISTORY, from, to), at);
+        KeySpan span = KeySpan.ofRange(keyspace, start, endOrEmpty);
+        return at == revision
+                ? new LatestKeys(view.cursor(ColumnFamily.LATEST, span.from(), span.to()))
+                : new HistoricalKeys(view, span, at);
+    }
+
+    /**
+     * How many keys of a span were live at a revision.
+     *
+     * @param isWanted once it is false, the count ends early and means nothing
+     */
+    public long countAt(KeySpan span, long at, BooleanSupplier isWanted) {
+        requireReadable(at);
+        return new KeyCounter(view, revision, compacted, counts, isWanted).count(span, at);
     }
 
     /**

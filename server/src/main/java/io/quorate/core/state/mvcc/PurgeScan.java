@@ -24,7 +24,7 @@ import java.util.Optional;
  * Reads at or above the floor follow chains of versions ({@link VersionChain}) that never lead
  * below it.
  */
-final class PurgeScan {
+public final class PurgeScan {
 
     private PurgeScan() {}
 
@@ -35,7 +35,7 @@ final class PurgeScan {
      * @param floor the first revision whose changes stay
      * @param rowsMax the limit on the number of changes
      */
-    static PurgePage page(StoreView view, ChangeId from, long floor, int rowsMax) {
+    public static PurgePage page(StoreView view, ChangeId from, long floor, int rowsMax) {
         List<Bytes> indexRows = new ArrayList<>();
         int rows = 0;
         ChangeId end = ChangeId.first(floor);

@@ -51,6 +51,11 @@ public final class LatestCache {
         rows.remove(owner(), key);
     }
 
+    /** Drops all rows. They stay in the shared memory, where nobody finds them any more. */
+    public void clear() {
+        owner = 0;
+    }
+
     /** How many rows the shared memory holds: for tests. */
     int size() {
         return rows.size();

@@ -129,7 +129,7 @@ public final class KeyspaceTable implements StateTable {
         return deleted.contains(id);
     }
 
-    private Optional<Keyspace> live(int id) {
+    public Optional<Keyspace> live(int id) {
         return find(id).filter(Keyspace::isLive);
     }
 
@@ -233,16 +233,21 @@ public final class KeyspaceTable implements StateTable {
 
     /** Counts a change. */
     public void changed(EntryChanges.Change change) {
-        grow(change.row(), growth(change));
+        grow(RowLayout.keyspace(change.row()), growth(change));
     }
 
     /** Counts a removed row of a deleted keyspace. */
     public void removed(Bytes row, VersionRow live) {
-        grow(row, Usage.NONE.minus(size(row, live)));
+        removed(RowLayout.keyspace(row), size(row, live));
+    }
+
+    /** Counts keys that were removed together. */
+    public void removed(int keyspace, Usage keys) {
+        grow(keyspace, Usage.NONE.minus(keys));
     }
 
     /** The size of one live key. */
-    private static Usage size(Bytes row, VersionRow live) {
+    public static Usage size(Bytes row, VersionRow live) {
         return new Usage(1, RowLayout.keyBytes(row) + live.valueBytes());
     }
 
@@ -256,8 +261,7 @@ public final class KeyspaceTable implements StateTable {
         return Usage.NONE.minus(size(change.row(), change.live().orElseThrow()));
     }
 
-    private void grow(Bytes row, Usage by) {
-        int id = RowLayout.keyspace(row);
+    private void grow(int id, Usage by) {
         Keyspace keyspace = find(id).orElseThrow();
         changed.put(id, Optional.of(keyspace.with(keyspace.usage().plus(by))));
     }

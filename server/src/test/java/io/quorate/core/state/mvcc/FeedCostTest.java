@@ -44,7 +44,12 @@ class FeedCostTest {
         var all = WatchSelector.allOf(KeySpan.ofRange(1, Bytes.EMPTY, Bytes.EMPTY));
         try (var view =
                 new KeyValueView(
-                        counted(store.view()), machine.applied(), 2, 0, machine.digest())) {
+                        counted(store.view()),
+                        machine.applied(),
+                        2,
+                        0,
+                        machine.digest(),
+                        new RangeCounts())) {
             FeedPage page = view.changes(all, ChangeId.first(1), 1 << 20, 1 << 20);
             assertEquals(2 * PUTS, page.events().size());
         }
