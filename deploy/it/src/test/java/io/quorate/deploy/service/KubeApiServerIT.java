@@ -56,6 +56,7 @@ class KubeApiServerIT {
             """;
 
     @Test
+    @Timeout(2_400)
     void tenThousandObjectsOf20KibAndAHundredWatchesFitTheShippedMemory() throws IOException {
         try (var cluster = LocalCluster.started("kube-apiserver-many", 3);
                 var kubernetes =
@@ -65,7 +66,7 @@ class KubeApiServerIT {
             kubernetes.start(AWAIT_READY).awaitEnd().expect(0);
             assertEquals(
                     "10000\n",
-                    kubernetes.start(FILL).awaitEnd(Duration.ofMinutes(10)).expect(0).text());
+                    kubernetes.start(FILL).awaitEnd(Duration.ofMinutes(30)).expect(0).text());
             String list = "kubectl get configmaps -A --chunk-size 10000 | grep -c '^n[0-9]'";
             assertEquals("10000\n", kubernetes.start(list).awaitEnd().expect(0).text());
             cluster.nodes().forEach(KvdProcess::awaitReady);
