@@ -59,6 +59,11 @@ public record Accounts(
         return Optional.of(new Privileges(user, grants));
     }
 
+    /** Whether users are on, and yet everybody may do everything. */
+    public boolean isOpen() {
+        return isEnabled && judge(Caller.ANONYMOUS, its -> its.has(Right.ROOT)) == Access.ALLOWED;
+    }
+
     /** For whom a caller makes and finds leases and clients. */
     public Owner owner(Caller caller) {
         if (!isEnabled) return Owner.ANYONE;

@@ -76,13 +76,13 @@ public final class Limits {
     public static final int ENTRY_KEY_BYTES_MAX = 4 << 20;
 
     /**
-     * How many keys a bulk delete may remove. Later entries wait for it, some seconds at this size.
-     * Apply depends on it, so it must never change.
+     * How many keys a bulk delete may remove. Later entries wait for it, renewals of leases too, so
+     * it must not take much longer than an election. Apply depends on it, so it must never change.
      */
-    public static final int BULK_KEYS_MAX = 1_000_000;
+    public static final int BULK_KEYS_MAX = 200_000;
 
-    /** The same for the bytes of their keys and values. */
-    public static final int BULK_BYTES_MAX = 1 << 30;
+    /** The same for the bytes of their keys and values, which a watching client may hold whole. */
+    public static final int BULK_BYTES_MAX = 128 << 20;
 
     /**
      * The same for the keys that have a lease, which are in memory all at once. Each counts with

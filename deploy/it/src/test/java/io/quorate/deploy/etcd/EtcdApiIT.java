@@ -164,6 +164,34 @@ class EtcdApiIT {
                 1, follower.range(prefix(prefix).setRangeEnd(bytes(prefix + "~~"))).getCount());
     }
 
+    /** etcd's Go client would drop it. */
+    @Test
+    void nothingComesBetweenTheFragmentsOfAWatch() throws Exception {
+        int watches = 6;
+        int keys = 200;
+        follower.putMany("between/", keys, 100_000);
+        var stream = follower.watch(watchOf("tick"));
+        for (int i = 1; i < watches; i++)
+            stream.write(create(watchOf("between/").setPrevKv(true).setFragment(i % 2 == 0)));
+        for (int i = 0; i < watches; i++) assertTrue(stream.read().getCreated());
+        follower.delete(bytes("between/"), bytes("between/~"));
+        long events = 0;
+        int ticks = 0;
+        for (var last = Etcd.WatchResponse.getDefaultInstance();
+                events < (watches - 1) * keys + ticks; ) {
+            if (last.getFragment()) {
+                follower.put(bytes("tick"), bytes("v"));
+                ticks++;
+            }
+            Etcd.WatchResponse response = stream.read();
+            if (last.getFragment()) assertEquals(last.getWatchId(), response.getWatchId());
+            events += response.getEventsCount();
+            last = response;
+        }
+        stream.cancel("the test has its events", null);
+        assertTrue(ticks > watches);
+    }
+
     @Test
     void aRangeBeyondABulkDeleteGoesInParts() {
         String prefix = "leased/" + "x".repeat(4_000);

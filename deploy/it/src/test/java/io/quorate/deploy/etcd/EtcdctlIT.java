@@ -64,6 +64,7 @@ class EtcdctlIT {
             """
             auth enable
             user get ann
+            user delete ann
             role add app
             role grant-permission app --prefix readwrite app/
             role grant-permission app readwrite shared
@@ -93,6 +94,7 @@ class EtcdctlIT {
             --user ann:pw get app/a
             --user root:secret auth disable
             --user ann:pw get app/a
+            user add root:other
             auth enable
             get app/a
             --user root:secret user delete ann
@@ -151,6 +153,8 @@ class EtcdctlIT {
             cluster.kvctl(0, "keyspace", "create", "copy");
             cluster.kvctl(0, "--keyspace", "copy", "import", "--from-etcd", quorate);
             assertEquals("5\n", cluster.kvctl(0, "--keyspace", "copy", "get", "c").text());
+            start(quorate, "role delete app").awaitEnd().expect(1);
+            assertEquals("users are off\n", cluster.kvctl(0, "auth", "status").text());
             for (String command : COMMANDS_OF_USERS.lines().toList())
                 assertEquals(run(etcd.address(), command), run(quorate, command), command);
         }

@@ -23,6 +23,9 @@ import io.quorate.v1.AccessPolicy;
 import io.quorate.v1.KvGrpc;
 import io.quorate.wire.AuthorizationHeader;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.LinkedHashSet;
@@ -41,6 +44,8 @@ public final class AccessControl {
 
     /** How often {@link #tick} is to be called. */
     public static final long TICK_MILLIS = 100;
+
+    private static final Logger LOG = LoggerFactory.getLogger(AccessControl.class);
 
     /** Where a call has come in. */
     public enum Port {
@@ -65,6 +70,7 @@ public final class AccessControl {
     private Optional<AuditLog> audit = Optional.empty();
     private Optional<UserLimiter> limiter = Optional.empty();
     private volatile boolean areUsersOn;
+    private boolean isOpen;
     private long judgedVersion;
     private long ticks;
     private long awaitedIndex;
@@ -261,11 +267,21 @@ public final class AccessControl {
         judgedVersion = rights.first().version();
         areUsersOn = rights.first().isEnabled();
         if (isChanged) limiter.ifPresent(its -> its.retain(rights.first().users()::containsKey));
+        if (isChanged) warnIfOpen();
         boolean isExpiryDue = ++ticks % 10 == 0 && rights.first().isEnabled();
         if (!isChanged && !isExpiryDue) return;
         for (GuardedCall<?, ?> stream : List.copyOf(streams)) {
             if (isChanged || stream.hasExpired()) stream.judgeAgain();
         }
+    }
+
+    private void warnIfOpen() {
+        if (rights.first().isOpen() && !isOpen) {
+            LOG.warn(
+                    "anybody may manage users, because anonymous has the right root: finish with"
+                            + " 'etcdctl auth enable', or 'kvctl user revoke-role anonymous root'");
+        }
+        isOpen = rights.first().isOpen();
     }
 
     /** Whether users were on at the last tick. Any thread may call this. */

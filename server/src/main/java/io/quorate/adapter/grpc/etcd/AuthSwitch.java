@@ -17,6 +17,7 @@ import io.quorate.v1.SignInRequest;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /**
  * etcd's switch for authentication, and its sign-in. In etcd, anybody sets up users while the
@@ -32,23 +33,22 @@ final class AuthSwitch {
 
     private AuthSwitch() {}
 
-    private static Accounts accounts(EtcdCall call) {
+    static Accounts accounts(EtcdCall call) {
         return call.node().first().state().accounts();
     }
 
-    /** Whether users are on, and everybody may do everything. */
     static boolean isOpen(EtcdCall call) {
-        Accounts accounts = accounts(call);
-        return accounts.isEnabled()
-                && accounts.named(User.ANONYMOUS)
-                        .filter(its -> its.roles().contains(AccountEditor.ROOT_ROLE))
-                        .isPresent();
+        return accounts(call).isOpen();
     }
 
-    /** Completes when users can be changed. */
-    static CompletableFuture<Void> prepare(EtcdCall call) {
+    /** Completes when users can be changed. A change that is bound to fail turns nothing on. */
+    static CompletableFuture<Void> prepare(EtcdCall call, Predicate<Accounts> canSucceed) {
         return call.caughtUp()
-                .thenCompose(_ -> accounts(call).isEnabled() ? completedFuture(null) : open(call));
+                .thenCompose(
+                        _ ->
+                                accounts(call).isEnabled() || !canSucceed.test(accounts(call))
+                                        ? completedFuture(null)
+                                        : open(call));
     }
 
     private static CompletableFuture<Void> open(EtcdCall call) {
@@ -100,17 +100,17 @@ final class AuthSwitch {
                         _ -> {
                             boolean isOff = isOpen(call) || !accounts(call).isEnabled();
                             if (isOff && !canRootSignIn(call)) throw EtcdError.NO_ROOT.exception();
-                            return prepare(call);
+                            return prepare(call, _ -> true);
                         })
                 .thenCompose(_ -> EtcdAuth.user(call, User.ANONYMOUS))
                 .thenCompose(anonymous -> revokeAll(call, anonymous.getRolesList()));
     }
 
-    /** With TLS it may have a certificate. */
+    /** A caller that has a certificate can get one for root. */
     private static boolean canRootSignIn(EtcdCall call) {
         return accounts(call)
                 .named(User.ROOT)
-                .filter(root -> !root.passwordHash().isEmpty() || call.isEncrypted())
+                .filter(root -> !root.passwordHash().isEmpty() || call.hasCertificate())
                 .isPresent();
     }
 

@@ -22,6 +22,7 @@ import io.quorate.adapter.grpc.auth.RightsSync;
 import io.quorate.adapter.grpc.memory.ResponseBudget;
 import io.quorate.adapter.grpc.peer.LocalNodeInfo;
 import io.quorate.adapter.grpc.transport.Responses;
+import io.quorate.core.access.Accounts;
 import io.quorate.core.engine.EngineView;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.etcd.AuthGrpc;
@@ -47,6 +48,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -193,21 +195,40 @@ public final class EtcdApi {
         unary(AuthGrpc.getAuthStatusMethod(), (call, _) -> AuthSwitch.status(call));
         unary(AuthGrpc.getAuthEnableMethod(), (call, _) -> AuthSwitch.enable(call));
         unary(AuthGrpc.getAuthDisableMethod(), (call, _) -> AuthSwitch.disable(call));
-        ofAccounts(AuthGrpc.getUserAddMethod(), EtcdAuth::addUser);
+        ofAccounts(AuthGrpc.getUserAddMethod(), (_, _) -> true, EtcdAuth::addUser);
         unary(AuthGrpc.getUserGetMethod(), EtcdAuth::getUser);
         unary(AuthGrpc.getUserListMethod(), (call, _) -> EtcdAuth.listUsers(call));
-        ofAccounts(AuthGrpc.getUserDeleteMethod(), EtcdAuth::deleteUser);
-        ofAccounts(AuthGrpc.getUserChangePasswordMethod(), EtcdAuth::setPassword);
-        ofAccounts(AuthGrpc.getUserGrantRoleMethod(), EtcdAuth::grantRole);
+        ofAccounts(
+                AuthGrpc.getUserDeleteMethod(),
+                (all, its) -> all.named(its.getName()).isPresent(),
+                EtcdAuth::deleteUser);
+        ofAccounts(
+                AuthGrpc.getUserChangePasswordMethod(),
+                (all, its) -> all.named(its.getName()).isPresent(),
+                EtcdAuth::setPassword);
+        ofAccounts(
+                AuthGrpc.getUserGrantRoleMethod(),
+                (all, its) -> all.named(its.getUser()).isPresent(),
+                EtcdAuth::grantRole);
         ofAccounts(
                 AuthGrpc.getUserRevokeRoleMethod(),
+                (all, its) -> all.named(its.getName()).isPresent(),
                 (call, its) -> EtcdAuth.revokeRole(call, its.getName(), its.getRole()));
-        ofAccounts(AuthGrpc.getRoleAddMethod(), EtcdAuth::addRole);
+        ofAccounts(AuthGrpc.getRoleAddMethod(), (_, _) -> true, EtcdAuth::addRole);
         unary(AuthGrpc.getRoleGetMethod(), EtcdAuth::getRole);
         unary(AuthGrpc.getRoleListMethod(), (call, _) -> EtcdAuth.listRoles(call));
-        ofAccounts(AuthGrpc.getRoleDeleteMethod(), EtcdAuth::deleteRole);
-        ofAccounts(AuthGrpc.getRoleGrantPermissionMethod(), EtcdAuth::grant);
-        ofAccounts(AuthGrpc.getRoleRevokePermissionMethod(), EtcdAuth::revoke);
+        ofAccounts(
+                AuthGrpc.getRoleDeleteMethod(),
+                (all, its) -> all.roles().containsKey(its.getRole()),
+                EtcdAuth::deleteRole);
+        ofAccounts(
+                AuthGrpc.getRoleGrantPermissionMethod(),
+                (all, its) -> all.roles().containsKey(its.getName()),
+                EtcdAuth::grant);
+        ofAccounts(
+                AuthGrpc.getRoleRevokePermissionMethod(),
+                (all, its) -> all.roles().containsKey(its.getRole()),
+                EtcdAuth::revoke);
     }
 
     /** Serves calls from now on. */
@@ -261,12 +282,16 @@ public final class EtcdApi {
                 (call, request) -> call.hasRevision().thenCompose(_ -> serve.apply(call, request)));
     }
 
+    /** A change of users or roles. */
     private <Q, A> void ofAccounts(
-            MethodDescriptor<Q, A> method, BiFunction<EtcdCall, Q, CompletableFuture<A>> serve) {
+            MethodDescriptor<Q, A> method,
+            BiPredicate<Accounts, Q> canSucceed,
+            BiFunction<EtcdCall, Q, CompletableFuture<A>> serve) {
         unary(
                 method,
                 (call, request) ->
-                        AuthSwitch.prepare(call).thenCompose(_ -> serve.apply(call, request)));
+                        AuthSwitch.prepare(call, accounts -> canSucceed.test(accounts, request))
+                                .thenCompose(_ -> serve.apply(call, request)));
     }
 
     /**

@@ -42,7 +42,13 @@ final class EtcdAuth {
     /** Quorate makes root by itself, so during the set-up that only gets its password. */
     static CompletableFuture<Etcd.HeaderResponse> addUser(
             EtcdCall call, Etcd.UserPasswordRequest request) {
-        if (request.getName().equals(User.ROOT) && AuthSwitch.isOpen(call))
+        boolean isNewRoot =
+                request.getName().equals(User.ROOT)
+                        && AuthSwitch.accounts(call)
+                                .named(User.ROOT)
+                                .filter(its -> its.passwordHash().isEmpty())
+                                .isPresent();
+        if (isNewRoot && AuthSwitch.isOpen(call))
             return request.getPassword().isEmpty() ? unchanged(call) : setPassword(call, request);
         var add =
                 AddUserRequest.newBuilder()
@@ -276,7 +282,10 @@ final class EtcdAuth {
             EtcdError ofName) {
         var done = call.ask(method, request);
         for (ErrorReason reason :
-                List.of(ErrorReason.ACCOUNT_EXISTS, ErrorReason.ACCOUNT_NOT_FOUND))
+                List.of(
+                        ErrorReason.ACCOUNT_EXISTS,
+                        ErrorReason.ACCOUNT_NOT_FOUND,
+                        ErrorReason.USERS_OFF))
             done = EtcdErrors.replace(done, reason, ofName.status());
         return done.thenCompose(its -> call.applied(its.getHeader())).thenApply(EtcdApi::response);
     }

@@ -102,6 +102,10 @@ final class EtcdCall {
         return RemoteEnd.of(connection).isEncrypted();
     }
 
+    boolean hasCertificate() {
+        return RemoteEnd.of(connection).fingerprint().isPresent();
+    }
+
     /** The client has left, or has its last response. */
     void end() {
         hasEnded = true;

@@ -127,7 +127,12 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
 
     @Override
     public boolean isReady() {
-        return partial.mayRead(this, () -> stream.isReady(this));
+        return stream.mayRead(this);
+    }
+
+    /** See {@link EtcdWatchStream#nextToSend}. */
+    EtcdWatch nextToSend() {
+        return stream.nextToSend(this);
     }
 
     @Override

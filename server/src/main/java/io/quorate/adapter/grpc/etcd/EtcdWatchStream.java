@@ -5,11 +5,13 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.quorate.etcd.Etcd;
 
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -33,6 +35,14 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
 
     /** The watches that have yet to say how far they are. */
     private final Set<EtcdWatch> awaited = new HashSet<>();
+
+    /**
+     * The id of the watch whose fragments are being sent. etcd's Go client drops whatever comes
+     * between them, so the other watches wait, and what they have made already is deferred.
+     */
+    private Optional<Long> fragmentsOf = Optional.empty();
+
+    private final List<Etcd.WatchResponse.Builder> deferred = new ArrayList<>();
 
     /** The revision that a progress request has to reach; 0 if there is none. */
     private long progressTarget;
@@ -64,7 +74,8 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
 
     /** In a later task, because a client may have sent very many requests ahead. */
     private void requestNext() {
-        if (isBusy || isRequested || call.hasEnded() || !responses.isReady()) return;
+        if (isBusy || isRequested || !deferred.isEmpty() || call.hasEnded() || !responses.isReady())
+            return;
         isRequested = true;
         node.loop().execute(() -> responses.request(1));
     }
@@ -174,7 +185,19 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
         if (awaited.remove(watch)) checkProgress(false);
     }
 
-    boolean isReady(EtcdWatch watch) {
+    /** The watch that has to go on before this one can: itself, unless another sends fragments. */
+    EtcdWatch nextToSend(EtcdWatch watch) {
+        return fragmentsOf.map(watches::get).orElse(watch);
+    }
+
+    /** Whether a watch may take more events. If it may not, it is told when to ask again. */
+    boolean mayRead(EtcdWatch watch) {
+        if (nextToSend(watch).equals(watch)) return partial.mayRead(watch, () -> isReady(watch));
+        blocked.add(watch);
+        return false;
+    }
+
+    private boolean isReady(EtcdWatch watch) {
         if (responses.isReady()) return true;
         blocked.add(watch);
         return false;
@@ -200,7 +223,25 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
     }
 
     void send(Etcd.WatchResponse.Builder response) {
-        if (!call.hasEnded()) responses.onNext(response.build());
+        if (call.hasEnded()) return;
+        if (fragmentsOf.isPresent() && fragmentsOf.get() != response.getWatchId()) {
+            deferred.add(response);
+            return;
+        }
+        boolean wasInFragments = fragmentsOf.isPresent();
+        fragmentsOf =
+                response.getFragment() ? Optional.of(response.getWatchId()) : Optional.empty();
+        responses.onNext(response.build());
+        if (wasInFragments == fragmentsOf.isPresent()) return;
+        partial.wake();
+        if (wasInFragments) sendDeferred();
+    }
+
+    private void sendDeferred() {
+        var waiting = List.copyOf(deferred);
+        deferred.clear();
+        waiting.forEach(this::send);
+        node.loop().execute(this::ready);
     }
 
     void fail(StatusRuntimeException why) {

@@ -2,20 +2,20 @@ package io.quorate.adapter.grpc.etcd;
 
 import com.google.protobuf.ByteString;
 
+import io.quorate.core.command.ClusterVersion;
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.DeleteResponse;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.KeyRange;
 import io.quorate.v1.KvGrpc;
-import io.quorate.v1.OperationOutcome;
 import io.quorate.v1.RangeContent;
 import io.quorate.v1.RangeRequest;
 
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Deletes a range that is too large for an ordinary delete. If a bulk delete is refused too, it
- * goes in parts that each have their own revision. On the loop.
+ * Deletes a range that is too large for an ordinary delete. If a bulk delete does not fit either,
+ * or has no space, it goes in parts that each have their own revision. On the loop.
  */
 final class LargeDelete {
 
@@ -39,11 +39,15 @@ final class LargeDelete {
     }
 
     static CompletableFuture<DeleteResponse> run(EtcdCall call, KeyRange range) {
+        if (call.node().first().state().clusterVersion() < ClusterVersion.WITH_HIGHER_LIMITS)
+            return inParts(call, range);
         var bulk = DeleteRequest.newBuilder().setRange(range).setBulk(true).build();
         return call.ask(KvGrpc.getDeleteMethod(), bulk)
                 .exceptionallyCompose(
                         why ->
-                                EtcdErrors.detail(why).getOutcome() == OperationOutcome.NOT_DONE
+                                isTooLarge(why)
+                                                || EtcdErrors.detail(why).getReason()
+                                                        == ErrorReason.NO_SPACE
                                         ? inParts(call, range)
                                         : CompletableFuture.failedFuture(why));
     }

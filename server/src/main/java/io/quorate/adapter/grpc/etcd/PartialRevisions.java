@@ -28,7 +28,7 @@ final class PartialRevisions {
     /** Whether a watch may take more events. If it may not, it is told when to ask again. */
     boolean mayRead(EtcdWatch watch, BooleanSupplier clientIsReady) {
         if (bytes <= bytesMax) return clientIsReady.getAsBoolean();
-        if (watch.equals(holders.firstEntry().getKey())) return true;
+        if (watch.equals(first())) return true;
         waiting.add(watch);
         return false;
     }
@@ -49,9 +49,14 @@ final class PartialRevisions {
         wake();
     }
 
-    private void wake() {
+    private EtcdWatch first() {
+        return holders.firstEntry().getKey().nextToSend();
+    }
+
+    /** Tells the watches that may go on now. */
+    void wake() {
         if (bytes > bytesMax) {
-            loop.execute(holders.firstEntry().getKey()::ready);
+            loop.execute(first()::ready);
         } else {
             waiting.forEach(watch -> loop.execute(watch::ready));
             waiting.clear();
