@@ -77,7 +77,7 @@ public final class Limits {
 
     /**
      * How many keys a bulk delete may remove. Later entries wait for it, renewals of leases too, so
-     * it must not take much longer than an election. Apply depends on it, so it must never change.
+     * it must end within a few seconds. Apply depends on it, so it must never change.
      */
     public static final int BULK_KEYS_MAX = 200_000;
 
