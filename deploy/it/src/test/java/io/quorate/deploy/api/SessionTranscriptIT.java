@@ -38,6 +38,9 @@ class SessionTranscriptIT {
     /** Whether a member that was behind had time to say so twice is chance. */
     private static final String ASKED_AGAIN = ", then no answer in time";
 
+    /** So is whether a member still knew that it was fresh enough, or had to ask the leader. */
+    private static final Pattern KNOWN_STALENESS = Pattern.compile("\\d+ ms or more (?=before)");
+
     @Test
     void thePageShowsWhatItsCommandsPrint() throws IOException, InterruptedException {
         Path made = Distribution.freshDirectory("transcript").resolve("page");
@@ -63,7 +66,7 @@ class SessionTranscriptIT {
         List<String> same = new ArrayList<>();
         for (String line : lines) {
             String each = line;
-            each = each.replace(ASKED_AGAIN, "");
+            each = KNOWN_STALENESS.matcher(each.replace(ASKED_AGAIN, "")).replaceAll("");
             for (Pattern varying : VARYING) each = varying.matcher(each).replaceAll("*");
             same.add(each);
         }
