@@ -118,6 +118,23 @@ final class PlainClientTest {
         }
     }
 
+    /** So the Java client looks behind one balanced address, since 0.2.0. */
+    @Test
+    void aClientThatNamesTheClusterIsToldTheRouteUnlessItAsksForAuto() throws Exception {
+        long id = done(() -> kv(1).put(put("side", "id").build())).getHeader().getClusterId();
+        var named = UserCluster.with(cluster.root(2), "quorate-cluster", "%016x".formatted(id));
+        var describe = DescribeKeyspaceRequest.newBuilder().setName("carts").build();
+        var write = put("carts", "named").build();
+
+        assertEquals(
+                ErrorReason.UNSUPPORTED, reason(() -> KvGrpc.newBlockingV2Stub(named).put(write)));
+        assertEquals(
+                ErrorReason.UNSUPPORTED,
+                reason(() -> KeyspacesGrpc.newBlockingV2Stub(named).describe(describe)));
+        var auto = KvGrpc.newBlockingV2Stub(UserCluster.with(named, "quorate-group", "auto"));
+        assertEquals(3, done(() -> auto.put(write)).getHeader().getGroup());
+    }
+
     @Test
     void aWatchSeesATransaction() throws Exception {
         long revision = done(() -> kv(1).txn(txn("orders", 0))).getHeader().getRevision();

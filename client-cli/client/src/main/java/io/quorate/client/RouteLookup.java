@@ -78,7 +78,11 @@ final class RouteLookup extends Call<DescribeKeyspaceRequest, KeyspaceResponse> 
 
     @Override
     void succeeded() {
-        found.succeeded(Wire.group(response.getKeyspace().getGroup()));
+        var route =
+                KeyspaceRoute.newBuilder()
+                        .setGroup(response.getKeyspace().getGroup())
+                        .setQuorum(response.getKeyspace().hasRing());
+        found.succeeded(core().routes().groupOf(route.build()));
     }
 
     /** A server that cannot describe keyspaces has no groups either. */

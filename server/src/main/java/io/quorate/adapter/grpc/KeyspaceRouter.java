@@ -28,6 +28,7 @@ import io.quorate.v1.Txn;
 import io.quorate.v1.TxnRequest;
 import io.quorate.v1.WatchGrpc;
 import io.quorate.v1.WatchRequest;
+import io.quorate.wire.ClusterHeader;
 import io.quorate.wire.GroupHeader;
 import io.quorate.wire.RedirectHeader;
 
@@ -73,12 +74,21 @@ final class KeyspaceRouter implements ServerInterceptor {
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         boolean isAuto = headers.remove(GroupHeader.KEY, GroupHeader.AUTO);
-        if (RedirectHeader.isIn(headers)
+        if (findsGroupsItself(headers, isAuto)
                 || headers.containsKey(GroupHeader.KEY)
                 || !METHODS.contains(call.getMethodDescriptor().getFullMethodName()))
             return next.startCall(call, headers);
         call.request(1);
         return new RoutedCall<>(call, headers, next, isAuto);
+    }
+
+    /**
+     * While members forward its writes, the Java client sends no {@link RedirectHeader}, but it
+     * still names the cluster. It must learn of a ring by the refusal, or it would send neither its
+     * quorums nor its contexts.
+     */
+    private static boolean findsGroupsItself(Metadata headers, boolean isAuto) {
+        return RedirectHeader.isIn(headers) || (headers.containsKey(ClusterHeader.KEY) && !isAuto);
     }
 
     /**
