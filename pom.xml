@@ -296,6 +296,9 @@
     <!-- What the quick tier leaves out: the format, Error Prone, slow tests and process tests. -->
     <profile>
       <id>ci</id>
+      <modules>
+        <module>deploy/bench/rivals</module>
+      </modules>
       <properties>
         <unit.tags>slow</unit.tags>
         <process.tags>!smoke</process.tags>
@@ -333,6 +336,13 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <!-- RheaKV and ZooKeeper, for deploy/bench/run.sh compare. -->
+    <profile>
+      <id>rivals</id>
+      <modules>
+        <module>deploy/bench/rivals</module>
+      </modules>
     </profile>
     <!-- All tests with new seeds, and the long campaigns that server and deploy/it add. -->
     <profile>

@@ -27,9 +27,9 @@ import java.util.Locale;
             "or one of its checks failed, and 2 that the arguments are wrong."
         },
         subcommands = {
-            EtcdComparison.class,
+            StoreComparison.class,
+            Failover.class,
             ReleaseComparison.class,
-            EngineComparison.class,
             TlsComparison.class,
             RollingRestart.class,
             SnapshotLatency.class,
@@ -40,8 +40,7 @@ import java.util.Locale;
             ManyGroups.class,
             IdleNodes.class,
             QuorumComparison.class,
-            StoreRound.class,
-            PhasedLoad.Child.class
+            TurnClient.class
         })
 public final class Bench {
 
@@ -58,7 +57,10 @@ public final class Bench {
         Locale.setDefault(Locale.ROOT);
         InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
         var line =
-                new CommandLine(new Bench()).registerConverter(int.class, text -> number(text, 1));
+                new CommandLine(new Bench())
+                        .registerConverter(int.class, text -> number(text, 1))
+                        .registerConverter(Store.class, Store::named)
+                        .registerConverter(Participant.Choice.class, Participant.Choice::parse);
         try {
             System.exit(line.execute(arguments));
         } catch (AssertionError failed) {
@@ -68,9 +70,9 @@ public final class Bench {
     }
 
     private static int number(String text, int min) {
-        if (text.matches("[0-9]{1,6}") && Integer.parseInt(text) >= min)
+        if (text.matches("[0-9]{1,8}") && Integer.parseInt(text) >= min)
             return Integer.parseInt(text);
-        throw new TypeConversionException("'" + text + "' is not " + min + " to 999999");
+        throw new TypeConversionException("'" + text + "' is not " + min + " to 99999999");
     }
 
     /** Reads a number that may be 0. All others are at least 1. */

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Timeout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Runs the script as a developer does, so that its class path and the program stay fit. */
@@ -36,6 +37,39 @@ class BenchIT {
         try (var left = Files.list(temporary)) {
             assertEquals(List.of(), left.toList());
         }
+    }
+
+    @Test
+    void storesTakeTurnsAndEachLoadGetsATable() {
+        String script = Distribution.project().resolve("deploy/bench/run.sh").toString();
+        var command =
+                new ArrayList<>(
+                        List.of(
+                                "env",
+                                "TMPDIR=" + Distribution.freshDirectory("bench-compare"),
+                                script));
+        String words =
+                "compare quorate etcd --members=1 --warmup=1 --rounds=1 --seconds=1 --keys=100";
+        command.addAll(List.of((words + " --clients=4 --loads=put,get").split(" ")));
+
+        String output = SystemCommands.run(command);
+
+        String rate = " [1-9][0-9,]* .*";
+        assertLinesMatch(
+                List.of(
+                        "new cluster .*",
+                        "quorate" + rate,
+                        "etcd" + rate,
+                        "put .*",
+                        "quorate" + rate,
+                        "etcd" + rate,
+                        "get .*",
+                        "quorate" + rate,
+                        "etcd" + rate),
+                output.lines()
+                        .filter(line -> line.startsWith("| "))
+                        .map(line -> line.replace("| ", ""))
+                        .toList());
     }
 
     /** The scenario fails if a request is refused, and anonymous has no right in it. */

@@ -13,10 +13,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
-/** Three nodes on loopback, n0 to n2, of Quorate or of etcd. Used by one thread. */
+/** Nodes on loopback, from n0 on, of Quorate or of another store. Used by one thread. */
 final class Cluster implements AutoCloseable {
 
+    /** The nodes of a cluster of the usual size. */
     static final List<Integer> ALL = List.of(0, 1, 2);
 
     private static final Duration START_DEADLINE = Duration.ofMinutes(2);
@@ -28,21 +30,25 @@ final class Cluster implements AutoCloseable {
 
     private final Path directory;
     private final String readyPage;
-    private final List<String> clientAddresses = freeAddresses();
-    private final List<String> peerAddresses = freeAddresses();
+    private final List<Integer> indexes;
+    private final List<String> clientAddresses;
+    private final List<String> peerAddresses;
     private final List<NodeProcess> nodes = new ArrayList<>();
     private final List<List<String>> commands = new ArrayList<>();
 
-    private Cluster(Path directory, String readyPage) {
+    private Cluster(Path directory, int members, String readyPage) {
+        this.indexes = IntStream.range(0, members).boxed().toList();
+        this.clientAddresses = freeAddresses();
+        this.peerAddresses = freeAddresses();
         this.directory = directory;
         this.readyPage = readyPage;
     }
 
     /** Starts a distribution's {@code kvd} with these flags, and waits until all are ready. */
-    static Cluster ofKvd(Path home, Path directory, List<String> flags) {
-        var cluster = new Cluster(directory, "/readyz");
-        List<String> httpAddresses = freeAddresses();
-        for (int i : ALL) {
+    static Cluster ofKvd(Path home, Path directory, int members, List<String> flags) {
+        var cluster = new Cluster(directory, members, "/readyz");
+        List<String> httpAddresses = cluster.freeAddresses();
+        for (int i : cluster.indexes) {
             var command =
                     new ArrayList<>(
                             List.of(
@@ -56,7 +62,7 @@ final class Cluster implements AutoCloseable {
             for (String flag : flags) command.add(flag.replace(OWN_ID, "n" + i));
             cluster.add(httpAddresses.get(i), command);
         }
-        ALL.forEach(cluster::awaitReady);
+        cluster.indexes.forEach(cluster::awaitReady);
         return cluster;
     }
 
@@ -69,24 +75,27 @@ final class Cluster implements AutoCloseable {
         return "--tls-dir=" + into.resolve(OWN_ID);
     }
 
-    /** Turns users on. A new cluster needs a moment to reach the version that has them. */
-    void enableUsers(Path tlsOfRoot) {
-        List<String> command =
-                List.of(
-                        Distribution.program("kvctl").toString(),
-                        "--endpoints=" + endpoints(),
-                        "--tls-dir=" + tlsOfRoot,
-                        "--timeout=60s",
-                        "auth",
-                        "enable",
-                        "--no-password");
-        node(0).await(START_DEADLINE, "turns users on", () -> SystemCommands.succeeds(command));
+    /**
+     * Repeats a command of kvctl that needs a feature which a new cluster has only after a moment.
+     */
+    void repeatUntilDone(String words) {
+        var command =
+                new ArrayList<>(
+                        List.of(
+                                Distribution.program("kvctl").toString(),
+                                "--endpoints=" + endpoints(),
+                                "--timeout=60s"));
+        command.addAll(List.of(words.split(" ")));
+        node(0).await(START_DEADLINE, "does " + words, () -> SystemCommands.succeeds(command));
     }
 
     /** Starts the {@code etcd} of the path, and waits until all are ready. */
-    static Cluster ofEtcd(Path directory) {
-        var cluster = new Cluster(directory, "/health");
-        for (int i : ALL) {
+    static Cluster ofEtcd(Path directory, int members) {
+        Scenario.check(
+                SystemCommands.succeeds(List.of("etcd", "--version")),
+                "no etcd; run: apt-get install etcd-server");
+        var cluster = new Cluster(directory, members, "/health");
+        for (int i : cluster.indexes) {
             String client = "http://" + cluster.clientAddresses.get(i);
             String peer = "http://" + cluster.peerAddresses.get(i);
             cluster.add(
@@ -96,6 +105,7 @@ final class Cluster implements AutoCloseable {
                             "--name=n" + i,
                             "--data-dir=" + cluster.dataDir(i),
                             "--logger=zap",
+                            "--quota-backend-bytes=" + (8L << 30),
                             "--listen-client-urls=" + client,
                             "--advertise-client-urls=" + client,
                             "--listen-peer-urls=" + peer,
@@ -103,16 +113,36 @@ final class Cluster implements AutoCloseable {
                             "--initial-cluster=" + cluster.members("http://"),
                             "--initial-cluster-token=" + directory.getFileName()));
         }
-        ALL.forEach(cluster::awaitReady);
+        cluster.indexes.forEach(cluster::awaitReady);
         return cluster;
     }
 
-    private static List<String> freeAddresses() {
-        return ALL.stream().map(_ -> "127.0.0.1:" + FreePorts.take()).toList();
+    /** Starts the nodes of one of the {@link Rivals}. Its client waits until they are ready. */
+    static Cluster ofRival(Store store, Path directory, int members) {
+        var cluster = new Cluster(directory, members, "");
+        String addresses = String.join(",", cluster.peerAddresses);
+        String others = String.join(",", cluster.freeAddresses());
+        for (int i : cluster.indexes) {
+            var command = new ArrayList<>(Rivals.java(directory));
+            command.addAll(
+                    List.of(
+                            Rivals.className(store),
+                            Integer.toString(i),
+                            cluster.dataDir(i).toString(),
+                            cluster.endpoints(),
+                            addresses,
+                            others));
+            cluster.add(cluster.clientAddresses.get(i), command);
+        }
+        return cluster;
+    }
+
+    private List<String> freeAddresses() {
+        return indexes.stream().map(_ -> "127.0.0.1:" + FreePorts.take()).toList();
     }
 
     private String members(String scheme) {
-        return ALL.stream()
+        return indexes.stream()
                 .map(i -> "n" + i + "=" + scheme + peerAddresses.get(i))
                 .collect(joining(","));
     }
@@ -161,7 +191,7 @@ final class Cluster implements AutoCloseable {
 
     /** Waits until a node leads group 1. */
     int leader() {
-        List<Integer> alive = ALL.stream().filter(i -> node(i).isAlive()).toList();
+        List<Integer> alive = indexes.stream().filter(i -> node(i).isAlive()).toList();
         Scenario.check(!alive.isEmpty(), "all nodes have ended");
         List<Integer> found = new ArrayList<>();
         node(alive.getFirst())
@@ -190,7 +220,7 @@ final class Cluster implements AutoCloseable {
 
     /** The same over all nodes. */
     long metric(String name) {
-        return ALL.stream().mapToLong(i -> metric(i, name)).sum();
+        return indexes.stream().mapToLong(i -> metric(i, name)).sum();
     }
 
     void awaitMetric(int i, String name, long min) {
@@ -208,6 +238,11 @@ final class Cluster implements AutoCloseable {
     /** The processor time that all nodes have taken. */
     Duration cpu() {
         return pids().stream().map(ProcessStats::cpu).reduce(Duration.ZERO, Duration::plus);
+    }
+
+    /** The resident memory of the node that has most. */
+    long residentBytesMax() {
+        return pids().stream().mapToLong(ProcessStats::residentBytes).max().orElseThrow();
     }
 
     /** Starts this build's {@code kvctl} against all nodes, with a timeout of a minute. */

@@ -127,29 +127,28 @@ final class EtcdTarget implements Failover.Writer {
         return ClientCalls.blockingUnaryCall(channel, method, options, request);
     }
 
-    Target puts(int keys, int valueBytes) {
+    Target puts(int valueBytes) {
         var values =
                 IntStream.range(0, VALUES)
                         .mapToObj(n -> ByteString.copyFrom(KvTarget.value(n, valueBytes)))
                         .toList();
         return target(
-                KVGrpc.getPutMethod(),
-                keys,
-                n -> putRequest(KvTarget.key(n), values.get(n % VALUES)));
+                KVGrpc.getPutMethod(), n -> putRequest(KvTarget.key(n), values.get(n % VALUES)));
     }
 
-    Target gets(int keys) {
-        return target(KVGrpc.getRangeMethod(), keys, n -> range(KvTarget.key(n)).build());
+    Target gets(boolean isSerializable) {
+        return target(
+                KVGrpc.getRangeMethod(),
+                n -> range(KvTarget.key(n)).setSerializable(isSerializable).build());
     }
 
     /**
      * The first 500 of all keys, with their count. Each has another end, so that no cache knows the
      * count.
      */
-    Target firstPages(int variants) {
+    Target firstPages() {
         return target(
                 KVGrpc.getRangeMethod(),
-                variants,
                 n ->
                         range(KvTarget.key(0))
                                 .setRangeEnd(ByteString.copyFromUtf8("~" + n))
@@ -157,16 +156,14 @@ final class EtcdTarget implements Failover.Writer {
                                 .build());
     }
 
-    /** All requests are made beforehand. */
-    private <T, A> Target target(MethodDescriptor<T, A> method, int keys, IntFunction<T> request) {
-        List<T> requests = IntStream.range(0, keys).mapToObj(request).toList();
+    private <T, A> Target target(MethodDescriptor<T, A> method, IntFunction<T> request) {
         return new Target() {
             @Override
             public void issue(long n, Completion done) {
                 ClientCall<T, A> call = members.get(chosen).newCall(method, CallOptions.DEFAULT);
                 call.start(listener(done), new Metadata());
                 call.request(1);
-                call.sendMessage(requests.get((int) n));
+                call.sendMessage(request.apply((int) n));
                 call.halfClose();
             }
 

@@ -31,9 +31,9 @@ class EtcdTargetIT {
             target.followLeader();
             while (!target.put("k", "v")) assertEquals(0, target.leaderOfAll());
             assertEquals("k\nv\n", etcd.ctl("get k", ""));
-            BenchReport puts = new ClosedLoop(target.puts(50, 16), 8, 50).once();
+            BenchReport puts = new ClosedLoop(target.puts(16), 8, 50).once();
             assertEquals(50, puts.latencies().getTotalCount());
-            BenchReport gets = new ClosedLoop(target.gets(50), 8, 50).once();
+            BenchReport gets = new ClosedLoop(target.gets(false), 8, 50).once();
             assertEquals(50, gets.latencies().getTotalCount());
             ByteString stored = ByteString.copyFrom(KvTarget.value(49, 16));
             assertEquals(stored, target.get(KvTarget.key(49)));

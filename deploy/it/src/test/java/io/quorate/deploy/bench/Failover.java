@@ -5,8 +5,11 @@ import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.MemberStatus;
 import io.quorate.client.RequestOptions;
-import io.quorate.deploy.bench.StoreRound.Store;
 
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,11 +19,16 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/**
- * Kills the leader again and again while one client writes. Measures each time how long it takes
- * until a write that was begun after the kill is acknowledged.
- */
-final class Failover {
+@Command(
+        name = "failover",
+        header = "The time without writes after the leader is killed, next to etcd.",
+        description =
+                """
+                Kills the leader again and again while one client writes. The time is from the
+                kill to the first acknowledged write that was begun after it. Both stores have
+                their default timeouts. Needs etcd (apt-get install etcd-server).
+                """)
+final class Failover extends Scenario {
 
     private static final Duration DEADLINE = Duration.ofMinutes(1);
 
@@ -39,24 +47,35 @@ final class Failover {
     /** A kill, and how many nanoseconds later a write was acknowledged. */
     private record Kill(long atNanos, CompletableFuture<Long> gapNanos) {}
 
+    @Option(names = "--kills", description = "Kills of each store's leader.")
+    int kills = 10;
+
     private volatile Optional<Kill> last = Optional.empty();
     private volatile boolean isOver;
 
-    /** The milliseconds after each kill. */
-    List<Long> measure(Store store, Cluster cluster, int kills) throws InterruptedException {
-        List<String> endpoints = cluster.addresses();
-        try (Writer writer =
-                store == Store.etcd ? new EtcdTarget(endpoints) : new Quorate(endpoints)) {
-            Thread writing = Thread.ofPlatform().start(() -> write(writer));
-            List<Long> millis = new ArrayList<>();
-            try {
-                while (millis.size() < kills) millis.add(killOnce(cluster, writer));
-            } finally {
-                isOver = true;
-                writing.join();
-            }
-            return millis;
+    @Override
+    void measure() throws IOException, InterruptedException {
+        try (Cluster cluster = Cluster.ofEtcd(directory(), Cluster.ALL.size());
+                Writer writer = new EtcdTarget(cluster.addresses())) {
+            measure(Store.ETCD, cluster, writer);
         }
+        try (Cluster cluster = cluster();
+                Writer writer = new Quorate(cluster.addresses())) {
+            measure(Store.QUORATE, cluster, writer);
+        }
+    }
+
+    private void measure(Store store, Cluster cluster, Writer writer) throws InterruptedException {
+        isOver = false;
+        Thread writing = Thread.ofPlatform().start(() -> write(writer));
+        List<Long> millis = new ArrayList<>();
+        try {
+            while (millis.size() < kills) millis.add(killOnce(cluster, writer));
+        } finally {
+            isOver = true;
+            writing.join();
+        }
+        print("%s: %s ms", store, Samples.of(millis, Long::doubleValue).spread("%.0f"));
     }
 
     private void write(Writer writer) {
@@ -79,7 +98,7 @@ final class Failover {
                             leader.set(writer.leaderOfAll());
                             return leader.get() >= 0;
                         });
-        Scenario.sleep(2);
+        sleep(2);
         var gapNanos =
                 new CompletableFuture<Long>().orTimeout(DEADLINE.toSeconds(), TimeUnit.SECONDS);
         last = Optional.of(new Kill(System.nanoTime(), gapNanos));

@@ -31,6 +31,10 @@ final class GroupLoad implements AutoCloseable {
         client = plain.with(plain.options().withTimeout(Duration.ofMinutes(1)));
     }
 
+    static String keyspace(int index) {
+        return "space-" + index;
+    }
+
     int size() {
         return groups.size();
     }
@@ -39,7 +43,7 @@ final class GroupLoad implements AutoCloseable {
     void growTo(int count) {
         List<CompletableFuture<?>> creations = new ArrayList<>();
         while (groups.size() < count) {
-            String name = "space-" + groups.size();
+            String name = keyspace(groups.size());
             Runnable creation =
                     () -> client.keyspaces().createInNewGroup(name, KeyspaceLimits.NONE);
             creations.add(CompletableFuture.runAsync(creation, Thread::startVirtualThread));

@@ -3,7 +3,6 @@ package io.quorate.deploy.bench;
 import static java.util.stream.Collectors.joining;
 
 import io.quorate.deploy.harness.ProcessStats;
-import io.quorate.deploy.harness.SystemCommands;
 import io.quorate.testkit.process.NodeProcess;
 
 import picocli.CommandLine.Command;
@@ -24,7 +23,7 @@ import java.util.function.DoubleSupplier;
         Pauses a follower with SIGSTOP, while 64 clients put keys. Measures what a full
         collection leaves of the leader's heap before, during and after the pause.
         Fails if the highest during it is more than the limit above the highest before.
-        Needs jcmd of the same JDK: JCMD, JAVA_HOME, or under /usr/lib/jvm.
+        Needs jcmd of a JDK 25, in JAVA_HOME or under /usr/lib/jvm.
         """)
 final class PausedFollower extends Scenario {
 
@@ -42,7 +41,7 @@ final class PausedFollower extends Scenario {
 
     @Override
     void measure() throws IOException, InterruptedException {
-        Path jcmd = findJcmd();
+        Path jcmd = Jdk.tool("jcmd");
         Cluster cluster = patientCluster();
         var load = new PhasedLoad(cluster.addresses(), 64, 100_000);
         load.run("warm-up", warmup);
@@ -88,19 +87,5 @@ final class PausedFollower extends Scenario {
                 phase.p99(),
                 phase.errors(),
                 heapsMib.stream().map(" %.1f"::formatted).collect(joining()));
-    }
-
-    /** The distribution's runtime, on which this program runs, has no jcmd. */
-    private static Path findJcmd() {
-        String candidates = "\"$JCMD\" \"$JAVA_HOME/bin/jcmd\" /usr/lib/jvm/*25*/bin/jcmd";
-        String found =
-                SystemCommands.run(
-                        "sh",
-                        "-c",
-                        "for each in "
-                                + candidates
-                                + "; do [ -x \"$each\" ] && echo \"$each\" && break; done; true");
-        check(!found.isEmpty(), "no jcmd of a JDK 25; set JCMD or JAVA_HOME");
-        return Path.of(found);
     }
 }

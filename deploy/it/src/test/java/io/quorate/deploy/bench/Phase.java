@@ -1,7 +1,5 @@
 package io.quorate.deploy.bench;
 
-import com.google.gson.Gson;
-
 import io.quorate.cli.bench.BenchReport;
 
 import java.util.List;
@@ -35,11 +33,6 @@ record Phase(
 
     static long errorsOf(List<Phase> phases) {
         return phases.stream().mapToLong(Phase::errors).sum();
-    }
-
-    /** Prints phases for {@link Program#awaitPhases}. */
-    static void printJson(List<Phase> phases) {
-        System.out.println(new Gson().toJson(phases));
     }
 
     Phase print() {

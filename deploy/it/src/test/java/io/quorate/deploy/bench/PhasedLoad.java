@@ -1,18 +1,11 @@
 package io.quorate.deploy.bench;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.quorate.cli.bench.ClosedLoop;
 import io.quorate.cli.bench.KvTarget;
 import io.quorate.client.Batching;
 import io.quorate.client.KvClient;
 import io.quorate.client.RequestOptions;
 
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Parameters;
-
-import java.io.BufferedReader;
-import java.io.InputStreamReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,25 +71,6 @@ final class PhasedLoad {
         try (client;
                 runner) {
             return phases.stream().map(CompletableFuture::join).toList();
-        }
-    }
-
-    /** The load in a process that can be paused. Each line of the input begins a phase. */
-    @Command(name = "phased-load", hidden = true)
-    static final class Child implements Runnable {
-        @Parameters(index = "0", split = ",")
-        List<String> endpoints;
-
-        @Parameters(index = "1")
-        int clients;
-
-        @Override
-        public void run() {
-            var load = new PhasedLoad(endpoints, clients, 10_000);
-            new BufferedReader(new InputStreamReader(System.in, UTF_8))
-                    .lines()
-                    .forEach(load::begin);
-            Phase.printJson(load.end());
         }
     }
 }

@@ -2,7 +2,6 @@ package io.quorate.deploy.bench;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.gson.Gson;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 
@@ -42,9 +41,13 @@ final class Program {
         List<String> command = new ArrayList<>();
         command.add(System.getProperty("java.home") + "/bin/java");
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-        command.addAll(
-                List.of("-cp", System.getProperty("java.class.path"), Bench.class.getName()));
-        return new Program(command, words);
+        command.addAll(List.of("-cp", System.getProperty("java.class.path")));
+        return bench(command, words);
+    }
+
+    /** The same in the JVM of this command. */
+    static Program bench(List<String> java, String words) throws IOException {
+        return new Program(java, Bench.class.getName() + " " + words);
     }
 
     Process process() {
@@ -55,6 +58,13 @@ final class Program {
     void send(String line) throws IOException {
         process.getOutputStream().write((line + "\n").getBytes(UTF_8));
         process.getOutputStream().flush();
+    }
+
+    /** Waits for a line of its output. */
+    String readLine() throws IOException {
+        String line = process.inputReader(UTF_8).readLine();
+        Scenario.check(line != null, "a client has ended");
+        return line;
     }
 
     /** Closes its input, waits until it has ended well, and returns its output. */
@@ -69,10 +79,5 @@ final class Program {
     /** The same for a program that prints one JSON object. */
     JsonObject awaitJson() throws IOException, InterruptedException {
         return JsonParser.parseString(await()).getAsJsonObject();
-    }
-
-    /** The same for a program that prints its {@link Phase}s. */
-    List<Phase> awaitPhases() throws IOException, InterruptedException {
-        return List.of(new Gson().fromJson(await(), Phase[].class));
     }
 }

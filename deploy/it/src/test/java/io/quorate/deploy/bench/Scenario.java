@@ -53,7 +53,7 @@ abstract class Scenario implements Callable<Integer> {
 
     /** Three ready nodes of this build, with the default timeouts. */
     final Cluster cluster() throws IOException {
-        return Cluster.ofKvd(Distribution.home(), directory(), List.of());
+        return Cluster.ofKvd(Distribution.home(), directory(), Cluster.ALL.size(), List.of());
     }
 
     /** The same with long timeouts, so that a busy machine changes no leader in a measurement. */
@@ -65,7 +65,7 @@ abstract class Scenario implements Callable<Integer> {
     final Cluster patientCluster(Path home, String... flags) throws IOException {
         var all = new ArrayList<>(List.of("--election-timeout=3s", "--heartbeat=300ms"));
         all.addAll(List.of(flags));
-        return Cluster.ofKvd(home, directory(), all);
+        return Cluster.ofKvd(home, directory(), Cluster.ALL.size(), all);
     }
 
     static void check(boolean holds, String otherwise) {

@@ -61,7 +61,7 @@ final class TlsComparison extends AlternatingComparison {
     private String addUser(Cluster cluster, Path certificates)
             throws IOException, InterruptedException {
         String asRoot = " --tls-dir " + certificates.resolve("root");
-        cluster.enableUsers(certificates.resolve("root"));
+        cluster.repeatUntilDone("auth enable --no-password" + asRoot);
         Program shell = cluster.kvctl("shell --exit-on-failure" + asRoot);
         shell.send("user revoke-role anonymous unrestricted");
         shell.send("role add app");

@@ -1,0 +1,202 @@
+package io.quorate.deploy.bench;
+
+import static java.util.stream.Collectors.joining;
+
+import com.google.common.collect.Lists;
+
+import io.quorate.deploy.harness.ProcessStats;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+@Command(
+        name = "compare",
+        header = "Throughput, latency, processor time and memory, next to other stores.",
+        description =
+                """
+                Each store gets a new cluster and a client in a closed loop. They take turns of
+                at most a second, and all others stand still meanwhile. So a machine whose speed
+                changes treats them alike. Times count a store's own turns. The tables have the
+                median and the range of the rounds, and the ratio of the first store to each.
+
+                Stores:
+                  quorate    the Java client as it comes, which batches under load
+                  unary      the Java client with a call for each request
+                  paxos      the same under Multi-Paxos
+                  ring       a quorum keyspace with R=W=2, where the last writer wins
+                  groups     64 keyspaces with a group each
+                  etcd-api   Quorate through the client of 'etcd'
+                  etcd       needs: apt-get install etcd-server
+                  rheakv     SOFAJRaft's store and its batching client
+                  zookeeper  its asynchronous client; a get is a sync and a read
+                The last two need: mvn -q -DskipTests package -Privals
+                STORE@DIRECTORY runs the nodes of another distribution of Quorate.
+
+                Loads:
+                  put        always the first
+                  get        linearizable; in a ring at R=2
+                  stale-get  eventual or serializable; in a ring at R=1
+                  put-1      puts of one client
+                  page       the first 500 keys with the count of all; etcd's API only
+                """)
+final class StoreComparison extends Scenario {
+    private static final List<String> LOADS = List.of("put", "get", "stale-get", "put-1", "page");
+
+    /** A new cluster is judged by so many seconds. */
+    private static final int COLD_SECONDS = 15;
+
+    private static final int STEP_SECONDS = 5;
+
+    @Parameters(paramLabel = "STORE", arity = "1..*", description = "The stores.")
+    List<Participant.Choice> stores;
+
+    @Option(names = "--loads", split = ",", description = "The loads.")
+    List<String> loads = List.of("put", "get", "put-1");
+
+    @Option(
+            names = "--warmup",
+            description = "Seconds before puts are measured; a third of it before other loads.")
+    int warmup = 60;
+
+    @Option(names = "--rounds", description = "Rounds of each load.")
+    int rounds = 5;
+
+    @Option(names = "--seconds", description = "Seconds of a round.")
+    int seconds = 2;
+
+    @Option(names = "--clients", description = "Requests under way.")
+    int clients = 256;
+
+    @Option(names = "--keys", description = "How many keys.")
+    int keys = 100_000;
+
+    @Option(names = "--value-bytes", description = "The size of each value.")
+    int valueBytes = 256;
+
+    @Option(names = "--members", description = "Nodes of each cluster.")
+    int members = 3;
+
+    private final List<Participant> all = new ArrayList<>();
+    private final List<String> failures = new ArrayList<>();
+    private int turnsPerSecond;
+
+    /** Processor time so far. */
+    private record Usage(Duration nodes, Duration client) {
+        static Usage of(Participant one) {
+            return new Usage(
+                    one.side().cluster().cpu(),
+                    ProcessStats.cpu(one.side().load().process().pid()));
+        }
+    }
+
+    @Override
+    void measure() throws IOException {
+        check(LOADS.containsAll(loads), "the loads are " + LOADS);
+        check(
+                !loads.contains("page")
+                        || stores.stream()
+                                .allMatch(
+                                        one ->
+                                                one.store() == Store.ETCD
+                                                        || one.store() == Store.ETCD_API),
+                "only etcd and etcd-api serve pages");
+        turnsPerSecond = Math.ceilDiv(stores.size(), (int) Participant.PAUSE_MAX.toSeconds());
+        for (Participant.Choice choice : stores) {
+            System.err.println("starting " + choice.name());
+            all.add(Participant.start(choice, directory(), members, keys, valueBytes));
+        }
+        all.forEach(one -> one.side().signal("STOP"));
+        List<List<Turn>> first = takeTurns("put", warmup);
+        reportWarmUp(first);
+        while (!first.stream().allMatch(turns -> turns.getLast().hasAllKeys()))
+            first = takeTurns("put", 1);
+        for (String load : LOADS) {
+            if (!loads.contains(load)) continue;
+            if (!load.equals("put")) takeTurns(load, Math.ceilDiv(warmup, 3));
+            measure(load);
+        }
+        check(failures.isEmpty(), "requests failed, so the figures say little: " + failures);
+    }
+
+    /** Returns the turns of each store. */
+    private List<List<Turn>> takeTurns(String load, int secondsOfEach) throws IOException {
+        List<List<Turn>> turns = all.stream().<List<Turn>>map(_ -> new ArrayList<>()).toList();
+        Duration length = Duration.ofSeconds(1).dividedBy(turnsPerSecond);
+        int callers = load.equals("put-1") || load.equals("page") ? 1 : clients;
+        for (int left = secondsOfEach * turnsPerSecond; left > 0; left--) {
+            for (int i = 0; i < all.size(); i++) {
+                Turn turn = all.get(i).take(load.equals("put-1") ? "put" : load, callers, length);
+                if (!turn.errors().isEmpty())
+                    failures.add(load + ", " + all.get(i).name() + ": " + turn.errors());
+                turns.get(i).add(turn);
+            }
+        }
+        return turns;
+    }
+
+    private void reportWarmUp(List<List<Turn>> turns) {
+        int coldSeconds = Math.min(COLD_SECONDS, warmup);
+        List<Double> cold =
+                turns.stream()
+                        .map(its -> Turn.perSecond(its.subList(0, coldSeconds * turnsPerSecond)))
+                        .toList();
+        printHead(
+                "new cluster",
+                "puts a second in " + coldSeconds + " s",
+                "ratio",
+                "thousands, in steps of " + STEP_SECONDS + " s");
+        for (int i = 0; i < all.size(); i++) {
+            String steps =
+                    Lists.partition(turns.get(i), STEP_SECONDS * turnsPerSecond).stream()
+                            .map(step -> "%.1f".formatted(Turn.perSecond(step) / 1e3))
+                            .collect(joining(" "));
+            print(
+                    "| %s | %,.0f | %.2f | %s |",
+                    all.get(i).name(), cold.get(i), cold.getFirst() / cold.get(i), steps);
+        }
+    }
+
+    private void measure(String load) throws IOException {
+        List<Usage> before = all.stream().map(Usage::of).toList();
+        List<List<Turn>> turns = takeTurns(load, rounds * seconds);
+        List<List<Double>> rates =
+                turns.stream()
+                        .map(
+                                its ->
+                                        Lists.partition(its, seconds * turnsPerSecond).stream()
+                                                .map(Turn::perSecond)
+                                                .toList())
+                        .toList();
+        printHead(
+                load, "a second", "ratio", "p50, ms", "p99, ms", "nodes, µs", "client, µs", "MiB");
+        for (int i = 0; i < all.size(); i++) {
+            List<Double> its = rates.get(i);
+            Usage after = Usage.of(all.get(i));
+            double requests = (double) Turn.requestsOf(turns.get(i));
+            print(
+                    "| %s | %s | %s | %.2f | %.1f | %.1f | %.1f | %d |",
+                    all.get(i).name(),
+                    Samples.of(its, rate -> rate).spread("%,.0f"),
+                    Samples.of(
+                                    IntStream.range(0, rounds).boxed().toList(),
+                                    round -> rates.getFirst().get(round) / its.get(round))
+                            .spread("%.2f"),
+                    Turn.millisAt(50, turns.get(i)),
+                    Turn.millisAt(99, turns.get(i)),
+                    after.nodes.minus(before.get(i).nodes).toNanos() / 1e3 / requests,
+                    after.client.minus(before.get(i).client).toNanos() / 1e3 / requests,
+                    all.get(i).side().cluster().residentBytesMax() >> 20);
+        }
+    }
+
+    private static void printHead(String... titles) {
+        print("%n| %s |%n%s|", String.join(" | ", titles), "|---".repeat(titles.length));
+    }
+}
