@@ -72,6 +72,7 @@ public final class Main {
                     NodeSupervisor.start(
                             ClusterIdResolver.resolve(config), failure -> halt(log, failure));
             Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node), "stop"));
+            reportUnusedClassArchive(log);
         } catch (StartupException why) {
             log.debug("cannot start", why);
             cannotStart(why);
@@ -79,6 +80,15 @@ public final class Main {
             // Threads that have started already would keep the process alive.
             halt(log, failure);
         }
+    }
+
+    /** The runtime has no archive of its own, so a JVM that shares classes uses the launcher's. */
+    private static void reportUnusedClassArchive(Logger log) {
+        if (System.getProperty("java.vm.info", "").contains("sharing")) return;
+        log.info(
+                "the class archive lib/kvd.jsa is not used, so starts and first elections are"
+                        + " slower: the jars need their original times (cp -a), and KVD_JAVA_OPTS"
+                        + " must keep the collector");
     }
 
     /** A JVM that is told to stop exits with 143 by default, which looks like a failure. */
