@@ -3,18 +3,23 @@ package io.quorate.core.state.row;
 import io.quorate.core.Bytes;
 import io.quorate.core.store.BigEndian;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 
 /**
  * The ring buffer that is the memory of all {@link LatestCache}s of a node. Each row has an owner,
  * and only the owner finds it.
  *
- * <p>All rows are in one array of bytes, which the garbage collector need not walk: {@code key
- * hash, capacity, key length, row length, key, row}, aligned to eight bytes. A new row of a key
- * takes the old one's place if it fits. Otherwise it goes to the buffer's head and evicts what is
- * there. A table with buckets of eight finds the rows by hash. A ninth row in a bucket evicts one
- * of the eight, so keys that are chosen to collide cost hits but never time.
+ * <p>The rows are in sixteen arrays of bytes, which the garbage collector need not walk: {@code key
+ * hash, capacity, key length, row length, key, row}, aligned to eight bytes. A segment is allocated
+ * when it is first needed, so a node with few keys stays small. A new row of a key takes the old
+ * one's place if it fits. Otherwise it goes to the current segment. When that is full, the oldest
+ * segment loses all its rows, and becomes the current one.
+ *
+ * <p>A table with buckets of eight finds the rows by hash. A ninth row in a bucket evicts one of
+ * the eight, so keys that are chosen to collide cost hits but never time.
  */
 final class RowRingBuffer {
 
@@ -25,30 +30,32 @@ final class RowRingBuffer {
     private static final int HEADER_BYTES = 16;
     private static final int ALIGNMENT = 8;
 
+    /** The numbers in a row grow with each write, and should not make it move. */
+    private static final int SPARE_BYTES = 6;
+
     /** One slot for so many bytes of the buffer. */
     private static final int BYTES_PER_SLOT = 128;
 
     private static final int BUCKET = 8;
     private static final long FREE = 0;
 
-    /**
-     * A row larger than this part of the buffer is not cached, because it would evict too many
-     * others.
-     */
-    private static final int PARTS = 16;
+    /** A row larger than a segment is not cached, because it would evict too many others. */
+    private static final int SEGMENTS = 16;
 
-    private final byte[] buffer;
+    /** A row's position is its segment, and so many bits for its offset there. */
+    private static final int OFFSET_BITS = 27;
+
+    private final int segmentBytes;
+    private final List<byte[]> segments = new ArrayList<>();
+
+    /** Where the rows of each segment end. */
+    private final int[] ends = new int[SEGMENTS];
+
     private final long[] slots;
     private final int bucketMask;
 
-    /** Where the next row goes. The oldest rows follow it, up to the buffer's end or a gap. */
-    private int head;
-
-    /** Where the first row begins that is not overwritten yet, at or after the head. */
-    private int tail;
-
-    /** The end of the rows after the head. */
-    private int end;
+    /** The segment that takes new rows. */
+    private int current;
 
     private int lastOwner;
 
@@ -60,11 +67,10 @@ final class RowRingBuffer {
      */
     RowRingBuffer(int bytes) {
         int aligned = Math.max(bytes, BYTES_PER_SLOT * BUCKET) & -ALIGNMENT;
-        this.buffer = new byte[aligned];
+        this.segmentBytes = aligned / SEGMENTS;
+        segments.add(new byte[segmentBytes]);
         this.slots = new long[Integer.highestOneBit(aligned / BYTES_PER_SLOT)];
         this.bucketMask = slots.length / BUCKET - 1;
-        this.tail = 0;
-        this.end = 0;
     }
 
     /** An owner without rows. */
@@ -73,14 +79,14 @@ final class RowRingBuffer {
     }
 
     /**
-     * The row of a key. It shares the buffer's array, so copy what you need beyond the next call.
+     * The row of a key. It shares a segment's array, so copy what you need beyond the next call.
      */
     Optional<Bytes> get(int owner, Bytes key) {
         int slot = find(key, hash(owner, key));
         if (slot < 0) return Optional.empty();
-        int at = offset(slots[slot]);
+        int at = position(slots[slot]);
         int from = at + HEADER_BYTES + intAt(at + KEY_LENGTH);
-        return Optional.of(Bytes.wrap(buffer, from, intAt(at + ROW_LENGTH)));
+        return Optional.of(Bytes.wrap(segment(at), offset(from), intAt(at + ROW_LENGTH)));
     }
 
     /** Caches the row of a key, which comes in two parts. */
@@ -89,15 +95,15 @@ final class RowRingBuffer {
         int slot = find(key, hash);
         long needed = (long) HEADER_BYTES + key.size() + rowHead.size() + rowTail.size();
         if (slot >= 0) {
-            int at = offset(slots[slot]);
+            int at = position(slots[slot]);
             if (needed <= intAt(at + CAPACITY)) {
                 writeRow(at, key.size(), rowHead, rowTail);
                 return;
             }
             slots[slot] = FREE;
         }
-        if (needed > buffer.length / PARTS) return;
-        int capacity = ((int) needed + ALIGNMENT - 1) & -ALIGNMENT;
+        if (needed + SPARE_BYTES + ALIGNMENT > segmentBytes) return;
+        int capacity = ((int) needed + SPARE_BYTES + ALIGNMENT - 1) & -ALIGNMENT;
         int at = allocate(capacity);
         writeInt(at + HASH, hash);
         writeInt(at + CAPACITY, capacity);
@@ -125,29 +131,28 @@ final class RowRingBuffer {
         copy(rowTail, from + rowHead.size());
     }
 
-    /** Frees this many bytes at the head, and takes them. */
+    /** Takes this many bytes, and returns their position. */
     private int allocate(int capacity) {
-        if (head + capacity > buffer.length) {
-            while (tail < end) evictOldest();
-            end = head;
-            head = 0;
-            tail = 0;
+        if (ends[current] + capacity > segmentBytes) {
+            current = (current + 1) % SEGMENTS;
+            if (current == segments.size()) segments.add(new byte[segmentBytes]);
+            else evict(current);
         }
-        while (tail < end && tail < head + capacity) evictOldest();
-        int at = head;
-        head += capacity;
-        if (tail < head) tail = head;
-        if (end < head) end = head;
+        int at = (current << OFFSET_BITS) + ends[current];
+        ends[current] += capacity;
         return at;
     }
 
-    private void evictOldest() {
-        long entry = entry(intAt(tail + HASH), tail);
-        int bucket = bucket(intAt(tail + HASH));
-        for (int slot = bucket; slot < bucket + BUCKET; slot++) {
-            if (slots[slot] == entry) slots[slot] = FREE;
+    private void evict(int segment) {
+        int start = segment << OFFSET_BITS;
+        for (int at = start; at - start < ends[segment]; at += intAt(at + CAPACITY)) {
+            int hash = intAt(at + HASH);
+            int bucket = bucket(hash);
+            for (int slot = bucket; slot < bucket + BUCKET; slot++) {
+                if (slots[slot] == entry(hash, at)) slots[slot] = FREE;
+            }
         }
-        tail += intAt(tail + CAPACITY);
+        ends[segment] = 0;
     }
 
     /** A free slot for a hash; if its bucket has none, the hash chooses which one is freed. */
@@ -163,7 +168,7 @@ final class RowRingBuffer {
         int bucket = bucket(hash);
         for (int slot = bucket; slot < bucket + BUCKET; slot++) {
             long entry = slots[slot];
-            if (entry != FREE && (int) (entry >>> 32) == hash && holds(offset(entry), key)) {
+            if (entry != FREE && (int) (entry >>> 32) == hash && holds(position(entry), key)) {
                 return slot;
             }
         }
@@ -172,10 +177,10 @@ final class RowRingBuffer {
 
     private boolean holds(int at, Bytes key) {
         int size = key.size();
-        int from = at + HEADER_BYTES;
+        int from = offset(at) + HEADER_BYTES;
         return intAt(at + KEY_LENGTH) == size
                 && Arrays.equals(
-                        buffer,
+                        segment(at),
                         from,
                         from + size,
                         key.array(),
@@ -195,7 +200,7 @@ final class RowRingBuffer {
         return ((long) hash << 32) | (at + 1);
     }
 
-    private static int offset(long entry) {
+    private static int position(long entry) {
         return (int) entry - 1;
     }
 
@@ -208,15 +213,23 @@ final class RowRingBuffer {
         return h ^ (h >>> 15);
     }
 
+    private byte[] segment(int at) {
+        return segments.get(at >>> OFFSET_BITS);
+    }
+
+    private static int offset(int at) {
+        return at & ((1 << OFFSET_BITS) - 1);
+    }
+
     private int intAt(int at) {
-        return BigEndian.getInt(buffer, at);
+        return BigEndian.getInt(segment(at), offset(at));
     }
 
     private void writeInt(int at, int number) {
-        BigEndian.putInt(buffer, at, number);
+        BigEndian.putInt(segment(at), offset(at), number);
     }
 
     private void copy(Bytes from, int at) {
-        System.arraycopy(from.array(), from.arrayOffset(), buffer, at, from.size());
+        System.arraycopy(from.array(), from.arrayOffset(), segment(at), offset(at), from.size());
     }
 }

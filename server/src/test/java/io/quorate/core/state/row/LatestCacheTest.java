@@ -52,7 +52,7 @@ class LatestCacheTest {
     @Test
     void evictsTheOldestRowsFirst() {
         var cache = new LatestCache(64 << 10);
-        Bytes row = Bytes.wrap(new byte[1_000]);
+        Bytes row = Bytes.wrap(new byte[990]); // Four fill a segment.
         for (int i = 0; i < 1_000; i++) cache.put(key(i), row, Bytes.EMPTY);
         for (int i = 0; i < 900; i++) assertEquals(Optional.empty(), cache.get(key(i)));
         for (int i = 950; i < 1_000; i++) assertEquals(Optional.of(row), cache.get(key(i)));
