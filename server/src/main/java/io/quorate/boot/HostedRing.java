@@ -66,6 +66,7 @@ final class HostedRing implements HostedReplica {
                         ports,
                         RingLimits.defaults(),
                         node.budgets().rings().another(),
+                        node.budgets().shares().cache(),
                         new SecureRandom().nextLong());
         this.served =
                 new ServedRing(

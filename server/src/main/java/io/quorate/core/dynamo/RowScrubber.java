@@ -152,6 +152,8 @@ final class RowScrubber {
     private void end(TotalsRecount count) {
         ctx.count(RingStatus.Count.SCRUBS);
         if (isCorrupt()) {
+            // No merge would bring back a row that the disk has lost and the cache still has.
+            ctx.stored.clearCache();
             buffer.change(
                     buffer.metadata()
                             .with(count.totals())

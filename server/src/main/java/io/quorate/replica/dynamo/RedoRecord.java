@@ -1,6 +1,7 @@
 package io.quorate.replica.dynamo;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.InvariantViolation;
 import io.quorate.core.causal.Dot;
 import io.quorate.core.causal.DotSet;
 import io.quorate.core.causal.RingCodec;
@@ -18,7 +19,9 @@ import io.quorate.core.store.StoreBatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -150,6 +153,19 @@ public final class RedoRecord {
             }
         }
         set(batch, ColumnFamily.META, RingStoreLayout.APPLIED, RingStoreLayout.number(index));
+    }
+
+    /** Passes on the rows that it sets, and as empty those that it deletes, by their store keys. */
+    static void forEachRow(Bytes redo, BiConsumer<Bytes, Optional<Bytes>> each) {
+        var from = new RowReader(redo, "an entry of a ring");
+        for (int kind = from.unsignedByte(); kind != END; kind = from.unsignedByte()) {
+            ColumnFamily family = from.choice(ColumnFamily.values());
+            Bytes storeKey = from.sized();
+            Optional<Bytes> value = kind == DELETE ? Optional.empty() : Optional.of(from.sized());
+            if (family != ColumnFamily.LATEST) continue;
+            InvariantViolation.require(kind != DELETE_RANGE, "an entry deletes a range of rows");
+            each.accept(storeKey, value);
+        }
     }
 
     /** Adds the metadata and its ring to a batch, without an entry. */

@@ -33,6 +33,7 @@ final class RingLog {
 
     private final GroupId group;
     private final Store store;
+    private final RingStore rows;
     private final StoreBatch batch;
     private final JournalPort journal;
     private final RingFlusher flusher;
@@ -55,12 +56,14 @@ final class RingLog {
     RingLog(
             GroupId group,
             Store store,
+            RingStore rows,
             RecoveredState recovered,
             JournalPort journal,
             RingFlusher flusher,
             RingLimits limits) {
         this.group = group;
         this.store = store;
+        this.rows = rows;
         this.batch = store.batch();
         this.journal = journal;
         this.flusher = flusher;
@@ -159,6 +162,7 @@ final class RingLog {
         boolean isWritten = store.write(batch);
         batch.clear();
         if (!isWritten) return false;
+        rows.written(redo);
         pieces.clear();
         flusher.onApplied(index, Entry.OVERHEAD_BYTES + redo.size());
         return true;

@@ -19,6 +19,7 @@ import io.quorate.core.dynamo.api.RingStatus;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.RecoveredState;
+import io.quorate.core.state.row.LatestCache;
 import io.quorate.core.store.Store;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.GroupReplica;
@@ -73,6 +74,7 @@ public final class RingReplica implements GroupReplica {
             RingPorts ports,
             RingLimits limits,
             RingMemory memory,
+            LatestCache sharedCache,
             long seed) {
         this.self = self;
         this.group = group;
@@ -81,10 +83,10 @@ public final class RingReplica implements GroupReplica {
         this.limits = limits;
         this.memory = memory;
         this.seed = seed;
-        this.rows = new RingStore(store, limits);
+        this.rows = new RingStore(store, limits, Optional.of(sharedCache.newSharedCache()));
         this.inbox = new RingInbox(rows, memory.inbox());
         this.flusher = new RingFlusher(group, ports, limits.flushBytes(), recovered.base());
-        this.log = new RingLog(group, store, recovered, ports.journal(), flusher, limits);
+        this.log = new RingLog(group, store, rows, recovered, ports.journal(), flusher, limits);
         earlyInputs.add(new RingInput.ClusterChanged(new ClusterUpdate.RingChanged(ring)));
         if (log.hasHole()) earlyInputs.add(new RingInput.JournalHole());
     }

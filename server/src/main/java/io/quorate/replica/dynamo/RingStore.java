@@ -17,6 +17,7 @@ import io.quorate.core.dynamo.api.RowPage;
 import io.quorate.core.dynamo.api.RowStore;
 import io.quorate.core.dynamo.api.ScanRange;
 import io.quorate.core.engine.LogId;
+import io.quorate.core.state.row.LatestCache;
 import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.RowReader;
 import io.quorate.core.store.Store;
@@ -31,7 +32,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
-/** Reads a ring's rows from a store, as {@link RingStoreLayout} places them. */
+/**
+ * Reads a ring's rows from a store, as {@link RingStoreLayout} places them. Every write reads its
+ * row on every replica, so single rows are cached. Scans, and so scrubs, always read the store.
+ */
 public final class RingStore implements RowStore {
 
     /** The term of every entry. A ring's log is local, and has no leaders. */
@@ -39,11 +43,19 @@ public final class RingStore implements RowStore {
 
     private final Store store;
     private final RingLimits limits;
+    private final Optional<LatestCache> cache;
     private long bytesRead;
 
+    /** Without a cache, for a store that others write to. */
     public RingStore(Store store, RingLimits limits) {
+        this(store, limits, Optional.empty());
+    }
+
+    /** With a cache, it must learn of each batch through {@link #written}. */
+    RingStore(Store store, RingLimits limits, Optional<LatestCache> cache) {
         this.store = store;
         this.limits = limits;
+        this.cache = cache;
     }
 
     /** The last entry that a ring's store has applied. */
@@ -93,9 +105,28 @@ public final class RingStore implements RowStore {
     @Override
     public Row row(Bytes key) {
         Bytes storeKey = RingStoreLayout.storeKey(key);
-        return store.get(ColumnFamily.LATEST, storeKey)
-                .map(stored -> rowAt(storeKey, stored))
-                .orElse(Row.NONE);
+        Optional<Bytes> cached = cache.flatMap(rows -> rows.get(storeKey));
+        if (cached.isPresent()) return decode(storeKey, Bytes.wrap(cached.get().toArray()));
+        Optional<Bytes> stored =
+                store.get(ColumnFamily.LATEST, storeKey).map(found -> verifiedRow(storeKey, found));
+        stored.ifPresent(found -> updateCache(storeKey, stored));
+        return stored.map(found -> decode(storeKey, found)).orElse(Row.NONE);
+    }
+
+    /** The store has taken this redo record. */
+    void written(Bytes redo) {
+        RedoRecord.forEachRow(redo, this::updateCache);
+    }
+
+    private void updateCache(Bytes storeKey, Optional<Bytes> row) {
+        if (cache.isEmpty()) return;
+        if (row.isPresent()) cache.get().put(storeKey, row.get(), Bytes.EMPTY);
+        else cache.get().remove(storeKey);
+    }
+
+    @Override
+    public void clearCache() {
+        cache.ifPresent(LatestCache::clear);
     }
 
     @Override
@@ -108,11 +139,14 @@ public final class RingStore implements RowStore {
         return store.freeBytes() >= Store.DELETES_FREE_BYTES_MIN;
     }
 
-    private Row rowAt(Bytes storeKey, Bytes stored) {
-        bytesRead += storeKey.size() + stored.size();
+    private static Bytes verifiedRow(Bytes storeKey, Bytes stored) {
         return RingStoreLayout.verified(storeKey, stored)
-                .map(value -> RowCodec.row(new RowReader(value, "a row of a ring")))
                 .orElseThrow(() -> new CorruptRowException(RingStoreLayout.userKey(storeKey)));
+    }
+
+    private Row decode(Bytes storeKey, Bytes row) {
+        bytesRead += storeKey.size() + row.size() + RingStoreLayout.CHECKSUM_BYTES;
+        return RowCodec.row(new RowReader(row, "a row of a ring"));
     }
 
     @Override
@@ -132,7 +166,7 @@ public final class RingStore implements RowStore {
                                 : RingStoreLayout.storeKey(span.to()),
                         budget,
                         (storeKey, stored) -> {
-                            Row row = rowAt(storeKey, stored);
+                            Row row = decode(storeKey, verifiedRow(storeKey, stored));
                             rows.put(RingStoreLayout.userKey(storeKey), row);
                             if (row.values().isEmpty()) budget.skipLastRow();
                         });

@@ -28,6 +28,8 @@ public final class RingStoreLayout {
     /** Above the store keys of all rows. */
     static final Bytes KEYS_END = Bytes.wrap(new byte[] {2});
 
+    static final int CHECKSUM_BYTES = Integer.BYTES;
+
     private RingStoreLayout() {}
 
     public static Bytes storeKey(Bytes key) {
@@ -58,14 +60,14 @@ public final class RingStoreLayout {
         var crc = new CRC32C();
         crc.update(storeKey.array(), storeKey.arrayOffset(), storeKey.size());
         crc.update(value.array(), value.arrayOffset(), value.size());
-        byte[] sum = new byte[Integer.BYTES];
+        byte[] sum = new byte[CHECKSUM_BYTES];
         BigEndian.putInt(sum, 0, (int) crc.getValue());
         return Bytes.wrap(sum);
     }
 
     /** A stored value without its checksum, if that is right. */
     static Optional<Bytes> verified(Bytes storeKey, Bytes stored) {
-        Bytes value = stored.slice(0, Math.max(0, stored.size() - Integer.BYTES));
+        Bytes value = stored.slice(0, Math.max(0, stored.size() - CHECKSUM_BYTES));
         boolean matches =
                 stored.slice(value.size(), stored.size()).equals(checksum(storeKey, value));
         return matches ? Optional.of(value) : Optional.empty();

@@ -78,6 +78,17 @@ class RingDiskFaultsTest extends RingFixture {
         assertEquals(List.of("milk", "sole"), range(b, 1));
     }
 
+    @Test
+    void aCachedRowIsServedWhileItIsCorruptOnDiskUntilAScrubRepairsIt() {
+        put(a, 3, "milk");
+        a.corruptUnderTheCache(CART);
+        assertEquals(List.of("milk"), get(a, 1));
+        assertEquals(0, a.count(RingStatus.Count.LOSSES));
+        time.advance(6 * 3_600_000);
+        assertEquals(1, a.count(RingStatus.Count.LOSSES));
+        assertAllConvergeTo("milk");
+    }
+
     private static void vanish(RingNode at) {
         StoreBatch batch = at.disk.store.batch();
         batch.delete(ColumnFamily.LATEST, RingStoreLayout.storeKey(CART));

@@ -261,6 +261,7 @@ public final class SimulatedGroupHost implements GroupReconciler.Host {
                         shelf,
                         found,
                         ringMemory.another(),
+                        shares.cache(),
                         steward.rings());
         rings.put(id, replica);
         residents.register(id, replica);

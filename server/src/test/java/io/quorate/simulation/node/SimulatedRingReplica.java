@@ -10,6 +10,7 @@ import io.quorate.core.engine.JournalRecord;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.engine.RecoveredState;
+import io.quorate.core.state.row.LatestCache;
 import io.quorate.replica.api.GroupReplica;
 import io.quorate.replica.api.Outbox;
 import io.quorate.replica.api.ReplicaInput;
@@ -47,6 +48,7 @@ final class SimulatedRingReplica implements GroupReplica, Outbox {
             StateDirectories shelf,
             RecoveredState recovered,
             RingMemory memory,
+            LatestCache cache,
             RingReconciler rings) {
         this.process = process;
         this.ring = ring;
@@ -82,6 +84,7 @@ final class SimulatedRingReplica implements GroupReplica, Outbox {
                         ports,
                         ring.checks().limits(),
                         memory,
+                        cache,
                         seed);
         node.opened(shelf.live(), replica);
     }

@@ -55,6 +55,9 @@ public interface RowStore {
      */
     List<Bytes> tombstones(Bytes from);
 
+    /** Drops the rows that it has cached, so that {@link #row} shows what the disk has. */
+    void clearCache();
+
     /** The size of all rows read so far. Small requests can meet large rows. */
     long bytesRead();
 

@@ -99,7 +99,13 @@ public final class RingNode extends RingMember {
         restartOn(torn);
     }
 
+    /** The next read of the row meets that. */
     public void corrupt(Bytes key) {
+        process.ifPresent(RingProcess::evictRows);
+        corruptUnderTheCache(key);
+    }
+
+    public void corruptUnderTheCache(Bytes key) {
         losses++;
         disk.store.corrupt(
                 ColumnFamily.LATEST, RingStoreLayout.storeKey(key), Bytes.utf8("rotten"));

@@ -13,6 +13,7 @@ import io.quorate.core.engine.JournalRecord;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.engine.RecoveredState;
+import io.quorate.core.state.row.LatestCache;
 import io.quorate.replica.api.JournalPort;
 import io.quorate.replica.api.Outbox;
 import io.quorate.replica.api.ReplicaInput;
@@ -35,12 +36,16 @@ final class RingProcess implements JournalPort, Outbox {
     /** A batch of the journal with the smallest segments, less its own bytes. */
     private static final int ENTRY_BYTES_MAX = (2 << 20) - 1_024;
 
+    /** So small that rows are evicted all the time. */
+    private static final int CACHE_BYTES = 4 << 10;
+
     final RingReplica replica;
 
     private final RingCluster cluster;
     private final Timeline time;
     private final RingNode node;
     private final long clockOffset;
+    private final LatestCache cache = new LatestCache(CACHE_BYTES);
     private final Queue<ReplicaInput> mailbox = new ArrayDeque<>();
     private final Queue<Effect.Persist> unsynced = new ArrayDeque<>();
     private final RedoFragments submitted = new RedoFragments();
@@ -74,7 +79,14 @@ final class RingProcess implements JournalPort, Outbox {
                         ports,
                         cluster.limits,
                         cluster.memory.get(),
+                        cache,
                         time.random.nextLong());
+    }
+
+    /** The rows of another group take the whole cache. */
+    void evictRows() {
+        for (int i = 0; i < CACHE_BYTES / 16; i++)
+            cache.put(Bytes.utf8("other-" + i), Bytes.EMPTY, Bytes.EMPTY);
     }
 
     void kill() {
