@@ -120,7 +120,7 @@ final class PlainClientTest {
 
     /** So the Java client looks behind one balanced address, since 0.2.0. */
     @Test
-    void aClientThatNamesTheClusterIsToldTheRouteUnlessItAsksForAuto() throws Exception {
+    void aClientThatNamesTheClusterIsToldOfARingUnlessItAsksForAuto() throws Exception {
         long id = done(() -> kv(1).put(put("side", "id").build())).getHeader().getClusterId();
         var named = UserCluster.with(cluster.root(2), "quorate-cluster", "%016x".formatted(id));
         var describe = DescribeKeyspaceRequest.newBuilder().setName("carts").build();
@@ -133,6 +133,12 @@ final class PlainClientTest {
                 reason(() -> KeyspacesGrpc.newBlockingV2Stub(named).describe(describe)));
         var auto = KvGrpc.newBlockingV2Stub(UserCluster.with(named, "quorate-group", "auto"));
         assertEquals(3, done(() -> auto.put(write)).getHeader().getGroup());
+
+        // A watch that was routed before its client knew the cluster's id can be resumed.
+        var watched = WatchRequest.newBuilder().setContext(in("orders")).setKey(bytes("named"));
+        var watch = WatchGrpc.newBlockingV2Stub(named).watch(watched.build());
+        assertEquals(2, watch.read().getHeader().getGroup());
+        watch.cancel("the test has its response", null);
     }
 
     @Test

@@ -74,21 +74,12 @@ final class KeyspaceRouter implements ServerInterceptor {
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         boolean isAuto = headers.remove(GroupHeader.KEY, GroupHeader.AUTO);
-        if (findsGroupsItself(headers, isAuto)
+        if (RedirectHeader.isIn(headers)
                 || headers.containsKey(GroupHeader.KEY)
                 || !METHODS.contains(call.getMethodDescriptor().getFullMethodName()))
             return next.startCall(call, headers);
         call.request(1);
         return new RoutedCall<>(call, headers, next, isAuto);
-    }
-
-    /**
-     * While members forward its writes, the Java client sends no {@link RedirectHeader}, but it
-     * still names the cluster. It must learn of a ring by the refusal, or it would send neither its
-     * quorums nor its contexts.
-     */
-    private static boolean findsGroupsItself(Metadata headers, boolean isAuto) {
-        return RedirectHeader.isIn(headers) || (headers.containsKey(ClusterHeader.KEY) && !isAuto);
     }
 
     /**
@@ -135,11 +126,17 @@ final class KeyspaceRouter implements ServerInterceptor {
                                         || (its.hasTxn() && hasLease(its.getTxn())));
     }
 
-    /** Group 1 deletes quorum keyspaces. */
-    private Optional<KeyspaceLocation> locate(Object request, boolean isAuto) {
+    /**
+     * Group 1 deletes quorum keyspaces. It also refuses a Java client for which members forward,
+     * which names the cluster but sends no {@link RedirectHeader}. Unless that client learns of a
+     * ring by the refusal, it sends neither its quorums nor its contexts.
+     */
+    private Optional<KeyspaceLocation> locate(Object request, Metadata headers, boolean isAuto) {
+        boolean mayBeJavaClient = !isAuto && headers.containsKey(ClusterHeader.KEY);
+        boolean mayGoToRing = !mayBeJavaClient && !(request instanceof DeleteKeyspaceRequest);
         return keyspaceOf(request, isAuto)
                 .flatMap(groups.directory()::named)
-                .filter(its -> its.ring().isEmpty() || !(request instanceof DeleteKeyspaceRequest));
+                .filter(its -> its.ring().isEmpty() || mayGoToRing);
     }
 
     /** The keyspace may have just been created through another member. */
@@ -185,7 +182,7 @@ final class KeyspaceRouter implements ServerInterceptor {
 
         private void route() {
             if (waiting.isEmpty()) return;
-            waiting.flatMap(request -> locate(request, isAuto))
+            waiting.flatMap(request -> locate(request, headers, isAuto))
                     .ifPresent(its -> GroupHeader.addTo(headers, its.group().value()));
             start();
         }
