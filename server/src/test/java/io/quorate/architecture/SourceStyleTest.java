@@ -91,7 +91,7 @@ class SourceStyleTest {
                         "nobody sleeps",
                         "Thread\\s*\\.\\s*sleep|TimeUnit\\.\\w+\\.sleep",
                         MAIN,
-                        "",
+                        "/deploy/rivals/",
                         "Thread.sleep(1);"),
                 Rule.of(
                         "a server logs; only its start prints",
@@ -193,6 +193,7 @@ class SourceStyleTest {
                         "server",
                         "client-cli/checkers",
                         "deploy/it",
+                        "deploy/bench/rivals",
                         "proto")) {
             Path home = TREE.resolve(module).resolve("src");
             if (!Files.isDirectory(home)) continue;

@@ -5,7 +5,6 @@ import io.grpc.netty.shaded.io.netty.util.internal.logging.JdkLoggerFactory;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.TypeConversionException;
@@ -58,7 +57,7 @@ public final class Bench {
         InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
         var line =
                 new CommandLine(new Bench())
-                        .registerConverter(int.class, text -> number(text, 1))
+                        .registerConverter(int.class, Bench::number)
                         .registerConverter(Store.class, Store::named)
                         .registerConverter(Participant.Choice.class, Participant.Choice::parse);
         try {
@@ -69,17 +68,9 @@ public final class Bench {
         }
     }
 
-    private static int number(String text, int min) {
-        if (text.matches("[0-9]{1,8}") && Integer.parseInt(text) >= min)
+    private static int number(String text) {
+        if (text.matches("[0-9]{1,8}") && Integer.parseInt(text) >= 1)
             return Integer.parseInt(text);
-        throw new TypeConversionException("'" + text + "' is not " + min + " to 99999999");
-    }
-
-    /** Reads a number that may be 0. All others are at least 1. */
-    static final class FromZero implements ITypeConverter<Integer> {
-        @Override
-        public Integer convert(String text) {
-            return number(text, 0);
-        }
+        throw new TypeConversionException("'" + text + "' is not 1 to 99999999");
     }
 }

@@ -90,7 +90,7 @@ final class Cluster implements AutoCloseable {
     }
 
     /** Starts the {@code etcd} of the path, and waits until all are ready. */
-    static Cluster ofEtcd(Path directory, int members) {
+    static Cluster ofEtcd(Path directory, int members, Duration electionTimeout) {
         Scenario.check(
                 SystemCommands.succeeds(List.of("etcd", "--version")),
                 "no etcd; run: apt-get install etcd-server");
@@ -105,6 +105,7 @@ final class Cluster implements AutoCloseable {
                             "--name=n" + i,
                             "--data-dir=" + cluster.dataDir(i),
                             "--logger=zap",
+                            "--election-timeout=" + electionTimeout.toMillis(),
                             "--quota-backend-bytes=" + (8L << 30),
                             "--listen-client-urls=" + client,
                             "--advertise-client-urls=" + client,

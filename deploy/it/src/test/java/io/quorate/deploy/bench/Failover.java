@@ -32,6 +32,9 @@ final class Failover extends Scenario {
 
     private static final Duration DEADLINE = Duration.ofMinutes(1);
 
+    /** Its default. */
+    private static final Duration ETCD_ELECTION_TIMEOUT = Duration.ofSeconds(1);
+
     /** What the two stores do differently. */
     interface Writer extends AutoCloseable {
         /** Waits for one write, and returns whether it was acknowledged. */
@@ -55,7 +58,8 @@ final class Failover extends Scenario {
 
     @Override
     void measure() throws IOException, InterruptedException {
-        try (Cluster cluster = Cluster.ofEtcd(directory(), Cluster.ALL.size());
+        try (Cluster cluster =
+                        Cluster.ofEtcd(directory(), Cluster.ALL.size(), ETCD_ELECTION_TIMEOUT);
                 Writer writer = new EtcdTarget(cluster.addresses())) {
             measure(Store.ETCD, cluster, writer);
         }

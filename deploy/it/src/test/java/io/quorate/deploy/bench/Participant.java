@@ -20,6 +20,8 @@ record Participant(String name, Side side) {
     /** No store elects a leader, or closes a connection, after a pause this long. */
     static final Duration PAUSE_MAX = Duration.ofSeconds(3);
 
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(5);
+
     /** What the command line says: a store, and for Quorate maybe another distribution. */
     record Choice(String name, Store store, Path home) {
         static Choice parse(String text) {
@@ -41,7 +43,7 @@ record Participant(String name, Side side) {
         Store store = choice.store;
         Cluster cluster =
                 switch (store) {
-                    case ETCD -> Cluster.ofEtcd(directory, members);
+                    case ETCD -> Cluster.ofEtcd(directory, members, ELECTION_TIMEOUT);
                     case RHEAKV, ZOOKEEPER -> Cluster.ofRival(store, directory, members);
                     default -> startQuorate(choice, directory, members);
                 };
@@ -57,7 +59,11 @@ record Participant(String name, Side side) {
 
     private static Cluster startQuorate(Choice choice, Path directory, int members) {
         String engine = "--engine=" + (choice.store == Store.PAXOS ? "paxos" : "raft");
-        List<String> flags = List.of("--election-timeout=5s", "--heartbeat=300ms", engine);
+        List<String> flags =
+                List.of(
+                        "--election-timeout=" + ELECTION_TIMEOUT.toSeconds() + "s",
+                        "--heartbeat=300ms",
+                        engine);
         Cluster cluster = Cluster.ofKvd(choice.home, directory, members, flags);
         if (choice.store == Store.GROUPS) {
             try (var load = new GroupLoad(cluster.endpoints())) {

@@ -2,8 +2,6 @@ package io.quorate.deploy.bench;
 
 import io.quorate.cli.bench.BenchReport;
 
-import java.util.List;
-
 /** The figures of one part of a load. Latencies are in milliseconds. */
 record Phase(
         String name,
@@ -25,14 +23,6 @@ record Phase(
                 report.millisAt(99.9),
                 report.millisAt(100),
                 report.errorCount());
-    }
-
-    static List<Phase> named(String name, List<Phase> phases) {
-        return phases.stream().filter(phase -> phase.name.equals(name)).toList();
-    }
-
-    static long errorsOf(List<Phase> phases) {
-        return phases.stream().mapToLong(Phase::errors).sum();
     }
 
     Phase print() {

@@ -119,16 +119,11 @@ public final class RheaKvStore {
     private static Target target(IntFunction<CompletableFuture<?>> request) {
         return new LockedTarget(
                 (key, end) -> {
-                    var _ =
-                            request.apply(key)
-                                    .whenComplete(
-                                            (_, failure) ->
-                                                    end.accept(
-                                                            Optional.ofNullable(failure)
-                                                                    .map(
-                                                                            why ->
-                                                                                    why.getClass()
-                                                                                            .getSimpleName())));
+                    var _ = request.apply(key).whenComplete((_, why) -> end.accept(kindOf(why)));
                 });
+    }
+
+    private static Optional<String> kindOf(Throwable failureOrNull) {
+        return Optional.ofNullable(failureOrNull).map(why -> why.getClass().getSimpleName());
     }
 }
