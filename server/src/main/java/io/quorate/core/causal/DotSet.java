@@ -156,16 +156,21 @@ public final class DotSet {
     /** The union. */
     public DotSet with(DotSet other) {
         if (covers(other)) return this;
+        if (other.covers(this)) return other;
         return combine(other, (here, there) -> here || there);
     }
 
     /** The difference. */
     public DotSet without(DotSet other) {
+        if (other.isEmpty()) return this;
+        if (other.covers(this)) return NONE;
         return combine(other, (here, there) -> here && !there);
     }
 
     /** The intersection. */
     public DotSet intersect(DotSet other) {
+        if (other.covers(this)) return this;
+        if (covers(other)) return other;
         return combine(other, (here, there) -> here && there);
     }
 

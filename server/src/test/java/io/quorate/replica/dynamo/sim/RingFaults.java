@@ -1,5 +1,6 @@
 package io.quorate.replica.dynamo.sim;
 
+import io.quorate.core.Bytes;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingChange;
 import io.quorate.core.placement.Zones;
@@ -125,7 +126,9 @@ final class RingFaults {
     private void corrupt(RingNode node) {
         if (cluster.ring.settings().copies() == 1) return;
         oracle.hasCorruption = true;
-        node.corrupt(time.any(CausalOracle.KEYS));
+        Bytes key = time.any(CausalOracle.KEYS);
+        if (time.millis() % 2 == 0) node.corrupt(key);
+        else node.corruptUnderTheCache(key);
     }
 
     private void recover(RingNode node) {
