@@ -152,7 +152,7 @@ final class RowScrubber {
     private void end(TotalsRecount count) {
         ctx.count(RingStatus.Count.SCRUBS);
         if (isCorrupt()) {
-            // No merge would bring back a row that the disk has lost and the cache still has.
+            // The repair must not take a row for stored that only the cache still has.
             ctx.stored.clearCache();
             buffer.change(
                     buffer.metadata()

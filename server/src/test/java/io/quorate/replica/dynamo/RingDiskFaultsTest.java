@@ -109,6 +109,8 @@ class RingDiskFaultsTest extends RingFixture {
         vanish(a);
         time.advance(6 * 3_600_000);
         assertAllConvergeTo("milk");
+        time.advance(12 * 3_600_000);
+        assertEquals(1, a.count(RingStatus.Count.LOSSES), "the repair has left the totals wrong");
     }
 
     @Test
