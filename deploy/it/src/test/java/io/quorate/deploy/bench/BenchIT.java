@@ -32,7 +32,8 @@ class BenchIT {
                 List.of(
                         "n[012] leads",
                         "minute 1: n0 [0-9.]+, n1 [0-9.]+, n2 [0-9.]+",
-                        "n[012] leads"),
+                        "n[012] leads",
+                        "the largest node has [1-9][0-9]* MiB"),
                 output.lines().filter(line -> !line.startsWith("this machine is busy")).toList());
         try (var left = Files.list(temporary)) {
             assertEquals(List.of(), left.toList());

@@ -12,7 +12,7 @@ import java.util.StringJoiner;
 
 @Command(
         name = "idle",
-        header = "The processor time of idle nodes, minute by minute.",
+        header = "The processor time of idle nodes, minute by minute, and their memory.",
         description =
                 """
         Prints the percent of a core that each node takes, with the default timeouts
@@ -41,5 +41,6 @@ final class IdleNodes extends Scenario {
             System.out.println(line);
         }
         print("n%d leads", cluster.leader());
+        print("the largest node has %d MiB", cluster.residentBytesMax() >> 20);
     }
 }
