@@ -2,7 +2,7 @@ package io.quorate.deploy.bench;
 
 import com.google.gson.JsonObject;
 
-import io.quorate.deploy.harness.ProcessStats;
+import io.quorate.deploy.bench.Side.Usage;
 
 import picocli.CommandLine.Option;
 
@@ -32,16 +32,6 @@ abstract class AlternatingComparison extends Scenario {
      * @param options of that kvctl, each behind a space
      */
     record Contender(String name, Cluster cluster, Path home, String options) {}
-
-    /** The processor time that a side has taken up to a moment. */
-    private record Usage(long atNanos, Duration nodes, Duration client) {
-        static Usage of(Side side) {
-            return new Usage(
-                    System.nanoTime(),
-                    side.cluster().cpu(),
-                    ProcessStats.cpu(side.load().process().pid()));
-        }
-    }
 
     private final List<String> failures = new ArrayList<>();
 
@@ -73,9 +63,9 @@ abstract class AlternatingComparison extends Scenario {
         }
         long begunNanos = System.nanoTime();
         takeTurns(sides, begunNanos, warmup + 5);
-        List<Usage> before = sides.stream().map(Usage::of).toList();
+        List<Usage> before = sides.stream().map(Side::usage).toList();
         takeTurns(sides, begunNanos, warmup + seconds - 2);
-        List<Usage> after = sides.stream().map(Usage::of).toList();
+        List<Usage> after = sides.stream().map(Side::usage).toList();
         takeTurns(sides, begunNanos, warmup + seconds + 5);
         sides.forEach(side -> side.signal("CONT"));
         List<Double> rates = new ArrayList<>();
@@ -87,15 +77,15 @@ abstract class AlternatingComparison extends Scenario {
             rates.add(rate);
             Usage from = before.get(i);
             Usage to = after.get(i);
-            double requests = (to.atNanos - from.atNanos) / 1e9 * rate;
+            double requests = (to.atNanos() - from.atNanos()) / 1e9 * rate;
             print(
                     "%s, %s: %.0f a second; for each request %.1f µs in the client,"
                             + " %.1f µs in the nodes",
                     kind,
                     all.get(i).name,
                     rate,
-                    to.client.minus(from.client).toNanos() / 1e3 / requests,
-                    to.nodes.minus(from.nodes).toNanos() / 1e3 / requests);
+                    to.client().minus(from.client()).toNanos() / 1e3 / requests,
+                    to.nodes().minus(from.nodes()).toNanos() / 1e3 / requests);
         }
         for (int i = 1; i < all.size(); i++) {
             print(

@@ -15,11 +15,6 @@ record Samples(List<Double> sorted) {
         return sorted.get(sorted.size() / 2);
     }
 
-    /** The value in the middle; of two, their mean. */
-    double median() {
-        return (sorted.get((sorted.size() - 1) / 2) + middle()) / 2;
-    }
-
     double min() {
         return sorted.getFirst();
     }

@@ -2,6 +2,7 @@ package io.quorate.deploy.bench;
 
 import static java.util.stream.Collectors.joining;
 
+import io.quorate.deploy.harness.ProcessStats;
 import io.quorate.deploy.harness.SystemCommands;
 
 import java.time.Duration;
@@ -13,6 +14,13 @@ import java.util.List;
  * machine whose speed changes treats them alike.
  */
 record Side(Cluster cluster, Program load) {
+
+    /** The processor time that a side has taken up to a moment. */
+    record Usage(long atNanos, Duration nodes, Duration client) {}
+
+    Usage usage() {
+        return new Usage(System.nanoTime(), cluster.cpu(), ProcessStats.cpu(load.process().pid()));
+    }
 
     /** Lets each side run once for this long. The last one goes on running. */
     static void takeTurns(List<Side> sides, Duration turn) throws InterruptedException {

@@ -4,7 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import com.google.common.collect.Lists;
 
-import io.quorate.deploy.harness.ProcessStats;
+import io.quorate.deploy.bench.Side.Usage;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -87,15 +87,6 @@ final class StoreComparison extends Scenario {
     private final List<String> failures = new ArrayList<>();
     private int turnsPerSecond;
 
-    /** Processor time so far. */
-    private record Usage(Duration nodes, Duration client) {
-        static Usage of(Participant one) {
-            return new Usage(
-                    one.side().cluster().cpu(),
-                    ProcessStats.cpu(one.side().load().process().pid()));
-        }
-    }
-
     @Override
     void measure() throws IOException {
         check(LOADS.containsAll(loads), "the loads are " + LOADS);
@@ -164,7 +155,7 @@ final class StoreComparison extends Scenario {
     }
 
     private void measure(String load) throws IOException {
-        List<Usage> before = all.stream().map(Usage::of).toList();
+        List<Usage> before = all.stream().map(one -> one.side().usage()).toList();
         List<List<Turn>> turns = takeTurns(load, rounds * seconds);
         List<List<Double>> rates =
                 turns.stream()
@@ -178,7 +169,7 @@ final class StoreComparison extends Scenario {
                 load, "a second", "ratio", "p50, ms", "p99, ms", "nodes, µs", "client, µs", "MiB");
         for (int i = 0; i < all.size(); i++) {
             List<Double> its = rates.get(i);
-            Usage after = Usage.of(all.get(i));
+            Usage after = all.get(i).side().usage();
             double requests = (double) Turn.requestsOf(turns.get(i));
             print(
                     "| %s | %s | %s | %.2f | %.1f | %.1f | %.1f | %d |",
@@ -190,8 +181,8 @@ final class StoreComparison extends Scenario {
                             .spread("%.2f"),
                     Turn.millisAt(50, turns.get(i)),
                     Turn.millisAt(99, turns.get(i)),
-                    after.nodes.minus(before.get(i).nodes).toNanos() / 1e3 / requests,
-                    after.client.minus(before.get(i).client).toNanos() / 1e3 / requests,
+                    after.nodes().minus(before.get(i).nodes()).toNanos() / 1e3 / requests,
+                    after.client().minus(before.get(i).client()).toNanos() / 1e3 / requests,
                     all.get(i).side().cluster().residentBytesMax() >> 20);
         }
     }
