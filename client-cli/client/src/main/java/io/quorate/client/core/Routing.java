@@ -37,8 +37,14 @@ public final class Routing {
      */
     public static final long UNUSED_NANOS_MAX = 5_000_000_000L;
 
-    /** How long members forward calls before the client tries to reach the leader directly. */
-    static final long FORWARDING_NANOS = 30_000_000_000L;
+    /**
+     * How long members forward calls before the client tries to reach the leader directly. At first
+     * that is short, because a client that has just started may only have been slow to connect. It
+     * doubles each time.
+     */
+    static final long FORWARDING_NANOS_FIRST = 1_000_000_000L;
+
+    static final long FORWARDING_NANOS_MAX = 30_000_000_000L;
 
     /**
      * How long a connection may take to an endpoint that did not answer when it was asked last. A
@@ -82,6 +88,8 @@ public final class Routing {
 
     /** When to try that leader directly again. */
     private long forwardedUntilNanos;
+
+    private long forwardingNanos = FORWARDING_NANOS_FIRST;
 
     private int waiting;
 
@@ -314,8 +322,11 @@ public final class Routing {
         Optional<Endpoint> named = endpointOf(refused.hint().address());
         if (named.isPresent() && book.isTrusted(named.get())) return false;
         named.ifPresent(book::trust);
+        if (!isHandedOn(nowNanos)) {
+            forwardedUntilNanos = nowNanos + forwardingNanos;
+            forwardingNanos = Math.min(2 * forwardingNanos, FORWARDING_NANOS_MAX);
+        }
         unreachable = refused.hint().node();
-        forwardedUntilNanos = nowNanos + FORWARDING_NANOS;
         return true;
     }
 

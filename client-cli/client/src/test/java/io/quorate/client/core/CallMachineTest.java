@@ -108,12 +108,32 @@ final class CallMachineTest extends CallCases {
         assertTrue(routing.isHandedOn(3));
         assertEquals(SUCCEED, first.step(4, new Input.Answered("n3")));
         assertTrue(routing.isHandedOn(5));
-        assertFalse(routing.isHandedOn(3 + Routing.FORWARDING_NANOS));
+        assertFalse(routing.isHandedOn(3 + Routing.FORWARDING_NANOS_FIRST));
 
         var second = call(CallKind.WRITE);
         assertEquals(TO_B, second.step(6, STARTED));
         assertEquals(SUCCEED, second.step(7, new Input.Answered("n1")));
         assertFalse(routing.isHandedOn(8));
+    }
+
+    @Test
+    void membersForwardLongerEachTimeThatTheLeaderIsOutOfReach() {
+        long now = 0;
+        for (long seconds : List.of(1L, 2L, 4L, 8L, 16L, 30L, 30L)) {
+            for (long late = 0; late < 3; late++) {
+                var refusal =
+                        new Input.Refused(
+                                Outcome.NOT_DONE,
+                                Reason.NOT_LEADER,
+                                new LeaderHint("n3", ""),
+                                0,
+                                "");
+                routing.follow(now + late, routing.configured().get(0), refusal, false, 0);
+            }
+            now += seconds * 1_000_000_000;
+            assertTrue(routing.isHandedOn(now - 1));
+            assertFalse(routing.isHandedOn(now));
+        }
     }
 
     @Test
