@@ -17,9 +17,11 @@ public final class CallMetrics {
 
     private record CallLabels(String service, String method, String code) {}
 
+    private record Method(String service, String name) {}
+
     private final Meters meters;
     private final Map<CallLabels, Counter> handled = new ConcurrentHashMap<>();
-    private final Map<String, Timer> durations = new ConcurrentHashMap<>();
+    private final Map<Method, Timer> durations = new ConcurrentHashMap<>();
     private final Map<String, Counter> rejections = new ConcurrentHashMap<>();
     private final Pipelined reads;
     private final Pipelined writes;
@@ -59,15 +61,15 @@ public final class CallMetrics {
 
     /** The number of reads and writes since the start, and how long they took. */
     LoadStats.Kind reads() {
-        return reads.kind().plus(single("quorate.v1.Kv/Get"));
+        return reads.kind().plus(single("Get"));
     }
 
     LoadStats.Kind writes() {
-        return writes.kind().plus(single("quorate.v1.Kv/Put")).plus(single("quorate.v1.Kv/Delete"));
+        return writes.kind().plus(single("Put")).plus(single("Delete"));
     }
 
     private LoadStats.Kind single(String method) {
-        Timer timer = durations.get(method);
+        Timer timer = durations.get(new Method("quorate.v1.Kv", method));
         if (timer == null) return LoadStats.Kind.NONE;
         return new LoadStats.Kind(timer.count(), timer.count(), timer.totalTime(TimeUnit.SECONDS));
     }
@@ -81,7 +83,7 @@ public final class CallMetrics {
     public void handled(String service, String method, String code, long nanos) {
         handled(service, method, code);
         durations
-                .computeIfAbsent(service + "/" + method, _ -> duration(service, method))
+                .computeIfAbsent(new Method(service, method), this::duration)
                 .record(nanos, TimeUnit.NANOSECONDS);
     }
 
@@ -104,11 +106,11 @@ public final class CallMetrics {
                 labels(ended.service(), ended.method()).and("grpc_code", ended.code()));
     }
 
-    private Timer duration(String service, String method) {
+    private Timer duration(Method method) {
         return meters.histogram(
                 "grpc.server.handling",
                 "What calls of one request and one answer took, from their headers to their end",
-                labels(service, method));
+                labels(method.service(), method.name()));
     }
 
     private static Tags labels(String service, String method) {

@@ -24,6 +24,9 @@ public final class KnownRights {
     private final Map<GroupId, KeyValueMachine> states = new HashMap<>();
     private final Supplier<Directory> directory;
 
+    /** Also in the map. Each call reads it a dozen times. */
+    private Optional<KeyValueMachine> first = Optional.empty();
+
     /**
      * @param directory the newest that this node has seen
      */
@@ -33,15 +36,17 @@ public final class KnownRights {
 
     void add(GroupId group, KeyValueMachine state) {
         states.put(group, state);
+        if (group.isFirst()) first = Optional.of(state);
     }
 
     void remove(GroupId group) {
         states.remove(group);
+        if (group.isFirst()) first = Optional.empty();
     }
 
     /** The accounts of group 1, which alone have the secrets. */
     public Accounts first() {
-        return of(GroupId.FIRST);
+        return first.isPresent() ? first.get().accounts() : Accounts.NONE;
     }
 
     /** The newer of group 1's accounts and a group's copy. Either replica may lag. */
@@ -55,11 +60,11 @@ public final class KnownRights {
     }
 
     long appliedIndex() {
-        return states.get(GroupId.FIRST).applied().index();
+        return first.orElseThrow().applied().index();
     }
 
     long epoch() {
-        return states.get(GroupId.FIRST).epoch();
+        return first.orElseThrow().epoch();
     }
 
     /** Whether a consensus group, and not a ring, has this number here. */
@@ -77,10 +82,7 @@ public final class KnownRights {
         if (name.isEmpty() || name.equals(Keyspaces.DEFAULT_NAME)) return Keyspaces.DEFAULT;
         Optional<Keyspace> own = group.isFirst() ? Optional.empty() : keyspaceOf(group);
         return own.filter(its -> its.name().equals(name))
-                .or(
-                        () ->
-                                Optional.ofNullable(states.get(GroupId.FIRST))
-                                        .flatMap(first -> first.keyspaces().named(name)))
+                .or(() -> first.flatMap(state -> state.keyspaces().named(name)))
                 .map(Keyspace::id)
                 .orElse(NO_KEYSPACE);
     }
