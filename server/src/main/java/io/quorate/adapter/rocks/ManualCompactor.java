@@ -42,6 +42,11 @@ final class ManualCompactor implements AutoCloseable {
     /** That pause is also so many times as long as the pass has worked. */
     private static final int PAUSE_FACTOR = 30;
 
+    /**
+     * The same while overwrites go on and nothing else, because RocksDB then compacts by itself.
+     */
+    private static final int PAUSE_FACTOR_OF_OVERWRITES = 300;
+
     /** With less free space, passes after deletes neither pause nor rest. */
     private static final long LOW_SPACE_BYTES = 256 << 20;
 
@@ -93,6 +98,7 @@ final class ManualCompactor implements AutoCloseable {
             boolean deletes = batch.deletesIn(of.family);
             boolean mayOverwrite = batch.putsIn(of.family) && of != changes;
             if (deletes) of.hasDeletes = true;
+            if (mayOverwrite && !of.isWritten) of.isWritten = true;
             if (of.isRequested || !(deletes || mayOverwrite)) continue;
             of.isRequested = true;
             isNew = true;
@@ -147,7 +153,14 @@ final class ManualCompactor implements AutoCloseable {
         private volatile boolean isRequested = true;
 
         private volatile boolean hasDeletes;
+
+        /** Whether rows were put since the last check, which is about a second ago. */
+        private volatile boolean isWritten;
+
         private boolean isRunning;
+
+        /** Whether the last pass has left garbage that is worth a compaction. */
+        private boolean hasGarbage;
 
         /** The next pass waits for the views before this sequence number; 0 if it is not set. */
         private long awaitedSequence;
@@ -164,8 +177,12 @@ final class ManualCompactor implements AutoCloseable {
 
         boolean isDue() {
             if (isRunning || !isRequested) return isRunning;
-            long pause = Math.max(PAUSE_NANOS_MIN, PAUSE_FACTOR * workedNanos);
-            return System.nanoTime() - endedNanos >= pause || (hasDeletes && isShortOfSpace());
+            boolean isShort = isShortOfSpace();
+            boolean mayWait = isWritten && !hasDeletes && !hasGarbage && !isShort;
+            isWritten = false;
+            int factor = mayWait ? PAUSE_FACTOR_OF_OVERWRITES : PAUSE_FACTOR;
+            long pause = Math.max(PAUSE_NANOS_MIN, factor * workedNanos);
+            return System.nanoTime() - endedNanos >= pause || (hasDeletes && isShort);
         }
 
         /** Returns false if it waits for a view. */
@@ -196,6 +213,7 @@ final class ManualCompactor implements AutoCloseable {
             awaitedSequence = 0;
             isRequested = false;
             hasDeletes = false;
+            hasGarbage = false;
             next = GarbageScan.FIRST;
             workedNanos = 0;
             return true;
@@ -210,6 +228,7 @@ final class ManualCompactor implements AutoCloseable {
                 db.compactRange(handle, range.from, range.to, options);
                 isFreed = !isInView;
             } finally {
+                hasGarbage |= !isFreed;
                 if (!isFreed) isRequested = true;
             }
         }
