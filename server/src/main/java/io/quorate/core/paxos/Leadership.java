@@ -212,7 +212,7 @@ final class Leadership {
 
     void arm(Alarm alarm) {
         alarm.at(context.heartbeatAfter(context.nowNanos()));
-        for (Progress peer : peers.all()) peer.arm(alarm, learner.learned());
+        for (Progress peer : peers.all()) peer.arm(alarm, learner);
     }
 
     void end(String why) {

@@ -29,6 +29,7 @@ final class Learner {
     private final SlotWindow open;
     private Configuration configuration;
     private long learned;
+    private long learnedAtNanos;
     private long highestOrigin;
     private long written;
     private long superseded;
@@ -59,6 +60,11 @@ final class Learner {
     /** All slots up to this one are chosen, and their values are here. */
     long learned() {
         return learned;
+    }
+
+    /** When this process last learned a slot. */
+    long learnedAtNanos() {
+        return learnedAtNanos;
     }
 
     /** The last learned slot, with the highest origin up to there. */
@@ -109,6 +115,7 @@ final class Learner {
 
     private void learn(StoredValue next) {
         learned++;
+        learnedAtNanos = context.nowNanos();
         move(next);
         if (configuration.slot() == learned)
             context.note(new Event.MembersChanged(learned, members()));

@@ -8,7 +8,7 @@ import io.quorate.core.paxos.message.PaxosMessage.Accepted;
 /** What a leader knows of another member, and what it has sent it, in one ballot. */
 final class Progress {
 
-    /** After this time, an idle member is notified that more slots are chosen. */
+    /** So long after a slot was chosen, an idle member is notified of it. */
     private static final long NOTICE_NANOS = 5_000_000;
 
     final NodeId id;
@@ -117,12 +117,17 @@ final class Progress {
         return sentRound < readRound
                 || sentLearned < learner.configuration().slot()
                 || context.isDue(context.heartbeatAfter(sentAtNanos))
-                || (sentLearned < learner.learned() && context.isDue(sentAtNanos + NOTICE_NANOS));
+                || (sentLearned < learner.learned() && context.isDue(noticeNanos(learner)));
     }
 
-    void arm(Alarm alarm, long chosen) {
+    void arm(Alarm alarm, Learner learner) {
 
         alarm.ifAhead(heardAtNanos + context.config.timeoutNanos());
-        if (sentLearned < chosen) alarm.at(sentAtNanos + NOTICE_NANOS);
+        if (sentLearned < learner.learned()) alarm.at(noticeNanos(learner));
+    }
+
+    /** The clients of a chosen value often write again before, which takes the news along. */
+    private static long noticeNanos(Learner learner) {
+        return learner.learnedAtNanos() + NOTICE_NANOS;
     }
 }

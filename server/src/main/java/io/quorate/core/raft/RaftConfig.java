@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
  *     gives no vote for T
  * @param heartbeatNanos the longest time in which a leader sends a follower nothing. Heartbeats
  *     leave at its multiples on the node's clock
- * @param commitNoticeNanos after this time, a leader tells an idle follower of a new commitIndex
+ * @param commitNoticeNanos so long after a commit, a leader tells an idle follower of it
  * @param retransmitNanos messages are repeated if they are not acknowledged for this long
  * @param closedDelayMinNanos when the connection from the leader closes, a node asks for pre-votes
  *     after a random delay of at least this

@@ -63,6 +63,7 @@ final class RaftState {
     private Optional<NodeId> leaderOfTerm = Optional.empty();
 
     private long commitIndex;
+    private long committedAtNanos;
 
     RaftState(RaftConfig config, NodeId self, RecoveredState recovered, LogMemory memory) {
         this.config = config;
@@ -287,7 +288,13 @@ final class RaftState {
                 index,
                 log.lastIndex());
         commitIndex = index;
+        committedAtNanos = nowNanos();
         if (memberships.isUncommitted()) memberships.commit(index);
+    }
+
+    /** When the commit index was last set. */
+    long committedAtNanos() {
+        return committedAtNanos;
     }
 
     /** Ends the repair of a server that lost records, once its log reaches far enough. */

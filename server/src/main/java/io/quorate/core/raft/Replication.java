@@ -213,9 +213,7 @@ final class Replication {
         for (Progress follower : followers.values()) {
             follower.armRetransmit(alarm, state.config.retransmitNanos());
             alarm.ifAhead(follower.heardAtNanos() + state.config.electionTimeoutNanos());
-            if (follower.sentCommit() < state.commitIndex()) {
-                alarm.at(follower.sentAtNanos() + state.config.commitNoticeNanos());
-            }
+            if (follower.sentCommit() < state.commitIndex()) alarm.at(commitNoticeNanos());
         }
     }
 
@@ -258,11 +256,18 @@ final class Replication {
     }
 
     private boolean isHeartbeatDue(Progress follower, long round) {
-        long quietNanos = state.nowNanos() - follower.sentAtNanos();
         return follower.sentRound() < round
                 || state.isHeartbeatDueSince(follower.sentAtNanos())
                 || (follower.sentCommit() < state.commitIndex()
-                        && quietNanos >= state.config.commitNoticeNanos());
+                        && state.nowNanos() - commitNoticeNanos() >= 0);
+    }
+
+    /**
+     * When a commit gets a message of its own. The clients that it has answered often write again
+     * before, and their entries take the news along. That saves each member two turns.
+     */
+    private long commitNoticeNanos() {
+        return state.committedAtNanos() + state.config.commitNoticeNanos();
     }
 
     /**

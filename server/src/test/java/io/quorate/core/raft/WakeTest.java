@@ -57,6 +57,20 @@ final class WakeTest {
     }
 
     @Test
+    void aSlowCommitWaitsForTheNextEntriesAsLongAsAFastOne() {
+        RaftFixture n1 = RaftFixture.leader(1);
+        n1.ticks(20);
+        for (int peer = 2; peer <= 3; peer++)
+            assertEquals(List.of(), sends(n1.receives(peer, matched(1, 1))));
+        assertEquals(5, n1.sleepMillis());
+        assertEquals(heartbeats("prev=1/1 commit=1 heldByAll=1"), n1.wakes());
+    }
+
+    private static List<String> sends(List<String> effects) {
+        return effects.stream().filter(effect -> effect.startsWith("send")).toList();
+    }
+
+    @Test
     void aLateTickDoesNotShiftTheHeartbeats() {
         RaftFixture n1 = idleLeader();
         n1.ticks(49 + 7);
