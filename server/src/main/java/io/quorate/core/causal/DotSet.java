@@ -58,6 +58,7 @@ public final class DotSet {
      * @throws IllegalArgumentException if a run goes backwards or has numbers that no dot has
      */
     public static DotSet of(List<Run> runs) {
+        if (runs.isEmpty()) return NONE;
         List<Run> sorted = new ArrayList<>(runs);
         sorted.sort(Comparator.comparingLong(Run::from));
         long[] bounds = new long[2 * sorted.size()];

@@ -2,8 +2,6 @@ package io.quorate.core.causal;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
@@ -33,16 +31,25 @@ public record Row(List<Sibling> siblings, DotSet context) {
 
     /** Keeps each sibling that both rows have or the other has not seen: the paper's sync. */
     public Row merge(Row other) {
-        DotSet shared = dots().intersect(other.dots());
-        SortedMap<Dot, Sibling> kept = new TreeMap<>();
-        for (Sibling theirs : other.siblings) {
-            if (!context.covers(theirs.dot())) kept.put(theirs.dot(), theirs);
+        List<Sibling> kept = new ArrayList<>(siblings.size() + other.siblings.size());
+        int here = 0;
+        int there = 0;
+        while (here < siblings.size() || there < other.siblings.size()) {
+            int order = Long.compare(dotAt(here), other.dotAt(there));
+            if (order <= 0) {
+                Sibling ours = siblings.get(here++);
+                if (order == 0 || !other.context.covers(ours.dot())) kept.add(ours);
+            }
+            if (order >= 0) {
+                Sibling theirs = other.siblings.get(there++);
+                if (order > 0 && !context.covers(theirs.dot())) kept.add(theirs);
+            }
         }
-        for (Sibling ours : siblings) {
-            Dot dot = ours.dot();
-            if (shared.covers(dot) || !other.context.covers(dot)) kept.put(dot, ours);
-        }
-        return new Row(List.copyOf(kept.values()), context.with(other.context));
+        return new Row(kept, context.with(other.context));
+    }
+
+    private long dotAt(int index) {
+        return index < siblings.size() ? siblings.get(index).dot().number() : Long.MAX_VALUE;
     }
 
     /** As it is stored by a replica whose clock has this base. */
@@ -59,6 +66,7 @@ public record Row(List<Sibling> siblings, DotSet context) {
 
     /** With only some of its siblings. The others count as superseded. */
     public Row filter(Predicate<Sibling> stays) {
+        if (siblings.size() == 1 && stays.test(siblings.getFirst())) return this;
         List<Sibling> kept = new ArrayList<>(siblings);
         return kept.removeIf(stays.negate()) ? new Row(kept, context) : this;
     }

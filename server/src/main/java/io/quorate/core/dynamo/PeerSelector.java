@@ -59,8 +59,8 @@ final class PeerSelector {
     List<NodeId> alive(List<NodeId> nodes) {
         List<NodeId> alive = new ArrayList<>(nodes);
         Collections.rotate(alive, -(nodes.contains(self) ? nodes : members).indexOf(self));
-        alive.removeAll(down);
-        alive.sort(Comparator.comparingInt(suspected::indexOf));
+        if (!down.isEmpty()) alive.removeAll(down);
+        if (!suspected.isEmpty()) alive.sort(Comparator.comparingInt(suspected::indexOf));
         return alive;
     }
 

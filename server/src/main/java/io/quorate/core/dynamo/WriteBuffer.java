@@ -14,7 +14,9 @@ import io.quorate.core.dynamo.api.StoreEdit;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -44,7 +46,7 @@ final class WriteBuffer {
     private final BudgetShare memory;
     private final Timers timers;
     private final Consumer<RingEffect> effects;
-    private final SortedMap<Bytes, UnsyncedRow> rows = new TreeMap<>();
+    private final Map<Bytes, UnsyncedRow> rows = new LinkedHashMap<>();
     private final ArrayDeque<Batch> batches = new ArrayDeque<>();
     private boolean isLastOpen;
     private long unsyncedBytes;
@@ -89,9 +91,7 @@ final class WriteBuffer {
         RowPage page = stored.page(ScanRange.between(from, to), clock().seen());
         ScanRange reached = ScanRange.between(from, page.next().or(() -> to));
         SortedMap<Bytes, Row> all = new TreeMap<>(page.rows());
-        rows.tailMap(from).keySet().stream()
-                .takeWhile(reached::contains)
-                .forEach(key -> all.put(key, row(key)));
+        rows.keySet().stream().filter(reached::contains).forEach(key -> all.put(key, row(key)));
         return new RowPage(all, page.next(), page.seen());
     }
 

@@ -82,8 +82,9 @@ final class WriteForwarder {
     }
 
     private boolean isTrusted(NodeId replica) {
+        if (replica.equals(ctx.self)) return true;
         lastResponseNanos.values().removeIf(then -> ctx.timers.nowNanos() - then > TRUST_NANOS);
-        return replica.equals(ctx.self) || lastResponseNanos.containsKey(replica);
+        return lastResponseNanos.containsKey(replica);
     }
 
     private final class Attempt {

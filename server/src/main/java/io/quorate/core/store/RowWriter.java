@@ -75,6 +75,11 @@ public final class RowWriter {
         return list(value.map(List::of).orElse(List.of()), element);
     }
 
+    /** Begins anew, in the same array. What {@link #done} has returned is overwritten. */
+    public void clear() {
+        at = 0;
+    }
+
     /** What was written. */
     public Bytes done() {
         return Bytes.wrap(to, 0, at);

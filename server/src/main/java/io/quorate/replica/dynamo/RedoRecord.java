@@ -43,6 +43,7 @@ public final class RedoRecord {
     static final Bytes NOTHING = Bytes.wrap(new byte[] {END});
 
     private final RowWriter to = new RowWriter(USUAL_BYTES);
+    private final RowWriter scratch = new RowWriter(USUAL_BYTES);
     private final Map<Integer, List<DotSet.Run>> droppedHints = new TreeMap<>();
 
     private RedoRecord() {}
@@ -126,9 +127,9 @@ public final class RedoRecord {
     }
 
     private void put(ColumnFamily family, Bytes storeKey, Consumer<RowWriter> content) {
-        var value = new RowWriter(USUAL_BYTES);
-        content.accept(value);
-        to.unsignedByte(PUT).choice(family).sized(storeKey).sized(value.done());
+        scratch.clear();
+        content.accept(scratch);
+        to.unsignedByte(PUT).choice(family).sized(storeKey).sized(scratch.done());
     }
 
     private void delete(ColumnFamily family, Bytes storeKey) {

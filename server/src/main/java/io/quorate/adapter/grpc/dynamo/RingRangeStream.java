@@ -13,6 +13,7 @@ import io.quorate.v1.KeyValue;
 import io.quorate.v1.RangeRequest;
 import io.quorate.v1.RangeResponse;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /** Reads a range from a ring page by page, as fast as its caller takes the pages. On the loop. */
@@ -49,10 +50,10 @@ final class RingRangeStream {
 
     /** One pair for each value of a key. */
     static List<KeyValue> values(RingReply.Item item) {
-        return item.values().stream()
-                .map(sibling -> Payloads.toWire(sibling.value().orElseThrow()))
-                .map(value -> key(item).setValue(value).build())
-                .toList();
+        List<KeyValue> values = new ArrayList<>(item.values().size());
+        for (Sibling sibling : item.values())
+            values.add(key(item).setValue(Payloads.toWire(sibling.value().orElseThrow())).build());
+        return values;
     }
 
     private static KeyValue.Builder key(RingReply.Item item) {

@@ -24,6 +24,8 @@ import io.quorate.v1.QuorumReceipt;
 import io.quorate.v1.ReadRepair;
 import io.quorate.v1.ResponseHeader;
 
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.function.Consumer;
@@ -88,8 +90,8 @@ final class RingResponses {
         var receipt =
                 receipt(found)
                         .setContext(Payloads.toWire(item.context()))
-                        .setValues(item.values().size())
-                        .addAllWrites(named(item.values().stream().map(Sibling::dot).toList()));
+                        .setValues(item.values().size());
+        for (Sibling value : item.values()) receipt.addWrites(ring.ring().get().name(value.dot()));
         return header(options, found.session()).setQuorum(receipt).build();
     }
 
@@ -139,7 +141,10 @@ final class RingResponses {
     }
 
     static List<String> names(List<NodeId> nodes) {
-        return nodes.stream().map(NodeId::name).sorted().toList();
+        List<String> names = new ArrayList<>(nodes.size());
+        for (NodeId node : nodes) names.add(node.name());
+        Collections.sort(names);
+        return names;
     }
 
     private List<String> named(List<Dot> dots) {

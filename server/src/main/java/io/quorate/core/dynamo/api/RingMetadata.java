@@ -48,8 +48,8 @@ public record RingMetadata(
 
     /** Whether a holder has served in its seat, and has lost nothing since. */
     public boolean hasJoined(NodeId self) {
-        return ring.seatOf(self).stream()
-                .anyMatch(seat -> dataState.equals(new DataState.Joined(seat)));
+        return dataState instanceof DataState.Joined(int seat)
+                && ring.seatOf(self).equals(OptionalInt.of(seat));
     }
 
     /** The metadata of a store from a backup. Its rows are all that the restored ring has. */
