@@ -11,7 +11,7 @@ if [ ! -x "$home/runtime/bin/java" ] || [ ! -d "$classes/io/quorate/deploy/bench
 fi
 
 # shellcheck disable=SC2086
-exec "$home/runtime/bin/java" -XX:+UseSerialGC -Xmx512m -XX:-UsePerfData -XX:InlineSmallCode=1000 \
+exec "$home/runtime/bin/java" -XX:+UseSerialGC -Xmx512m -XX:-UsePerfData \
     --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
     -Dio.grpc.netty.shaded.io.netty.leakDetection.level=disabled -Dstdout.encoding=UTF-8 \
     -Djava.library.path="$home/lib/native" -Dquorate.distribution="$home" ${BENCH_JAVA_OPTS-} \

@@ -1,6 +1,7 @@
 package io.quorate.boot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -60,9 +61,10 @@ final class MainTest {
         }
     }
 
-    private BufferedReader start(Class<?> main) throws IOException {
+    private BufferedReader start(Class<?> main, String... options) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(List.of(options));
         // As in bin/kvd. Without these, the JVM itself warns on standard error.
         command.add("--enable-native-access=ALL-UNNAMED");
         command.add("--sun-misc-unsafe-memory-access=allow");
@@ -82,6 +84,12 @@ final class MainTest {
     void aNodeWhoseDiskFailsEnds() throws Exception {
         String output = start(Broken.class).readAllAsString();
         assertEquals(ExitCode.HALTED.code(), process.waitFor(), output);
+    }
+
+    @Test
+    void aNodeWithoutItsClassArchiveSaysSo() throws Exception {
+        BufferedReader output = start(Main.class, "-Xshare:off");
+        assertTrue(output.lines().anyMatch(line -> line.contains("lib/kvd.jsa is not used")));
     }
 
     @Test

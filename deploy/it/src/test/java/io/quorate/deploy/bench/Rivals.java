@@ -27,7 +27,7 @@ final class Rivals {
                 Jdk.tool("java").toString(),
                 "-Xmx1g",
                 "-XX:+UseParallelGC",
-                "-XX:InlineSmallCode=1000", // As kvd has it.
+                "-XX:+UseTransparentHugePages", // As kvd has it.
                 "-XX:-UsePerfData",
                 "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow",
