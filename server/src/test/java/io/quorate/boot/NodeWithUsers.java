@@ -85,6 +85,10 @@ final class NodeWithUsers implements AutoCloseable {
         return channels.getLast();
     }
 
+    String address() {
+        return config.addresses().clientListen().toString();
+    }
+
     Channel anonymous() {
         return shared;
     }

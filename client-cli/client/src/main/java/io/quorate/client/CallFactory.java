@@ -185,7 +185,7 @@ final class CallFactory {
             return new BatchedCall<>(
                     core, pipeline.get().of(leg), kind, verb, request, deadline, ending);
         }
-        return mayShare(request)
+        return mayShare(options, request)
                 ? new KvCall<>(leg.group(), kind, verb, request, deadline, ending)
                 : new UnaryCall<>(
                         leg.group(),
@@ -200,7 +200,7 @@ final class CallFactory {
      * Whether a request may share a stream with others. Results come in the order of the
      * operations, so one that is large, or may wait at the server, would delay the others.
      */
-    private boolean mayShare(MessageLite request) {
+    static boolean mayShare(RequestOptions options, MessageLite request) {
         Consistency level = options.consistency();
         boolean isAnsweredAtOnce =
                 level instanceof Consistency.Linearizable || level instanceof Consistency.Eventual;

@@ -34,6 +34,7 @@ final class GroupContext {
     private final Map<CallKind, List<BatchStream>> pipes = new EnumMap<>(CallKind.class);
     private final Set<LeaderWaiter> waiting = new LinkedHashSet<>();
     private final RegistrationPool registrations = new RegistrationPool(this);
+    private final RingBatches ringBatches = new RingBatches(this);
     private boolean isRing;
     private boolean hasEnded;
 
@@ -73,6 +74,10 @@ final class GroupContext {
 
     Routing routing() {
         return routing;
+    }
+
+    RingBatches ringBatches() {
+        return ringBatches;
     }
 
     RegistrationPool registrations() {

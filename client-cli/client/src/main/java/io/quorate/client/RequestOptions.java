@@ -232,4 +232,10 @@ public final class RequestOptions {
         asked.getQuorumBuilder().setTimeoutMs(Math.max(1, leftMillis / 2));
         return asked.build();
     }
+
+    /** What decides for which replicas a call to a quorum keyspace waits. */
+    io.quorate.v1.QuorumOptions quorumWithoutContext() {
+        var asked = context.getQuorum();
+        return asked.getContext().isEmpty() ? asked : asked.toBuilder().clearContext().build();
+    }
 }

@@ -2,10 +2,12 @@ package io.quorate.client;
 
 import com.google.protobuf.MessageLite;
 
+import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.quorate.client.core.CallKind;
 import io.quorate.v1.ErrorDetail;
+import io.quorate.v1.PipelineResult;
 import io.quorate.v1.RequestContext;
 
 import java.util.Optional;
@@ -17,8 +19,14 @@ import java.util.function.Supplier;
  */
 final class RingCall<Q extends MessageLite, R, T extends CallResult> extends UnaryCall<Q, R, T> {
 
+    private final RingBatches batches;
+    private final KvMethod<Q, R, T> verb;
+    private final RequestOptions options;
     private final Supplier<Q> requests;
+    private final boolean mayShare;
     private Optional<Header> receipt = Optional.empty();
+
+    private boolean wasSent;
 
     static <Q extends MessageLite, R, T extends CallResult> LoopTask of(
             GroupLeg leg,
@@ -28,28 +36,54 @@ final class RingCall<Q extends MessageLite, R, T extends CallResult> extends Una
             Function<RequestContext, Q> requests,
             Completion<? super T> completion) {
         Supplier<Q> timed = () -> requests.apply(options.inRing(leg.deadlineNanos()));
-        return new RingCall<>(leg, kind, verb, timed, completion);
+        return new RingCall<>(leg, kind, verb, options, timed.get(), timed, completion);
     }
 
     private RingCall(
             GroupLeg leg,
             CallKind kind,
             KvMethod<Q, R, T> verb,
+            RequestOptions options,
+            Q request,
             Supplier<Q> requests,
             Completion<? super T> completion) {
-        super(
-                leg.group(),
-                verb.method(),
-                requests.get(),
-                leg.machine(kind),
-                verb.reader(),
-                completion);
+        super(leg.group(), verb.method(), request, leg.machine(kind), verb.reader(), completion);
+        this.batches = leg.group().ringBatches();
+        this.verb = verb;
+        this.options = options;
         this.requests = requests;
+
+        this.mayShare =
+                verb.resultCase() != PipelineResult.ResultCase.TXN
+                        && CallFactory.mayShare(options, request)
+                        && core().isBatchingWorthwhile()
+                        && hasTimeForOthers(leg, options);
+    }
+
+    /** A batch is answered with its last result, which may take half of the timeout. */
+    private static boolean hasTimeForOthers(GroupLeg leg, RequestOptions options) {
+        return leg.deadlineNanos() - System.nanoTime() > options.timeoutNanos() / 4 * 3;
     }
 
     @Override
     Q request() {
+        wasSent = true;
         return requests.get();
+    }
+
+    /** A repeat travels alone, so that it is not refused for the sake of others again. */
+    @Override
+    Optional<ClientCall<Q, R>> batched(Link over, Authenticator.Bearer credential, long nowNanos) {
+        if (!mayShare || wasSent || batches.isPaused(nowNanos)) return Optional.empty();
+        var key =
+                new RingBatch.Key(
+                        over,
+                        credential,
+                        verb.method(),
+                        options.quorumWithoutContext(),
+                        options.consistency(),
+                        options.timeoutNanos());
+        return Optional.of(batches.of(key).newAttempt(verb, requests));
     }
 
     @Override

@@ -37,7 +37,7 @@ final class RingServices implements GroupCalls {
                         System::nanoTime);
         services =
                 List.of(
-                        new RingKvService(ring, headers, failures, node.memory().responses()),
+                        new RingKvService(ring, headers, failures, node.memory(), node.calls()),
                         new RingKeyspaceService(ring, headers),
                         () ->
                                 ServerInterceptors.intercept(

@@ -1,5 +1,6 @@
 package io.quorate.deploy.operations;
 
+import io.quorate.client.Batching;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.RequestOptions;
@@ -80,7 +81,7 @@ final class ClientLoad implements AutoCloseable {
                     Caller caller = callers.getFirst();
                     caller.client.close();
                     before.run();
-                    caller.client = connect();
+                    caller.client = connect(caller.number);
                     caller.client.statusAsync(address).join();
                 });
     }
@@ -91,7 +92,7 @@ final class ClientLoad implements AutoCloseable {
                 () -> {
                     for (Caller caller : callers) {
                         caller.client.close();
-                        caller.client = connect();
+                        caller.client = connect(caller.number);
                     }
                 });
     }
@@ -156,9 +157,14 @@ final class ClientLoad implements AutoCloseable {
         return ended;
     }
 
-    private KvClient connect() {
+    /** The last caller sends batches, as a client under load does. */
+    private KvClient connect(int caller) {
         var options = RequestOptions.defaults().withTimeout(CALL_TIMEOUT);
-        return clients.get().endpoints(List.of(address.split(",", -1))).options(options).build();
+        return clients.get()
+                .endpoints(List.of(address.split(",", -1)))
+                .options(options)
+                .batching(caller == CALLERS - 1 ? Batching.ALWAYS : Batching.BY_LOAD)
+                .build();
     }
 
     @Override
@@ -174,11 +180,12 @@ final class ClientLoad implements AutoCloseable {
         private final SplittableRandom random;
         private final AtomicInteger cleanRounds = new AtomicInteger();
         private final CompletableFuture<Void> work;
-        private KvClient client = connect();
+        private KvClient client;
 
         Caller(int number, SplittableRandom random) {
             this.number = number;
             this.random = random;
+            client = connect(number);
             work = CompletableFuture.runAsync(this::run, Thread.ofVirtual()::start);
         }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.client.Batching;
 import io.quorate.client.Bytes;
 import io.quorate.client.KvClient;
 import io.quorate.client.RangeQuery;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -48,12 +50,19 @@ class GroupUpgradeIT {
     void nothingIsLostInAnyKindOfKeyspace() {
         Path old = ReleasedDistribution.home(ReleasedDistribution.SECOND);
         try (var cluster = LocalCluster.of("group-upgrade", 3);
-                var client = LongTimeoutClient.of(cluster.endpoints())) {
+                var client = LongTimeoutClient.of(cluster.endpoints());
+                var batching = batching(cluster, client)) {
             for (KvdProcess node : cluster.nodes()) node.install(old);
             cluster.startAll();
             awaitVersion(cluster, client, ClusterVersion.WITH_GROUPS);
             try {
-                CREATED.forEach((name, options) -> create(cluster, client, name, options));
+                CREATED.forEach(
+                        (name, options) ->
+                                create(
+                                        cluster,
+                                        name.equals("prefs") ? batching : client,
+                                        name,
+                                        options));
                 writers.put("default", new RecordingWriter(client.keyspace("default"), 1));
                 restart(cluster, client, "n1", Distribution.home());
                 restart(cluster, client, "n2", Distribution.home());
@@ -83,6 +92,15 @@ class GroupUpgradeIT {
                 assertEquals("kvctl\n", cluster.kvctl(0, "get", "--keyspace", name, "old").text());
             }
         }
+    }
+
+    /** The rings of the second release take no batches, so this client has to find that out. */
+    private static KvClient batching(LocalCluster cluster, KvClient like) {
+        return KvClient.builder()
+                .endpoints(List.of(cluster.endpoints().split(",", -1)))
+                .options(like.options())
+                .batching(Batching.ALWAYS)
+                .build();
     }
 
     private void create(LocalCluster cluster, KvClient client, String name, String options) {

@@ -6,11 +6,12 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import io.quorate.adapter.grpc.call.CallListener;
 import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.call.Requests;
 import io.quorate.adapter.grpc.call.ResponseHeaders;
+import io.quorate.adapter.grpc.memory.CallMemory;
 import io.quorate.adapter.grpc.memory.CallMeter;
-import io.quorate.adapter.grpc.memory.ResponseBudget;
 import io.quorate.adapter.grpc.transport.Responses;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingSettings;
@@ -22,6 +23,8 @@ import io.quorate.v1.GetRequest;
 import io.quorate.v1.GetResponse;
 import io.quorate.v1.KeyValue;
 import io.quorate.v1.KvGrpc;
+import io.quorate.v1.PipelineRequest;
+import io.quorate.v1.PipelineResponse;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.PutResponse;
 import io.quorate.v1.RangeRequest;
@@ -33,12 +36,14 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Serves the puts, deletes, gets and ranges of a ring. */
+/** Serves the puts, deletes, gets, ranges and batches of a ring. */
 public final class RingKvService implements BindableService {
 
     private final RingRequestValidator requests;
     private final RingResponses replies;
-    private final ResponseBudget responseMemory;
+    private final GrpcErrors failures;
+    private final CallMemory memory;
+    private final CallListener calls;
     private final Supplier<Ring> ring;
     private final PageWindow window = new PageWindow();
 
@@ -46,10 +51,13 @@ public final class RingKvService implements BindableService {
             ServedRing ring,
             ResponseHeaders headers,
             GrpcErrors failures,
-            ResponseBudget responseMemory) {
+            CallMemory memory,
+            CallListener calls) {
         this.requests = new RingRequestValidator(ring, headers);
         this.replies = new RingResponses(ring, headers, failures);
-        this.responseMemory = responseMemory;
+        this.failures = failures;
+        this.memory = memory;
+        this.calls = calls;
         this.ring = ring.ring();
     }
 
@@ -61,6 +69,9 @@ public final class RingKvService implements BindableService {
                 .addMethod(KvGrpc.getGetMethod(), unary(this::get))
                 .addMethod(
                         KvGrpc.getRangeMethod(), ServerCalls.asyncServerStreamingCall(this::range))
+                .addMethod(
+                        KvGrpc.getPipelineMethod(),
+                        ServerCalls.asyncBidiStreamingCall(this::pipeline))
                 .build();
     }
 
@@ -70,7 +81,7 @@ public final class RingKvService implements BindableService {
                 (request, call) -> Responses.checked(call, () -> method.accept(request, call)));
     }
 
-    private void put(PutRequest request, StreamObserver<PutResponse> call) {
+    void put(PutRequest request, StreamObserver<PutResponse> call) {
         RingRequestOptions asked = requests.put(request);
         RingRequest write =
                 asked.write(
@@ -83,7 +94,7 @@ public final class RingKvService implements BindableService {
                 done -> PutResponse.newBuilder().setHeader(replies.ofWrite(asked, done)).build());
     }
 
-    private void delete(DeleteRequest request, StreamObserver<DeleteResponse> call) {
+    void delete(DeleteRequest request, StreamObserver<DeleteResponse> call) {
         RingRequestOptions asked = requests.delete(request);
         RingRequest.Write write =
                 asked.write(RingRequestValidator.key(request.getKey()), Optional.empty());
@@ -117,7 +128,7 @@ public final class RingKvService implements BindableService {
                                 .build());
     }
 
-    private void get(GetRequest request, StreamObserver<GetResponse> call) {
+    void get(GetRequest request, StreamObserver<GetResponse> call) {
         RingRequestOptions asked = requests.read(request.getContext());
         RingRequest read =
                 new RingRequest.Get(
@@ -144,6 +155,11 @@ public final class RingKvService implements BindableService {
                 reply -> Responses.send(call, response.apply(reply)));
     }
 
+    private StreamObserver<PipelineRequest> pipeline(StreamObserver<PipelineResponse> responses) {
+        var call = (ServerCallStreamObserver<PipelineResponse>) responses;
+        return new RingPipeline(this, call, memory, calls, failures).open();
+    }
+
     private void range(RangeRequest request, StreamObserver<RangeResponse> pages) {
         var call = (ServerCallStreamObserver<RangeResponse>) pages;
         Responses.checked(
@@ -154,7 +170,7 @@ public final class RingKvService implements BindableService {
                                         requests.range(request),
                                         call,
                                         replies,
-                                        responseMemory,
+                                        memory.responses(),
                                         window)
                                 .begin());
     }

@@ -17,7 +17,7 @@ import io.quorate.v1.PipelineFailure;
 /**
  * Translates failures of single operations to results on a stream, and to the end of the stream.
  */
-final class PipelineFailures {
+public final class PipelineFailures {
 
     private PipelineFailures() {}
 
@@ -62,7 +62,7 @@ final class PipelineFailures {
     }
 
     /** Converts a call's status to the failure of an operation. */
-    static PipelineFailure of(StatusRuntimeException status) {
+    public static PipelineFailure of(StatusRuntimeException status) {
         Status rpc = GrpcErrors.rpc(status);
         return PipelineFailure.newBuilder()
                 .setDetail(GrpcErrors.detail(rpc))

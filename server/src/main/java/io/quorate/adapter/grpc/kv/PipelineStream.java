@@ -4,7 +4,6 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.quorate.adapter.grpc.auth.Permit;
-import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.memory.CallMeter;
 import io.quorate.adapter.grpc.memory.MemoryLimiter;
 import io.quorate.core.state.KeyValueMachine;
@@ -24,9 +23,6 @@ import java.util.Optional;
  */
 final class PipelineStream implements StreamObserver<PipelineRequest> {
 
-    /** How many operations a batch may hold. */
-    static final int BATCH_OPERATIONS_MAX = 1_024;
-
     /** The stream is not read while this many operations are pending. */
     static final int PENDING_OPERATIONS_MAX = 4_096;
 
@@ -38,9 +34,6 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
 
     /** How many operations with large results may be in flight at once. */
     private static final int LARGE_MAX = 16;
-
-    /** A response is sent as soon as it has this many bytes. */
-    private static final int RESPONSE_BYTES = 1 << 20;
 
     private final Pipelines pipelines;
     private final Permit permit = Permit.ofCall();
@@ -113,14 +106,9 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     public void onNext(PipelineRequest batch) {
         isBatchRequested = false;
         if (isClosed || end.isPresent()) return;
-        int count = batch.getOperationsCount();
-        if (count == 0 || count > BATCH_OPERATIONS_MAX) {
-            endWith(
-                    GrpcErrors.invalid(
-                            "a batch holds 1 to "
-                                    + BATCH_OPERATIONS_MAX
-                                    + " operations, not "
-                                    + count));
+        Optional<StatusRuntimeException> invalid = PipelineLimits.whyInvalid(batch);
+        if (invalid.isPresent()) {
+            endWith(invalid.get());
             return;
         }
         for (PipelineOperation operation : batch.getOperationsList()) {
@@ -326,7 +314,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
             response.addResults(step.result());
             metrics.add(step);
             bytes += step.result().getSerializedSize();
-            if (bytes >= RESPONSE_BYTES) {
+            if (bytes >= PipelineLimits.RESPONSE_BYTES) {
                 send(response.build(), bytes);
                 response.clear();
                 bytes = 0;

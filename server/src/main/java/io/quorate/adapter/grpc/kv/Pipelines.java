@@ -210,8 +210,7 @@ public final class Pipelines {
                 case GET ->
                         new PipelineGet(
                                 stream, bytes, requests.get(stream.permit(), operation.getGet()));
-                case OPERATION_NOT_SET ->
-                        throw GrpcErrors.invalid("an operation of the batch is empty or unknown");
+                case OPERATION_NOT_SET -> throw PipelineLimits.emptyOperation();
             };
         } catch (StatusRuntimeException invalid) {
             return PipelineStep.refused(stream, bytes, invalid);

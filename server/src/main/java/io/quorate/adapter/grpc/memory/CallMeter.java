@@ -85,7 +85,7 @@ public final class CallMeter extends ServerStreamTracer {
     }
 
     /** Whether there was no memory for the last bytes. */
-    boolean isOverloaded() {
+    public boolean isOverloaded() {
         return isOverloaded;
     }
 

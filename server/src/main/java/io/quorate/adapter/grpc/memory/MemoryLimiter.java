@@ -37,7 +37,7 @@ public final class MemoryLimiter implements ServerInterceptor {
 
     public static final Failure TOO_MANY_REQUESTS = new Failure.Overloaded("bytes of requests");
     private static final Failure TOO_MANY_CALLS = new Failure.Overloaded("calls");
-    private static final Failure TOO_MANY_RESPONSES = new Failure.Overloaded("bytes of answers");
+    public static final Failure TOO_MANY_RESPONSES = new Failure.Overloaded("bytes of answers");
 
     private final CallMemory memory;
     private final GrpcErrors failures;
@@ -114,7 +114,8 @@ public final class MemoryLimiter implements ServerInterceptor {
             if (isRefused) return;
             if (!getMethodDescriptor().getType().serverSendsOneMessage()) {
                 super.sendMessage(response);
-            } else if (isLarge(response) && !memory.responses().hasCapacity()) {
+            } else if (response instanceof MessageLite message
+                    && !memory.responses().hasCapacityFor(message)) {
                 end(
                         receipt(response)
                                 .map(MemoryLimiter::responseDropped)
@@ -164,11 +165,6 @@ public final class MemoryLimiter implements ServerInterceptor {
                         .setReason(ErrorReason.ANSWER_NOT_KEPT)
                         .setOutcome(OperationOutcome.DONE)
                         .setReceipt(receipt));
-    }
-
-    private static boolean isLarge(Object response) {
-        return response instanceof MessageLite message
-                && message.getSerializedSize() > ResponseBudget.SMALL_BYTES_MAX;
     }
 
     /** Ignores everything that a refused call still sends. */

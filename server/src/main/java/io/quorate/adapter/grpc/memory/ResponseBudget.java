@@ -1,5 +1,7 @@
 package io.quorate.adapter.grpc.memory;
 
+import com.google.protobuf.MessageLite;
+
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -89,6 +91,11 @@ public final class ResponseBudget {
 
     public boolean hasCapacity() {
         return remaining() > 0;
+    }
+
+    /** Whether a response may be sent that cannot wait. */
+    public boolean hasCapacityFor(MessageLite response) {
+        return response.getSerializedSize() <= SMALL_BYTES_MAX || hasCapacity();
     }
 
     private long remaining() {

@@ -156,12 +156,12 @@ final class PipelineStreamTest {
     @Test
     void aBatchHasNoMoreOperationsThanItMay() {
         var client = new PipelineClient(pipelines);
-        client.sends(puts(PipelineStream.BATCH_OPERATIONS_MAX));
+        client.sends(puts(PipelineLimits.BATCH_OPERATIONS_MAX));
         goOn();
-        assertEquals(PipelineStream.BATCH_OPERATIONS_MAX, client.results().size());
-        client.sends(puts(PipelineStream.BATCH_OPERATIONS_MAX + 1));
+        assertEquals(PipelineLimits.BATCH_OPERATIONS_MAX, client.results().size());
+        client.sends(puts(PipelineLimits.BATCH_OPERATIONS_MAX + 1));
         goOn();
-        assertEquals(PipelineStream.BATCH_OPERATIONS_MAX, client.results().size());
+        assertEquals(PipelineLimits.BATCH_OPERATIONS_MAX, client.results().size());
         assertEquals(ErrorReason.INVALID, client.end().getReason());
     }
 
@@ -253,11 +253,11 @@ final class PipelineStreamTest {
         var client = new PipelineClient(pipelines);
         int batches = 0;
         while (client.isMoreRequested()) {
-            client.sends(puts(PipelineStream.BATCH_OPERATIONS_MAX));
+            client.sends(puts(PipelineLimits.BATCH_OPERATIONS_MAX));
             batches++;
         }
         assertEquals(
-                PipelineStream.PENDING_OPERATIONS_MAX / PipelineStream.BATCH_OPERATIONS_MAX,
+                PipelineStream.PENDING_OPERATIONS_MAX / PipelineLimits.BATCH_OPERATIONS_MAX,
                 batches);
         goOn();
         assertTrue(client.isMoreRequested());
@@ -302,7 +302,7 @@ final class PipelineStreamTest {
         var slow = new PipelineClient(pipelines);
         var other = new PipelineClient(pipelines);
         slow.call.stopReading();
-        slow.sends(puts(PipelineStream.BATCH_OPERATIONS_MAX));
+        slow.sends(puts(PipelineLimits.BATCH_OPERATIONS_MAX));
         other.sends(put("k", "1"), get("k"));
         goOn();
         assertEquals(List.of("done", "k=1"), other.results());

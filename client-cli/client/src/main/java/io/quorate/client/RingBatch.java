@@ -1,0 +1,225 @@
+package io.quorate.client;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.MessageLite;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.StatusProto;
+import io.quorate.client.core.PipelineMachine;
+import io.quorate.v1.ErrorDetail;
+import io.quorate.v1.ErrorReason;
+import io.quorate.v1.KvGrpc;
+import io.quorate.v1.OperationOutcome;
+import io.quorate.v1.PipelineFailure;
+import io.quorate.v1.PipelineRequest;
+import io.quorate.v1.PipelineResponse;
+import io.quorate.v1.PipelineResult;
+import io.quorate.v1.QuorumOptions;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Attempts of calls to a quorum keyspace that travel as one unordered batch. To its call, each
+ * looks like an attempt of its own, so the rules for retries are the same. Runs on the event loop.
+ */
+final class RingBatch extends ClientCall.Listener<PipelineResponse> {
+
+    /** Several batches under way keep the client, the member and its disk busy at once. */
+    private static final int OPERATIONS_MAX = 64;
+
+    /**
+     * What the attempts of a batch have in common. A member answers them together, so they must
+     * wait for the same replicas, and for as long.
+     */
+    record Key(
+            Link link,
+            Authenticator.Bearer bearer,
+            MethodDescriptor<?, ?> method,
+            QuorumOptions quorum,
+            Consistency level,
+            long timeoutNanos) {}
+
+    private final GroupContext group;
+    private final Link link;
+    private final List<Attempt<?, ?>> attempts = new ArrayList<>();
+    private final PipelineRequest.Builder request = PipelineRequest.newBuilder().setUnordered(true);
+    private Optional<ClientCall<PipelineRequest, PipelineResponse>> call = Optional.empty();
+    private int bytes;
+    private int answered;
+
+    RingBatch(GroupContext group, Link link) {
+        this.group = group;
+        this.link = link;
+    }
+
+    boolean isFull() {
+        return attempts.size() == OPERATIONS_MAX || bytes >= PipelineMachine.BATCH_BYTES_MAX;
+    }
+
+    /**
+     * @param requests makes the request anew, with the time that is left
+     */
+    <Q extends MessageLite, R> ClientCall<Q, R> newAttempt(
+            KvMethod<Q, R, ?> verb, Supplier<Q> requests) {
+        return new Attempt<>(verb, requests);
+    }
+
+    /** A batch must not wait for a connection, because its requests name the time that is left. */
+    void send() {
+        if (attempts.stream().allMatch(attempt -> attempt.isEnded)) return;
+        if (!link.isReady(System.nanoTime())) {
+            attempts.forEach(Attempt::endUnsent);
+            return;
+        }
+        var headers = new Metadata();
+        headers.merge(attempts.get(0).headers);
+        var made = link.channel().newCall(KvGrpc.getPipelineMethod(), CallOptions.DEFAULT);
+        call = Optional.of(made);
+        made.start(this, headers);
+        made.request(Integer.MAX_VALUE);
+        made.sendMessage(request.build());
+        made.halfClose();
+    }
+
+    @Override
+    public void onMessage(PipelineResponse response) {
+        for (PipelineResult result : response.getResultsList()) {
+            if (answered < attempts.size()) attempts.get(answered++).answer(result);
+        }
+    }
+
+    /**
+     * gRPC calls this on the event loop or, if it could not look a name up, on the resolver's
+     * thread.
+     */
+    @Override
+    public void onClose(Status status, Metadata trailers) {
+        group.core().execute(() -> closed(status, trailers));
+    }
+
+    private void closed(Status status, Metadata trailers) {
+        call = Optional.empty();
+        boolean isUnsupported =
+                ErrorDecoder.detail(status, trailers)
+                        .filter(detail -> detail.getReason() == ErrorReason.UNSUPPORTED)
+                        .isPresent();
+        if (isUnsupported) group.ringBatches().pause(System.nanoTime());
+        for (Attempt<?, ?> attempt : attempts.subList(answered, attempts.size())) {
+            if (isUnsupported) attempt.sendAlone();
+            else attempt.end(status, trailers);
+        }
+    }
+
+    /** The failure of an operation as that of a call. The client goes by its detail alone. */
+    private static StatusRuntimeException status(PipelineFailure failure) {
+        Any detail =
+                Any.newBuilder()
+                        .setTypeUrl(ErrorDecoder.DETAIL_TYPE)
+                        .setValue(failure.getDetail().toByteString())
+                        .build();
+        return StatusProto.toStatusRuntimeException(
+                com.google.rpc.Status.newBuilder()
+                        .setCode(Status.Code.UNKNOWN.value())
+                        .setMessage(failure.getMessage())
+                        .addDetails(detail)
+                        .build());
+    }
+
+    private final class Attempt<Q extends MessageLite, R> extends ClientCall<Q, R> {
+
+        private final KvMethod<Q, R, ?> verb;
+        private final Supplier<Q> requests;
+        private Listener<R> listener;
+        private Metadata headers;
+        private Optional<ClientCall<Q, R>> alone = Optional.empty();
+        private boolean isEnded;
+
+        Attempt(KvMethod<Q, R, ?> verb, Supplier<Q> requests) {
+            this.verb = verb;
+            this.requests = requests;
+        }
+
+        @Override
+        public void start(Listener<R> told, Metadata itsHeaders) {
+            listener = told;
+            headers = itsHeaders;
+        }
+
+        @Override
+        public void sendMessage(Q message) {
+            attempts.add(this);
+            request.addOperations(verb.operation(message));
+            bytes += message.getSerializedSize();
+        }
+
+        @Override
+        public void request(int messages) {}
+
+        @Override
+        public void halfClose() {}
+
+        /** Its listener learns of it later, because it may be in the middle of a step. */
+        @Override
+        public void cancel(String message, Throwable cause) {
+            alone.ifPresent(Link::cancel);
+            if (isEnded) return;
+            isEnded = true;
+            Status cancelled = Status.CANCELLED.withDescription(message);
+            group.core().executeLater(() -> listener.onClose(cancelled, new Metadata()));
+            if (attempts.stream().allMatch(attempt -> attempt.isEnded))
+                call.ifPresent(Link::cancel);
+        }
+
+        void answer(PipelineResult result) {
+            if (isEnded) return;
+            if (result.hasFailure()) {
+                StatusRuntimeException why = status(result.getFailure());
+                end(why.getStatus(), why.getTrailers());
+                return;
+            }
+            if (result.getResultCase() == verb.resultCase())
+                listener.onMessage(verb.response().apply(result));
+            end(Status.OK, new Metadata());
+        }
+
+        void end(Status status, Metadata trailers) {
+            if (isEnded) return;
+            isEnded = true;
+            listener.onClose(status, trailers);
+        }
+
+        /** The connection has gone since the attempt began. Its call goes on to another member. */
+        void endUnsent() {
+            var detail =
+                    ErrorDetail.newBuilder()
+                            .setOutcome(OperationOutcome.NOT_DONE)
+                            .setReason(ErrorReason.MEMBER_UNREACHABLE);
+            var failure =
+                    PipelineFailure.newBuilder()
+                            .setDetail(detail)
+                            .setMessage("the connection closed");
+            answer(PipelineResult.newBuilder().setFailure(failure).build());
+        }
+
+        /** Becomes a call of its own, which tells the listener of its end. */
+        void sendAlone() {
+            if (!link.isReady(System.nanoTime())) endUnsent();
+            if (isEnded) return;
+            isEnded = true;
+            ClientCall<Q, R> own = link.channel().newCall(verb.method(), CallOptions.DEFAULT);
+            alone = Optional.of(own);
+            own.start(listener, headers);
+            own.request(1);
+            own.sendMessage(requests.get());
+            own.halfClose();
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package io.quorate.adapter.grpc.kv;
+
+import io.grpc.StatusRuntimeException;
+import io.quorate.adapter.grpc.call.GrpcErrors;
+import io.quorate.v1.PipelineRequest;
+
+import java.util.Optional;
+
+/** What holds for the batches of every kind of keyspace. */
+public final class PipelineLimits {
+
+    /** How many operations a batch may hold. */
+    static final int BATCH_OPERATIONS_MAX = 1_024;
+
+    /** A response is sent as soon as it has this many bytes. */
+    public static final int RESPONSE_BYTES = 1 << 20;
+
+    private PipelineLimits() {}
+
+    /** Why a batch ends its stream; empty if it is valid. */
+    public static Optional<StatusRuntimeException> whyInvalid(PipelineRequest batch) {
+        int count = batch.getOperationsCount();
+        if (count > 0 && count <= BATCH_OPERATIONS_MAX) return Optional.empty();
+        return Optional.of(
+                GrpcErrors.invalid(
+                        "a batch holds 1 to "
+                                + BATCH_OPERATIONS_MAX
+                                + " operations, not "
+                                + count));
+    }
+
+    /** Why an operation without a request fails. */
+    public static StatusRuntimeException emptyOperation() {
+        return GrpcErrors.invalid("an operation of the batch is empty or unknown");
+    }
+}
