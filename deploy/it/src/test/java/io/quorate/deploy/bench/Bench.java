@@ -27,6 +27,7 @@ import java.util.Locale;
         },
         subcommands = {
             StoreComparison.class,
+            Curves.class,
             Failover.class,
             ReleaseComparison.class,
             TlsComparison.class,

@@ -3,17 +3,12 @@ package io.quorate.deploy.bench;
 import com.google.protobuf.ByteString;
 
 import io.grpc.CallOptions;
-import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollIoHandler;
-import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
 import io.grpc.stub.ClientCalls;
 import io.quorate.cli.bench.KvTarget;
 import io.quorate.cli.bench.Target;
@@ -21,17 +16,13 @@ import io.quorate.etcd.Etcd;
 import io.quorate.etcd.KVGrpc;
 import io.quorate.etcd.MaintenanceGrpc;
 
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
-/**
- * etcd's API as a target: one connection to the leader, on one event loop, with everything that
- * makes the Quorate client fast (direct executor, epoll, no retry buffers).
- */
+/** etcd's API as a target: one connection to the leader, on one event loop. */
 final class EtcdTarget implements Failover.Writer {
 
     private static final int VALUES = 64;
@@ -44,20 +35,7 @@ final class EtcdTarget implements Failover.Writer {
     private int chosen;
 
     EtcdTarget(List<String> endpoints) {
-        members = endpoints.stream().map(this::connect).toList();
-    }
-
-    private ManagedChannel connect(String endpoint) {
-        String[] parts = endpoint.split(":", -1);
-        return NettyChannelBuilder.forAddress(
-                        new InetSocketAddress(parts[0], Integer.parseInt(parts[1])))
-                .usePlaintext()
-                .directExecutor()
-                .disableRetry()
-                .eventLoopGroup(loop)
-                .channelType(EpollSocketChannel.class)
-                .flowControlWindow(4 * 1024 * 1024)
-                .build();
+        members = endpoints.stream().map(endpoint -> DirectCalls.connect(loop, endpoint)).toList();
     }
 
     @Override
@@ -160,26 +138,12 @@ final class EtcdTarget implements Failover.Writer {
         return new Target() {
             @Override
             public void issue(long n, Completion done) {
-                ClientCall<T, A> call = members.get(chosen).newCall(method, CallOptions.DEFAULT);
-                call.start(listener(done), new Metadata());
-                call.request(1);
-                call.sendMessage(request.apply((int) n));
-                call.halfClose();
+                DirectCalls.begin(members.get(chosen), method, request.apply((int) n), done);
             }
 
             @Override
             public void execute(Runnable task) {
                 loop.execute(task);
-            }
-        };
-    }
-
-    private static <A> ClientCall.Listener<A> listener(Target.Completion done) {
-        return new ClientCall.Listener<>() {
-            @Override
-            public void onClose(Status status, Metadata trailers) {
-                if (status.isOk()) done.succeeded();
-                else done.failed(status.getCode().name());
             }
         };
     }

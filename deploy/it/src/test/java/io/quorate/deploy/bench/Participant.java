@@ -69,7 +69,7 @@ record Participant(String name, Side side) {
             try (var load = new GroupLoad(cluster.endpoints())) {
                 load.growTo(Store.GROUP_COUNT);
             }
-        } else if (choice.store == Store.RING) {
+        } else if (choice.store.isRing()) {
             cluster.repeatUntilDone(
                     "keyspace create " + RING + " --replication quorum --conflict lww");
         }

@@ -18,6 +18,9 @@ import java.util.concurrent.TimeUnit;
  */
 abstract class Scenario implements Callable<Integer> {
 
+    /** Long timeouts, so that a busy machine changes no leader in a measurement. */
+    static final List<String> PATIENT = List.of("--election-timeout=3s", "--heartbeat=300ms");
+
     private Path work;
 
     /** Prints the figures. A check that fails throws an {@link AssertionError}. */
@@ -56,14 +59,14 @@ abstract class Scenario implements Callable<Integer> {
         return Cluster.ofKvd(Distribution.home(), directory(), Cluster.ALL.size(), List.of());
     }
 
-    /** The same with long timeouts, so that a busy machine changes no leader in a measurement. */
+    /** The same with {@link #PATIENT} timeouts. */
     final Cluster patientCluster(String... flags) throws IOException {
         return patientCluster(Distribution.home(), flags);
     }
 
     /** The same of any distribution. */
     final Cluster patientCluster(Path home, String... flags) throws IOException {
-        var all = new ArrayList<>(List.of("--election-timeout=3s", "--heartbeat=300ms"));
+        var all = new ArrayList<>(PATIENT);
         all.addAll(List.of(flags));
         return Cluster.ofKvd(home, directory(), Cluster.ALL.size(), all);
     }
@@ -76,6 +79,11 @@ abstract class Scenario implements Callable<Integer> {
     @FormatMethod
     static void print(String format, Object... values) {
         System.out.println(format.formatted(values));
+    }
+
+    /** Begins a table in Markdown. */
+    static void printHead(String... titles) {
+        print("%n| %s |%n%s|", String.join(" | ", titles), "|---".repeat(titles.length));
     }
 
     static void sleep(long seconds) throws InterruptedException {

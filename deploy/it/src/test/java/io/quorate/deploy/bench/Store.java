@@ -10,6 +10,7 @@ enum Store {
     UNARY,
     PAXOS,
     RING,
+    UNARY_RING,
     GROUPS,
     ETCD_API,
     ETCD,
@@ -25,6 +26,15 @@ enum Store {
                 .filter(store -> store.toString().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("the stores are " + all));
+    }
+
+    boolean isRing() {
+        return this == RING || this == UNARY_RING;
+    }
+
+    /** Whether the Java client makes a call for each request. */
+    boolean isUnary() {
+        return this == UNARY || this == PAXOS || this == UNARY_RING;
     }
 
     boolean isQuorate() {

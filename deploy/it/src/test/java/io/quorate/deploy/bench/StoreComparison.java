@@ -27,15 +27,16 @@ import java.util.stream.IntStream;
                 median and the range of the rounds, and the ratio of the first store to each.
 
                 Stores:
-                  quorate    the Java client as it comes, which batches under load
-                  unary      the Java client with a call for each request
-                  paxos      the same under Multi-Paxos
-                  ring       a quorum keyspace with R=W=2, where the last writer wins
-                  groups     64 keyspaces with a group each
-                  etcd-api   Quorate through the client of 'etcd'
-                  etcd       needs: apt-get install etcd-server
-                  rheakv     SOFAJRaft's store and its batching client
-                  zookeeper  its asynchronous client; a get is a sync and a read
+                  quorate     the Java client as it comes, which batches under load
+                  unary       the Java client with a call for each request
+                  paxos       the same under Multi-Paxos
+                  ring        a quorum keyspace with R=W=2, where the last writer wins
+                  unary-ring  the same with a call for each request
+                  groups      64 keyspaces with a group each
+                  etcd-api    Quorate through the client of 'etcd'
+                  etcd        needs: apt-get install etcd-server
+                  rheakv      SOFAJRaft's store and its batching client
+                  zookeeper   its asynchronous client; a get is a sync and a read
                 The last two need: mvn -q -DskipTests package -Privals
                 STORE@DIRECTORY runs the nodes of another distribution of Quorate.
 
@@ -185,9 +186,5 @@ final class StoreComparison extends Scenario {
                     after.client().minus(before.get(i).client()).toNanos() / 1e3 / requests,
                     all.get(i).side().cluster().residentBytesMax() >> 20);
         }
-    }
-
-    private static void printHead(String... titles) {
-        print("%n| %s |%n%s|", String.join(" | ", titles), "|---".repeat(titles.length));
     }
 }

@@ -62,7 +62,7 @@ final class TurnClient implements Callable<Integer> {
         System.setOut(System.err); // A library may print too.
         Map<String, Target> loads =
                 switch (store) {
-                    case QUORATE, UNARY, PAXOS, RING, GROUPS -> ofJavaClient();
+                    case QUORATE, UNARY, PAXOS, RING, UNARY_RING, GROUPS -> ofJavaClient();
                     case ETCD, ETCD_API -> ofEtcdClient();
                     case RHEAKV, ZOOKEEPER -> Rivals.loads(store, endpoints, valueBytes);
                 };
@@ -111,20 +111,20 @@ final class TurnClient implements Callable<Integer> {
 
     private Map<String, Target> ofJavaClient() {
         var options = RequestOptions.defaults().withTimeout(Duration.ofSeconds(30));
-        boolean isUnary = store == Store.UNARY || store == Store.PAXOS;
+
         KvClient client =
                 KvClient.builder()
                         .endpoints(endpoints)
                         .options(options)
                         .transport(Transport.EPOLL)
-                        .batching(isUnary ? Batching.NEVER : Batching.BY_LOAD)
+                        .batching(store.isUnary() ? Batching.NEVER : Batching.BY_LOAD)
                         .build();
         client.put(Bytes.utf8("bench/leader"), Bytes.EMPTY); // A write finds who leads.
         KvTarget strong = target(client, options);
         KvTarget weak =
                 target(
                         client,
-                        store == Store.RING
+                        store.isRing()
                                 ? options.withQuorum(QuorumOptions.DEFAULT.withR(1))
                                 : options.withConsistency(Consistency.EVENTUAL));
         return Map.of("put", strong.puts(), "get", strong.gets(), "stale-get", weak.gets());
@@ -134,7 +134,7 @@ final class TurnClient implements Callable<Integer> {
         KvClient view = client.with(options);
         List<KvClient> keyspaces =
                 switch (store) {
-                    case RING -> List.of(view.keyspace(Participant.RING));
+                    case RING, UNARY_RING -> List.of(view.keyspace(Participant.RING));
                     case GROUPS ->
                             IntStream.range(0, Store.GROUP_COUNT)
                                     .mapToObj(i -> view.keyspace(GroupLoad.keyspace(i)))
