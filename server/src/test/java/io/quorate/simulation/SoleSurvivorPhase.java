@@ -100,7 +100,15 @@ public final class SoleSurvivorPhase {
                                                 && its.members().find(host.id()).isPresent())
                         .isPresent()
                 && world.history().applied() > 0
-                && !groups.first().memberships().isCommittedAsRemoved(host.id());
+                && !groups.first().memberships().isCommittedAsRemoved(host.id())
+                && !hasAcceptedItsRemoval(host);
+    }
+
+    /** The command keeps the whole log. Under Paxos, the status shows only chosen memberships. */
+    private static boolean hasAcceptedItsRemoval(SimulatedHost host) {
+        return host.replica(GroupId.FIRST).orElseThrow().recovered().tail().stream()
+                .filter(entry -> entry.kind() == Entry.Kind.MEMBERSHIP)
+                .anyMatch(entry -> Members.of(entry).removed().contains(host.id()));
     }
 
     private void goOnWith(SimulatedHost survivor) {
