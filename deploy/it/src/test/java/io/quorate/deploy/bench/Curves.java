@@ -40,7 +40,7 @@ import java.util.concurrent.TimeUnit;
 
                 The processor's limit is the rate at which all cores would be busy, with the
                 time that nodes and client took for a put. The disk's limit is its sequential
-                speed over the bytes that all nodes wrote for a put.
+                speed over the bytes that it took for a put.
                 """)
 final class Curves extends Scenario {
 
@@ -52,6 +52,9 @@ final class Curves extends Scenario {
     private static final int IN_FLIGHT_BYTES_MAX = 4 << 20;
 
     private static final int LOADING_CALLERS = 4_096;
+
+    /** Its position among the counters of a disk. */
+    private static final int SECTORS_WRITTEN = 6;
 
     /** Puts a second, as measured and at the two limits. */
     record Point(int x, double measured, double processorLimit, double diskLimit) {}
@@ -93,9 +96,11 @@ final class Curves extends Scenario {
                 point(keys, cluster, puts, CALLERS, keys);
             }
         }
+        try (Cluster cluster = start(Cluster.ALL.size())) {
+            byConnections(cluster);
+        }
         try (Cluster cluster = start(Cluster.ALL.size());
                 KvClient client = connect(cluster)) {
-            byConnections(cluster);
             begin("bytes of a value");
             for (int bytes : valueSizes) {
                 int callers = Math.clamp(IN_FLIGHT_BYTES_MAX / bytes, 1, CALLERS);
@@ -113,7 +118,7 @@ final class Curves extends Scenario {
         for (Path chart : charts) Files.writeString(chart, CurveChart.svg(curves));
     }
 
-    private void byConnections(Cluster cluster) throws InterruptedException {
+    private void byConnections(Cluster cluster) throws IOException, InterruptedException {
         String leader = cluster.addresses().get(cluster.leader());
         try (var connections = new Connections(leader, VALUE_BYTES)) {
             connections.growTo(1);
@@ -153,10 +158,10 @@ final class Curves extends Scenario {
     }
 
     private void point(int x, Cluster cluster, Target puts, int callers, int keys)
-            throws InterruptedException {
+            throws IOException, InterruptedException {
         run(puts, callers, keys, seconds);
         Duration cpuBefore = cpu(cluster);
-        long bytesBefore = writtenBytes(cluster);
+        long bytesBefore = writtenBytes();
         var load = new ClosedLoop(puts, callers, keys);
         long begunNanos = System.nanoTime();
         BenchReport report = checked(load.run(0, TimeUnit.SECONDS.toNanos(seconds)));
@@ -167,7 +172,7 @@ final class Curves extends Scenario {
                         x,
                         done * 1e9 / (double) (System.nanoTime() - begunNanos),
                         done * 1e9 * cores / (double) cpu(cluster).minus(cpuBefore).toNanos(),
-                        done * diskBytesPerSecond / (double) (writtenBytes(cluster) - bytesBefore));
+                        done * diskBytesPerSecond / (double) (writtenBytes() - bytesBefore));
         List.copyOf(curves.values()).getLast().add(point);
         print(
                 "| %,d | %,.0f | %.0f | %,.0f | %,.0f | %d |",
@@ -193,8 +198,19 @@ final class Curves extends Scenario {
         return cluster.cpu().plus(ProcessStats.cpu(ProcessHandle.current().pid()));
     }
 
-    private static long writtenBytes(Cluster cluster) {
-        return cluster.pids().stream().mapToLong(ProcessStats::writtenBytes).sum();
+    /**
+     * On all disks. A process's own count has whole pages of the cache, which may be very large.
+     */
+    private static long writtenBytes() throws IOException {
+        long sectors = 0;
+        try (var disks = Files.newDirectoryStream(Path.of("/sys/block"))) {
+            for (Path disk : disks) {
+                if (Files.notExists(disk.resolve("device"))) continue;
+                String[] counters = Files.readString(disk.resolve("stat")).strip().split(" +", -1);
+                sectors += Long.parseLong(counters[SECTORS_WRITTEN]);
+            }
+        }
+        return Math.max(1, sectors) * 512;
     }
 
     /** Writes 512 MiB, with an fsync after each 8. */

@@ -39,23 +39,15 @@ public final class ProcessStats {
 
     /** Its resident memory, in bytes. */
     public static long residentBytes(long pid) {
-        return number(pid, "status", "VmRSS:") << 10;
-    }
-
-    /** How many bytes it has caused to be written to disks so far. */
-    public static long writtenBytes(long pid) {
-        return number(pid, "io", "write_bytes:");
-    }
-
-    private static long number(long pid, String file, String label) {
-        var status = Path.of("/proc", Long.toString(pid), file);
+        var status = Path.of("/proc", Long.toString(pid), "status");
         try {
             for (String line : Files.readAllLines(status)) {
-                if (line.startsWith(label)) return Long.parseLong(line.replaceAll("\\D", ""));
+                if (line.startsWith("VmRSS:"))
+                    return Long.parseLong(line.replaceAll("\\D", "")) << 10;
             }
         } catch (IOException gone) {
             throw new UncheckedIOException(gone);
         }
-        throw new AssertionError("no " + label + " in " + status);
+        throw new AssertionError("no VmRSS in " + status);
     }
 }
