@@ -94,9 +94,9 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
         return group.leadersHeaders(nowNanos);
     }
 
-    /** The attempt that begins now on an open connection, if it is to travel with others. */
-    Optional<ClientCall<Q, R>> batched(Link over, Authenticator.Bearer credential, long nowNanos) {
-        return Optional.empty();
+    /** The attempt that begins now on an open connection. */
+    ClientCall<Q, R> newAttempt(Link over, Authenticator.Bearer credential, long nowNanos) {
+        return over.channel().newCall(method, CallOptions.DEFAULT);
     }
 
     /** Whether the attempt that begins now asks for a response at once. */
@@ -227,10 +227,9 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
 
     private void send(CallOptions options, Metadata headers) {
         ClientCall<Q, R> made =
-                (sentImmediately
-                                ? batched(link, bearer, sentNanos)
-                                : Optional.<ClientCall<Q, R>>empty())
-                        .orElseGet(() -> link.channel().newCall(method, options));
+                sentImmediately
+                        ? newAttempt(link, bearer, sentNanos)
+                        : link.channel().newCall(method, options);
         attempt = made;
         begun(made);
         made.start(this, headers);

@@ -65,7 +65,7 @@ final class RingBatch extends ClientCall.Listener<PipelineResponse> {
     }
 
     /**
-     * @param requests makes the request anew, with the time that is left
+     * @param requests builds the request again, with the time that is left
      */
     <Q extends MessageLite, R> ClientCall<Q, R> newAttempt(
             KvMethod<Q, R, ?> verb, Supplier<Q> requests) {
@@ -74,7 +74,7 @@ final class RingBatch extends ClientCall.Listener<PipelineResponse> {
 
     /** A batch must not wait for a connection, because its requests name the time that is left. */
     void send() {
-        if (attempts.stream().allMatch(attempt -> attempt.isEnded)) return;
+        if (haveAllEnded()) return;
         if (!link.isReady(System.nanoTime())) {
             attempts.forEach(Attempt::endUnsent);
             return;
@@ -87,6 +87,10 @@ final class RingBatch extends ClientCall.Listener<PipelineResponse> {
         made.request(Integer.MAX_VALUE);
         made.sendMessage(request.build());
         made.halfClose();
+    }
+
+    private boolean haveAllEnded() {
+        return attempts.stream().allMatch(attempt -> attempt.isEnded);
     }
 
     @Override
@@ -174,8 +178,7 @@ final class RingBatch extends ClientCall.Listener<PipelineResponse> {
             isEnded = true;
             Status cancelled = Status.CANCELLED.withDescription(message);
             group.core().executeLater(() -> listener.onClose(cancelled, new Metadata()));
-            if (attempts.stream().allMatch(attempt -> attempt.isEnded))
-                call.ifPresent(Link::cancel);
+            if (haveAllEnded()) call.ifPresent(Link::cancel);
         }
 
         void answer(PipelineResult result) {

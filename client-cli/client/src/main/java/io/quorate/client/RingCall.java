@@ -73,8 +73,9 @@ final class RingCall<Q extends MessageLite, R, T extends CallResult> extends Una
 
     /** A repeat travels alone, so that it is not refused for the sake of others again. */
     @Override
-    Optional<ClientCall<Q, R>> batched(Link over, Authenticator.Bearer credential, long nowNanos) {
-        if (!mayShare || wasSent || batches.isPaused(nowNanos)) return Optional.empty();
+    ClientCall<Q, R> newAttempt(Link over, Authenticator.Bearer credential, long nowNanos) {
+        if (!mayShare || wasSent || batches.isPaused(nowNanos))
+            return super.newAttempt(over, credential, nowNanos);
         var key =
                 new RingBatch.Key(
                         over,
@@ -83,7 +84,7 @@ final class RingCall<Q extends MessageLite, R, T extends CallResult> extends Una
                         options.quorumWithoutContext(),
                         options.consistency(),
                         options.timeoutNanos());
-        return Optional.of(batches.of(key).newAttempt(verb, requests));
+        return batches.of(key).newAttempt(verb, requests);
     }
 
     @Override

@@ -75,7 +75,7 @@ public final class RowWriter {
         return list(value.map(List::of).orElse(List.of()), element);
     }
 
-    /** Begins anew, in the same array. What {@link #done} has returned is overwritten. */
+    /** Empties the writer and reuses its array. What {@link #done} has returned is overwritten. */
     public void clear() {
         at = 0;
     }

@@ -85,7 +85,7 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
 
     @Override
     public void onCompleted() {
-        if (!isBegun) refuse(GrpcErrors.invalid("the stream has no batch"));
+        refuse(GrpcErrors.invalid("the stream has no batch"));
     }
 
     /** Ends the stream, unless its batch has begun or it has ended. */
