@@ -992,3 +992,23 @@ tests:
         exp_samples:
           - labels: 'ALERTS{alertname="QuorateNoSpareMember", alertstate="firing", job="pods", namespace="a", severity="critical"}'
             value: 1
+  - name: QuorateTransactionStuck is raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_transactions_oldest_seconds{job="quorate", instance="n1"}'
+        values: "0+60x10"
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="QuorateTransactionStuck", alertstate="firing"}'
+        eval_time: 5m
+        exp_samples:
+          - labels: 'ALERTS{alertname="QuorateTransactionStuck", alertstate="firing", instance="n1", job="quorate", severity="warning"}'
+            value: 1
+  - name: QuorateTransactionStuck is not raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_transactions_oldest_seconds{job="quorate", instance="n1"}'
+        values: "3+0x10"
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="QuorateTransactionStuck", alertstate="firing"}'
+        eval_time: 5m
+        exp_samples: []

@@ -298,6 +298,14 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} cannot write its audit log, or has lost lines of it"
+      - alert: QuorateTransactionStuck
+        expr: >-
+          quorate_transactions_oldest_seconds > 30
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} sees a transaction across groups that keeps its keys locked"
       - alert: QuorateVersionsDiffer
         expr: >-
           count by (job, namespace) (count by (job, namespace, version) (quorate_server_info)) > 1

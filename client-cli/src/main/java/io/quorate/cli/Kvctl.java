@@ -42,6 +42,7 @@ import io.quorate.cli.shell.ShellCommand;
 import io.quorate.cli.status.HealthCommand;
 import io.quorate.cli.status.StatusCommand;
 import io.quorate.cli.status.TopCommand;
+import io.quorate.cli.txn.TransactionsCommand;
 import io.quorate.cli.txn.TxnCommand;
 import io.quorate.cli.verify.VerifyCommand;
 
@@ -207,6 +208,7 @@ public final class Kvctl implements Callable<Integer>, CommandContext {
         all.put("lease", LeaseCommand::new);
         all.put("keyspace", KeyspaceCommand::new);
         all.put("group", GroupCommand::new);
+        all.put("transactions", TransactionsCommand::new);
         all.put("compact", CompactCommand::new);
         all.put("lock", LockCommand::new);
         all.put("elect", ElectCommand::new);

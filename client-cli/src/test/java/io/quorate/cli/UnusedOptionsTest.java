@@ -60,6 +60,7 @@ final class UnusedOptionsTest {
         example("keyspace describe", "x");
         example("keyspace list", "");
         example("keyspace recover", "x");
+        example("transactions list", "");
         example("group list", "");
         example("group describe", "2");
         example("group transfer-leader", "2", "x n2");

@@ -105,6 +105,7 @@ final class HealthProbes {
             case Failure.OtherEpoch other -> "another epoch, at " + other.here();
             case Failure.FutureFloor future -> "the cluster has not reached " + future.floor();
             case Failure.DiskStalled _ -> NodeHealth.DISK_HANGS;
+            case Failure.KeyLocked _ -> "a key is locked";
             case Failure.VersionTooOld _ -> "the cluster's version is too old";
             case Failure.NoSpace _ -> "the disk is full";
             case Failure.StateCorrupt _ -> "this node's data is wrong and is being replaced";

@@ -33,6 +33,7 @@ import io.quorate.replica.node.GroupBudgets;
 import io.quorate.replica.node.GroupMailbox;
 import io.quorate.replica.node.StartupGate.Progress;
 import io.quorate.replica.storage.StateWorker;
+import io.quorate.replica.txn.TxnStats;
 import io.quorate.replica.watch.WatchHub;
 import io.quorate.replica.watch.WatchLimits;
 
@@ -129,6 +130,11 @@ final class HostedGroup implements HostedReplica {
     GroupSample stats(String keyspace) {
         return new GroupSample(
                 id, keyspace, replica.status(), served.storage().storeBytes(), digests);
+    }
+
+    /** Those of all groups. On the loop. */
+    TxnStats txnStats() {
+        return node.reconciler().txns().stats();
     }
 
     @Override

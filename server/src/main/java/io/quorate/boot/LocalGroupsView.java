@@ -6,8 +6,10 @@ import io.quorate.adapter.grpc.dynamo.ServedRing;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.Members;
 import io.quorate.core.placement.Zones;
+import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.node.GroupReconciler;
 import io.quorate.replica.node.GroupScheduler;
+import io.quorate.replica.txn.TxnDriver;
 
 import java.util.List;
 
@@ -43,6 +45,16 @@ record LocalGroupsView(
     @Override
     public List<ServedRing> rings() {
         return replicas.ofKind(HostedRing.class).map(HostedRing::served).toList();
+    }
+
+    @Override
+    public TxnDriver txns() {
+        return reconciler.txns();
+    }
+
+    @Override
+    public KeyValueMachine firstState() {
+        return replicas.first().served().state();
     }
 
     @Override

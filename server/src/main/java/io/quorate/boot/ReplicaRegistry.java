@@ -116,6 +116,6 @@ final class ReplicaRegistry {
             if (replica instanceof HostedGroup group) groups.add(group.stats(keyspace));
             if (replica instanceof HostedRing ring) rings.add(ring.stats());
         }
-        return new NodeStats(groups, rings, liveness);
+        return new NodeStats(groups, rings, liveness, first().txnStats());
     }
 }

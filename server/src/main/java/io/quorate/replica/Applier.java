@@ -10,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * Applies committed entries to the state machine, in batches of bounded size. While the store is
@@ -38,12 +39,18 @@ final class Applier {
     private final KeyValueMachine state;
     private final ReplicaLimits limits;
     private final ApplyDelay delay;
+    private final BooleanSupplier readsAwaitUnlock;
     private final ArrayDeque<Entry> committed = new ArrayDeque<>();
     private boolean isAbandoned;
     private int batches;
     private long work;
 
-    Applier(KeyValueMachine state, ReplicaLimits limits, ApplyDelay delay) {
+    Applier(
+            KeyValueMachine state,
+            ReplicaLimits limits,
+            ApplyDelay delay,
+            BooleanSupplier readsAwaitUnlock) {
+        this.readsAwaitUnlock = readsAwaitUnlock;
         this.state = state;
         this.limits = limits;
         this.delay = delay;
@@ -132,7 +139,13 @@ final class Applier {
         return entry.kind() == Entry.Kind.COMMAND && CommandCodec.comparesDigests(entry.payload());
     }
 
+    /** Whether an entry may change locks. While reads wait for locks, a batch ends with it. */
+    static boolean isAcrossGroups(Entry entry) {
+        return entry.kind() == Entry.Kind.COMMAND && CommandCodec.isAcrossGroups(entry.payload());
+    }
+
     private List<Entry> nextBatch() {
+        boolean showsEachUnlock = readsAwaitUnlock.getAsBoolean();
         List<Entry> batch = new ArrayList<>(Math.min(committed.size(), limits.applyEntriesMax()));
         long bytes = 0;
         for (Entry entry : committed) {
@@ -141,7 +154,7 @@ final class Applier {
                     batch.size() == limits.applyEntriesMax() || bytes > limits.applyBytesMax();
             if (full && !batch.isEmpty()) break;
             batch.add(entry);
-            if (comparesDigests(entry)) break;
+            if (comparesDigests(entry) || (showsEachUnlock && isAcrossGroups(entry))) break;
         }
         return batch;
     }

@@ -45,7 +45,10 @@ final class ApplyDelay {
     void committed(List<Entry> entries) {
         for (int i = 0; i < entries.size() && bytesLeft > 0; i++) {
             Entry entry = entries.get(i);
-            boolean isPlain = entry.kind() == Entry.Kind.COMMAND && !Applier.comparesDigests(entry);
+            boolean isPlain =
+                    entry.kind() == Entry.Kind.COMMAND
+                            && !Applier.comparesDigests(entry)
+                            && !Applier.isAcrossGroups(entry);
             bytesLeft = isPlain ? bytesLeft - Math.max(entry.bytes(), ENTRY_BYTES_MIN) : 0;
         }
     }

@@ -3,6 +3,7 @@ package io.quorate.replica;
 import io.quorate.core.Bytes;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Decision;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.Operation;
 import io.quorate.core.command.Query;
@@ -110,6 +111,11 @@ final class FullDiskPolicy {
             // No command may overtake the copy of the rights that has to judge it.
             case Command.SetRights _ -> Need.NOTHING;
             case Command.ChangeAccounts _ -> Need.ROW;
+            // What was voted for has to end, or its keys would stay locked against deletes too.
+            case Command.Decide decide ->
+                    decide.decision() instanceof Decision.Commit ? Need.HISTORY : Need.NOTHING;
+            case Command.Finish _ -> Need.HISTORY;
+            case Command.Close _, Command.Release _ -> Need.NOTHING;
             case Command.By by -> need(by.command());
             case Command.RevokeLease _ -> Need.HISTORY;
             case Command.Once once -> need(CommandCodec.decodeWrite(once.change()));

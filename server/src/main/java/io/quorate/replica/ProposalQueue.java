@@ -11,16 +11,19 @@ import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Limits;
 import io.quorate.core.command.Outcome;
+import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.Input;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Proposal;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReadBarrier;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.ReplicaObserver;
 import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.replica.api.WriteCallback;
+import io.quorate.replica.txn.LockWaitQueue;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -39,11 +42,13 @@ final class ProposalQueue implements Timed {
      */
     private static final int TIMED_WRITES_MAX = EXPIRED_KEYS_MAX / 4;
 
+    private final EngineView engineView;
     private final KeyValueMachine state;
     private final BudgetShare leases;
     private final LogTimeProposer logTime;
 
     private final ReplicaObserver observer;
+    private final LockWaitQueue lockWaits;
     private final PendingWrites pending = new PendingWrites();
     private List<ReplicaInput.Write> queued = new ArrayList<>();
     private long lastRequest;
@@ -55,10 +60,13 @@ final class ProposalQueue implements Timed {
     private int renewals;
 
     ProposalQueue(
+            EngineView engineView,
             KeyValueMachine state,
             BudgetShare leases,
             LogTimeProposer logTime,
             ReplicaObserver observer) {
+        this.engineView = engineView;
+        this.lockWaits = new LockWaitQueue(state, observer);
         this.leases = leases;
         this.state = state;
         this.logTime = logTime;
@@ -68,11 +76,20 @@ final class ProposalQueue implements Timed {
 
     /** The number of writes that callers wait for, without those of this turn. */
     int size() {
-        return pending.size() - internal;
+        return pending.size() + lockWaits.size() - internal;
     }
 
     void enqueue(ReplicaInput.Write write) {
         queued.add(write);
+    }
+
+    void enqueue(long nowNanos, ReadBarrier barrier) {
+        lockWaits.add(nowNanos, barrier);
+    }
+
+    /** Fails the writes that wait for locks. */
+    void refuseWaiting(Failure why) {
+        lockWaits.drain(List.of()).forEach(write -> write.callback().failed(why));
     }
 
     /** Adds a write that all others of this turn have to follow. */
@@ -131,6 +148,7 @@ final class ProposalQueue implements Timed {
     @Override
     public void arm(Alarm alarm) {
         pending.arm(alarm);
+        lockWaits.arm(alarm, logTime.at(alarm.nowNanos()).isPresent());
     }
 
     /**
@@ -142,16 +160,19 @@ final class ProposalQueue implements Timed {
     Optional<Input.Propose> propose(long nowNanos, Optional<Failure> error) {
         logTime.update(nowNanos);
         leases.hold(state.leasesAndClients());
-        if (queued.isEmpty()) return Optional.empty();
-        List<ReplicaInput.Write> batch = queued;
-        queued = new ArrayList<>();
+        List<ReplicaInput.Write> arrived = queued.isEmpty() ? List.of() : queued;
+        if (!queued.isEmpty()) queued = new ArrayList<>();
+        boolean mayWait =
+                engineView.leads()
+                        && error.filter(why -> !(why instanceof Failure.NoSpace)).isEmpty();
+        List<ReplicaInput.Write> batch =
+                mayWait
+                        ? lockWaits.admit(nowNanos, arrived, logTime.at(nowNanos).isPresent())
+                        : lockWaits.drain(arrived);
+        if (batch.isEmpty()) return Optional.empty();
         Optional<FullDiskPolicy> reserve =
                 error.filter(Failure.NoSpace.class::isInstance).map(_ -> new FullDiskPolicy(state));
-        if (error.isPresent() && reserve.isEmpty()) {
-            observer.failed(error.get(), batch.size());
-            for (ReplicaInput.Write write : batch) write.callback().failed(error.get());
-            return Optional.empty();
-        }
+        if (error.isPresent() && reserve.isEmpty()) batch = refuse(batch, error.get());
         List<Proposal> proposals = new ArrayList<>(batch.size() + 1);
         for (ReplicaInput.Write write : admitted(nowNanos, batch, reserve)) {
             long request = ++lastRequest;
@@ -159,6 +180,22 @@ final class ProposalQueue implements Timed {
             proposals.add(new Proposal(request, write.command()));
         }
         return proposals.isEmpty() ? Optional.empty() : Optional.of(new Input.Propose(proposals));
+    }
+
+    /**
+     * Returns the writes that are not refused: overload must not keep the locks of other groups.
+     */
+    private List<ReplicaInput.Write> refuse(List<ReplicaInput.Write> writes, Failure why) {
+        List<ReplicaInput.Write> left = new ArrayList<>();
+        for (ReplicaInput.Write write : writes) {
+            if (why instanceof Failure.Overloaded && CommandCodec.endsTxn(write.command())) {
+                left.add(write);
+            } else {
+                observer.failed(why, 1);
+                write.callback().failed(why);
+            }
+        }
+        return left;
     }
 
     /**
@@ -173,7 +210,7 @@ final class ProposalQueue implements Timed {
             boolean isTimed = CommandCodec.dependsOnTime(write.command());
             Optional<Failure> error = isTimed ? logTime.whyNotTimed(nowNanos) : Optional.empty();
             if (isTimed && error.isEmpty()) error = whyNoLease(write.command());
-            if (error.isEmpty()) error = whyNoUsers(write.command());
+            if (error.isEmpty()) error = whyTooNew(write.command());
             if (error.isEmpty()) error = whyBeyondLimits(write.command());
             if (error.isEmpty()) error = FullDiskPolicy.whyNoBulkDelete(state, write.command());
             if (reserve.isPresent() && error.isEmpty())
@@ -197,35 +234,17 @@ final class ProposalQueue implements Timed {
 
     private ReplicaInput.Write countedAsRenewal(ReplicaInput.Write write) {
         renewals++;
-        WriteCallback caller = write.callback();
-        return new ReplicaInput.Write(
-                write.command(),
-                new WriteCallback() {
-                    @Override
-                    public void done(Outcome outcome, ReplicaPosition position) {
-                        renewals--;
-                        caller.done(outcome, position);
-                    }
-
-                    @Override
-                    public void failed(Failure failure) {
-                        renewals--;
-                        caller.failed(failure);
-                    }
-
-                    @Override
-                    public void leadershipEnded() {
-                        caller.leadershipEnded();
-                    }
-                });
+        return write.whenEnded(() -> renewals--);
     }
 
     /** A new group gets the cluster's version a moment after its first leader. */
-    private Optional<Failure> whyNoUsers(Bytes command) {
-        return state.clusterVersion() < ClusterVersion.WITH_USERS
-                        && CommandCodec.needsUsers(command)
-                ? Optional.of(logTime.notReady())
-                : Optional.empty();
+    private Optional<Failure> whyTooNew(Bytes command) {
+        int version = state.clusterVersion();
+        boolean isTooNew =
+                (version < ClusterVersion.WITH_USERS && CommandCodec.needsUsers(command))
+                        || (version < ClusterVersion.WITH_MULTI_TXNS
+                                && CommandCodec.isAcrossGroups(command));
+        return isTooNew ? Optional.of(logTime.notReady()) : Optional.empty();
     }
 
     private Optional<Failure> whyBeyondLimits(Bytes command) {

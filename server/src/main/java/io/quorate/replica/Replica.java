@@ -5,6 +5,7 @@ import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.Timed;
 import io.quorate.core.access.Accounts;
+import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Engine;
@@ -21,6 +22,7 @@ import io.quorate.core.store.Store;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.GroupReplica;
 import io.quorate.replica.api.InFlightStats;
+import io.quorate.replica.api.ReadBarrier;
 import io.quorate.replica.api.ReplicaHealth;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.ReplicaStatus;
@@ -80,6 +82,7 @@ public final class Replica implements GroupReplica {
     private Members connected;
     private boolean isNew;
     private boolean isInstalling;
+    private boolean isCommitAwaited;
     private long nowNanos;
 
     /** The version of the accounts for which a flush was last requested. */
@@ -103,14 +106,15 @@ public final class Replica implements GroupReplica {
         this.logTime = new LogTimeProposer(engineView, state);
         this.rights = new RightsProposer(engineView, state);
         this.durableRights = state.accounts().version();
-        this.readServer = new ReadServer(engineView, state);
+        this.readServer = new ReadServer(engineView, state, this::sendToLeader);
         this.singleMemberReads = new SingleMemberReads(engineView);
-        this.writes = new ProposalQueue(state, quotas.leases(), logTime, ports.observer());
+        this.writes =
+                new ProposalQueue(engineView, state, quotas.leases(), logTime, ports.observer());
         this.historyPurger = new HistoryPurger(state, ports.history(), limits.history());
         this.reads = new ReadQueue(readServer, ports.observer());
         // The node's other groups wait for the directory in group 1.
         this.applyDelay = new ApplyDelay(group.isFirst() ? () -> true : this::isStateNeeded);
-        this.applier = new Applier(state, limits, applyDelay);
+        this.applier = new Applier(state, limits, applyDelay, reads::awaitsUnlock);
         this.snapshots =
                 new SnapshotCoordinator(
                         group, ports, limits, quotas, engine, this.new SnapshotActions());
@@ -213,6 +217,11 @@ public final class Replica implements GroupReplica {
     }
 
     @Override
+    public boolean isStateTrusted() {
+        return corruptionChecker.isHealthy() && !corruptionChecker.isDiverged();
+    }
+
+    @Override
     public int requestsInFlight() {
         return writes.size() + reads.size() + changes.size();
     }
@@ -233,8 +242,9 @@ public final class Replica implements GroupReplica {
         for (ReplicaInput next = inputs.poll(); next != null; next = inputs.poll()) {
             handle(next);
         }
-        if (admission.whyNotWrite().isEmpty())
-            rights.due(writes::internal).ifPresent(writes::enqueueFirst);
+        Optional<Failure> whyNotWrite = admission.whyNotWrite();
+        if (whyNotWrite.isPresent()) writes.refuseWaiting(whyNotWrite.get());
+        else rights.due(writes::internal).ifPresent(writes::enqueueFirst);
         writes.propose(nowNanos, admission.whyNotPropose()).ifPresent(this::step);
         reads.requestReadIndex(nowNanos).ifPresent(ticket -> step(new Input.Read(ticket)));
         step(new Input.TurnEnds());
@@ -246,7 +256,7 @@ public final class Replica implements GroupReplica {
         long applied = state.applied().index();
         boolean readsGoFirst =
                 leaderHealth.isStalled() && singleMemberReads.hasAllVisibleEntries(applied);
-        reads.applied(readsGoFirst ? Long.MAX_VALUE : applied);
+        reads.applied(nowNanos, readsGoFirst ? Long.MAX_VALUE : applied);
         // Such a follower cannot catch up, and any other member can respond.
         if (leaderHealth.isDiskStalled() && !engineView.leads()) {
             reads.refuseAll(new Failure.DiskStalled());
@@ -285,6 +295,7 @@ public final class Replica implements GroupReplica {
                     case DigestMessage message -> corruptionChecker.receive(peer.from(), message);
                     case ReplicaHealth.Report(ReplicaHealth reported) ->
                             health.receive(nowNanos, peer.from(), reported);
+                    case ReadBarrier barrier -> writes.enqueue(nowNanos, barrier);
                     case PeerMessage message -> step(new Input.Received(peer.from(), message));
                 }
             }
@@ -320,11 +331,8 @@ public final class Replica implements GroupReplica {
 
     private void handleForGroup(ReplicaInput.ForGroup input) {
         switch (input) {
-            case ReplicaInput.Write write -> {
-                Optional<Failure> error = admission.whyNotWrite();
-                if (error.isPresent()) write.callback().failed(error.get());
-                else writes.enqueue(write);
-            }
+            case ReplicaInput.Write write -> write(write);
+            case ReplicaInput.TxnStep(ReplicaInput.Write step) -> write(step);
             case ReplicaInput.ReadRequest read -> {
                 if (applyDelay.end()) apply();
                 Optional<Failure> error = admission.whyNotRead();
@@ -344,6 +352,17 @@ public final class Replica implements GroupReplica {
             case ReplicaInput.RightsUpdate(Accounts accounts) -> rights.update(accounts);
             case ReplicaInput.FromWatch of -> ports.watches().handle(of.signal());
         }
+    }
+
+    private void write(ReplicaInput.Write write) {
+        Optional<Failure> error = admission.whyNotWrite();
+        if (error.isPresent()) write.callback().failed(error.get());
+        else writes.enqueue(write);
+    }
+
+    private void sendToLeader(ReadBarrier barrier) {
+        if (engineView.leads()) writes.enqueue(nowNanos, barrier);
+        else engineView.leader().ifPresent(leader -> ports.outbox().send(group, leader, barrier));
     }
 
     /**
@@ -457,10 +476,13 @@ public final class Replica implements GroupReplica {
             }
             leaderHealth.applied();
             ports.watches().applied();
+            reads.retryLocked();
             flushRights();
             ports.observer().applied(count.get(), state.applied().index());
             step(new Input.Applied(state.applied().index()));
         }
+        if (isCommitAwaited && engineView.leads()) step(new Input.AnnounceCommit());
+        isCommitAwaited = false;
         if (corruptionChecker.awaitsReplacement() && applier.abandon())
             step(new Input.StateDiscarded());
     }
@@ -486,8 +508,9 @@ public final class Replica implements GroupReplica {
     private void applied(Entry entry, Outcome outcome) {
         trimmer.applied(entry);
         writes.applied(entry, outcome, readServer.position());
-        if (entry.kind() == Entry.Kind.COMMAND)
-            corruptionChecker.applied(entry.index(), entry.payload());
+        if (entry.kind() != Entry.Kind.COMMAND) return;
+        corruptionChecker.applied(entry.index(), entry.payload());
+        isCommitAwaited |= CommandCodec.isAwaitedByOtherGroups(entry.payload());
     }
 
     /** What the replica does for a snapshot. */
@@ -514,6 +537,7 @@ public final class Replica implements GroupReplica {
             state.switchStore(store);
             corruptionChecker.installed();
             resumeServing();
+            reads.retryLocked();
             ports.watches().installed();
             historyPurger.installed();
             applier.skipTo(manifest.applied().index());

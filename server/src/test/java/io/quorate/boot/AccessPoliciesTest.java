@@ -34,6 +34,8 @@ import io.quorate.boot.UserCluster.Account;
 import io.quorate.v1.ErrorDetail;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.KvGrpc;
+import io.quorate.v1.MultiTxnPart;
+import io.quorate.v1.MultiTxnRequest;
 import io.quorate.v1.PipelineOperation;
 import io.quorate.v1.PipelineRequest;
 import io.quorate.v1.PipelineResponse;
@@ -79,6 +81,7 @@ final class AccessPoliciesTest {
                     Digests OBSERVE, History OPERATE,
             Maintenance BACKUP, Roles ROOT, Groups SIGNED_IN_OR_NODE, Watch READ, Locks LOCK,
             Kv WRITE, Kv/Get READ, Kv/Range READ,
+            Transactions OBSERVE, Transactions/Pause BACKUP,
             Elections LOCK, Elections/Leader READ, Elections/Observe READ,
             Cluster OPERATE, Cluster/Status SIGNED_IN_OR_NODE,
             Keyspaces OPERATE, Keyspaces/List SIGNED_IN, Keyspaces/Describe VISIBLE,
@@ -263,14 +266,14 @@ final class AccessPoliciesTest {
         Message empty =
                 ((MethodDescriptor.PrototypeMarshaller<Message>) method.getRequestMarshaller())
                         .getMessagePrototype();
+        var putting =
+                Txn.newBuilder()
+                        .addSuccess(TxnOperation.newBuilder().setPut(TxnPut.getDefaultInstance()));
         return switch (empty) {
-            case TxnRequest _ ->
-                    TxnRequest.newBuilder()
-                            .setTxn(
-                                    Txn.newBuilder()
-                                            .addSuccess(
-                                                    TxnOperation.newBuilder()
-                                                            .setPut(TxnPut.getDefaultInstance())))
+            case TxnRequest _ -> TxnRequest.newBuilder().setTxn(putting).build();
+            case MultiTxnRequest _ ->
+                    MultiTxnRequest.newBuilder()
+                            .addParts(MultiTxnPart.newBuilder().setTxn(putting))
                             .build();
             case PipelineRequest _ ->
                     PipelineRequest.newBuilder()

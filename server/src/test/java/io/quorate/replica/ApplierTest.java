@@ -23,7 +23,7 @@ class ApplierTest {
 
     private final KeyValueMachine state = new KeyValueMachine(new MemoryStore());
     private final Applier applying =
-            new Applier(state, ReplicaLimits.defaults(), new ApplyDelay(() -> true));
+            new Applier(state, ReplicaLimits.defaults(), new ApplyDelay(() -> true), () -> false);
 
     /** Heartbeats leave between two turns. Each of these entries reads 33 MiB. */
     @Test

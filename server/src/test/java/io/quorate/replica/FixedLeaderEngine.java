@@ -100,6 +100,7 @@ final class FixedLeaderEngine implements Engine {
                     Input.NodeIdentified _,
                     Input.ConnectionClosed _,
                     Input.GroupCreated _,
+                    Input.AnnounceCommit _,
                     Input.Unhealthy _,
                     Input.Resign _ -> {}
         }

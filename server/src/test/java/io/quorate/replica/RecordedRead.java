@@ -6,6 +6,7 @@ import io.quorate.core.Bytes;
 import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Version;
 import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.mvcc.KeySpan;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReadCallback;
 import io.quorate.replica.api.ReplicaPosition;
@@ -33,6 +34,11 @@ final class RecordedRead implements ReadCallback {
                 state.get(Keyspaces.DEFAULT, key)
                         .map(Version::value)
                         .map(bytes -> new String(bytes.toArray(), StandardCharsets.UTF_8));
+    }
+
+    @Override
+    public Optional<KeySpan> keys() {
+        return Optional.of(KeySpan.ofKey(Keyspaces.DEFAULT, key));
     }
 
     @Override

@@ -42,6 +42,11 @@ final class RecordedWrite implements WriteCallback {
     }
 
     @Override
+    public Object order() {
+        return before.map(RecordedWrite::order).orElse(this);
+    }
+
+    @Override
     public boolean mayPropose() {
         return before.flatMap(RecordedWrite::failure).isEmpty();
     }

@@ -14,6 +14,7 @@ import io.quorate.core.command.Keyspaces;
 import io.quorate.core.command.Operation;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Previous;
+import io.quorate.core.command.TxnId;
 import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.RecoveredState;
@@ -435,5 +436,25 @@ abstract class ReplicaContract {
                 usual.applyBytesMax(),
                 usual.parkedEntriesMax(),
                 bytes);
+    }
+
+    @Test
+    void aSlowFollowerLearnsOfAStepOfATransactionLongBeforeTheNextHeartbeat() {
+        ReplicaCluster cluster = cluster();
+        cluster.upgradeVersion();
+        ReplicaMember leader = cluster.leader();
+        ReplicaMember slow =
+                cluster.members().stream()
+                        .filter(member -> member != leader)
+                        .findAny()
+                        .orElseThrow();
+        for (int number = 1; number <= 10; number++) {
+            slow.hangDisk(true);
+            cluster.write(new Command.Finish(new TxnId(new GroupId(7), number)));
+            cluster.run(7);
+            slow.hangDisk(false);
+            cluster.run(4);
+            assertEquals(leader.status().appliedIndex(), slow.status().appliedIndex());
+        }
     }
 }

@@ -1,11 +1,15 @@
 package io.quorate.simulation;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.quorate.core.engine.EngineKind;
 import io.quorate.simulation.world.CoverageCounts;
+import io.quorate.simulation.world.Situation;
 
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -45,6 +49,34 @@ final class CampaignRunner {
     /** Runs so many seeds from a first one on. */
     static Result run(EngineKind engine, long firstSeed, int seeds, int threads) {
         return run(engine, firstSeed, 1, seeds, threads);
+    }
+
+    /** Runs seeds, and demands that none fails. */
+    static CoverageCounts runWithoutFailure(
+            EngineKind engine, long first, int stride, int seeds, int threads) {
+        Result result = run(engine, first, stride, seeds, threads);
+        assertEquals(
+                List.of(),
+                result.failures().stream()
+                        .map(
+                                failed ->
+                                        failed.getMessage()
+                                                + "; "
+                                                + SeedReplay.command(engine, failed.seed()))
+                        .toList());
+        return result.counts();
+    }
+
+    /** Runs seeds under each engine, and demands that they meet some situations. */
+    static void meetAll(Set<Situation> situations, long first, int stride, int seeds, int threads) {
+        var counts = new CoverageCounts();
+        for (EngineKind engine : EngineKind.values())
+            counts.add(runWithoutFailure(engine, first, stride, seeds, threads));
+        situations.forEach(each -> System.out.println(each + ": " + counts.of(each)));
+        assertEquals(
+                List.of(),
+                situations.stream().filter(each -> counts.of(each) == 0).toList(),
+                "situations never met");
     }
 
     /** The same for seeds that lie a stride apart. */

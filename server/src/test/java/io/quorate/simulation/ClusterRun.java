@@ -1,16 +1,20 @@
 package io.quorate.simulation;
 
+import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
+import io.quorate.simulation.fault.BackupOperator;
 import io.quorate.simulation.fault.FaultHealer;
 import io.quorate.simulation.fault.GroupOperator;
+import io.quorate.simulation.fault.LateStepFaults;
 import io.quorate.simulation.fault.Nemesis;
 import io.quorate.simulation.fault.SuspendFaults;
 import io.quorate.simulation.fault.WriteQuorumOperator;
 import io.quorate.simulation.node.SimulatedHost;
 import io.quorate.simulation.workload.CrossGroupWorkload;
+import io.quorate.simulation.workload.TxnWorkload;
 import io.quorate.simulation.workload.UserWorkload;
 import io.quorate.simulation.world.CoverageCounts;
 import io.quorate.simulation.world.Scheduler;
@@ -18,6 +22,7 @@ import io.quorate.simulation.world.SimulatedBackup;
 import io.quorate.simulation.world.SimulatedCluster;
 import io.quorate.simulation.world.SimulatedGroup;
 import io.quorate.simulation.world.SimulatedGroups;
+import io.quorate.simulation.world.Situation;
 import io.quorate.simulation.world.Trace;
 import io.quorate.simulation.world.World;
 
@@ -36,6 +41,9 @@ final class ClusterRun {
      */
     private static final long CHAOS_NANOS_MAX = 3_600_000_000_000L;
 
+    /** Long enough for transactions to time out. A cluster without a quorum has none to check. */
+    private static final long TXN_CHAOS_NANOS_MAX = 6_000_000_000L;
+
     /** How many nodes may be set up in a run beside the first members. */
     private static final int NEWCOMERS_MAX = 6;
 
@@ -44,6 +52,7 @@ final class ClusterRun {
     private final SimulatedCluster cluster;
     private final SimulatedGroups groups;
     private final FaultHealer healer;
+    private final Optional<TxnWorkload> txns;
     private Optional<SimulatedBackup> backup = Optional.empty();
 
     ClusterRun(RunPlan plan, Trace trace, CoverageCounts counts) {
@@ -58,6 +67,10 @@ final class ClusterRun {
         world = groups.first().world();
         cluster = new SimulatedCluster(ids, first, groups);
         healer = new FaultHealer(world.scheduler());
+        txns =
+                plan.hasTxns()
+                        ? Optional.of(new TxnWorkload(groups, cluster, healer))
+                        : Optional.empty();
     }
 
     /** The backup that this run took, if it took one. */
@@ -80,22 +93,41 @@ final class ClusterRun {
                 base,
                 "the entries " + saved.indexes() + " are now " + bases);
         groups.restore(old.groups, saved, bases, cluster);
+        if (txns.isEmpty()) return;
+        InvariantViolation.require(
+                txns.get().restore() || !saved.hasWholeTxns(),
+                "a whole backup restores accounts with a wrong sum");
+        world.hit(
+                saved.hasWholeTxns()
+                        ? Situation.WHOLE_BACKUP_RESTORED
+                        : Situation.TORN_BACKUP_RESTORED);
     }
 
     /** Runs to the end, and throws if the cluster breaks a promise. */
     void live() {
         world.event("swarm", Trace.NOBODY, world.swarm().size(), world.swarm());
         for (SimulatedHost host : cluster.hosts()) host.start();
-        groups.first().begin(cluster);
+        if (!plan.hasTxns() || world.randomness().of("usual clients").nextInt(4) == 0)
+            groups.first().begin(cluster);
         if (world.swarm().hasGroups()) beginGroups();
         if (plan.hasUsers()) new UserWorkload(groups, cluster, healer).begin();
-        new Nemesis(world, cluster, healer, groups::begun).begin();
+        txns.ifPresent(this::beginTxns);
+        new Nemesis(world, cluster, healer, this::begun).begin();
         new SuspendFaults(
                         world, cluster, healer, groups.first().responseCheck(), plan.suspensions())
                 .begin();
         plan.backupAtOperation().ifPresent(this::runUntilSaved);
         while (!isChaosOver()) world.scheduler().next();
         new FinalPhase(groups, cluster, healer).run();
+        if (txns.isEmpty()) return;
+        new ProgressWaiter(groups.first(), cluster)
+                .until("callers whose transactions end", txns.get()::isIdle);
+        txns.get().verify();
+    }
+
+    /** How many operations all clients have begun. */
+    private int begun() {
+        return groups.begun() + txns.map(TxnWorkload::begun).orElse(0);
     }
 
     /** The faults wait until the directory has a second group. */
@@ -107,13 +139,19 @@ final class ClusterRun {
                 .until("a second group", () -> !groups.directory().ever().isEmpty());
     }
 
+    private void beginTxns(TxnWorkload workload) {
+        workload.begin();
+        new BackupOperator(groups, cluster, healer).begin();
+        new LateStepFaults(groups, cluster, healer).scheduleNext();
+    }
+
     /** Adds the length of this run to the counts. */
     void count() {
         world.counts()
                 .ran(
                         world.nowNanos(),
                         world.scheduler().happened(),
-                        groups.begun(),
+                        begun(),
                         groups.all().stream()
                                 .mapToLong(group -> group.world().history().applied())
                                 .sum());
@@ -123,7 +161,7 @@ final class ClusterRun {
     private void runUntilSaved(int operation) {
         SplittableRandom random = world.randomness().of("saved node");
         for (int next = operation; backup.isEmpty() && !isChaosOver(); next++) {
-            while (groups.begun() < next && !isChaosOver()) world.scheduler().next();
+            while (begun() < next && !isChaosOver()) world.scheduler().next();
             backup = SimulatedBackup.of(groups, cluster, random);
         }
     }
@@ -131,6 +169,7 @@ final class ClusterRun {
     private boolean isChaosOver() {
         long now = world.nowNanos();
         if (now < world.swarm().chaosNanosMin()) return false;
-        return groups.begun() >= world.swarm().operationsMin() || now > CHAOS_NANOS_MAX;
+        return begun() >= world.swarm().operationsMin()
+                || now > (plan.hasTxns() ? TXN_CHAOS_NANOS_MAX : CHAOS_NANOS_MAX);
     }
 }

@@ -96,6 +96,7 @@ final class GroupConvergence {
 
     /** All members come to the state of the true history, and nothing is left to do. */
     void requireConverged() {
+        waiter.until("an end of all transactions", world.history().state().txns()::isIdle);
         waiter.until("an end of all leases and clients", this::isAllOver);
         waiter.until("equal nodes", this::areAllEqual);
         waiter.until("watchers that are shown all", this::areWatchersThrough);

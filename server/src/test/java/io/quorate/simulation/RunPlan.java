@@ -17,6 +17,7 @@ import java.util.SplittableRandom;
  * @param switchedOff guarantees that sessions are promised, but do not ask for
  * @param hasUsers whether users come and rights change. A negative seed has them, and several
  *     groups
+ * @param hasTxns whether transactions span groups. Such a run has three to five groups, and no ring
  */
 public record RunPlan(
         EngineKind engine,
@@ -25,7 +26,16 @@ public record RunPlan(
         SuspendFaults.Kind suspensions,
         OptionalInt backupAtOperation,
         Set<Guarantee> switchedOff,
-        boolean hasUsers) {
+        boolean hasUsers,
+        boolean hasTxns) {
+
+    /** The first seed with transactions across groups. */
+    public static final long TXN_SEEDS_FROM = 1_000_000_000_000_000L;
+
+    private static final int OPERATIONS_MIN = 500;
+
+    /** A transaction across groups takes many entries. */
+    private static final int TXN_OPERATIONS_MIN = 100;
 
     /** One seed of this many restores a backup. That doubles its cost. */
     private static final int SEEDS_PER_RESTORE = 10;
@@ -36,11 +46,16 @@ public record RunPlan(
     public static RunPlan of(EngineKind engine, long seed) {
         var randomness = new Randomness(seed);
         boolean hasUsers = seed < 0;
+        boolean hasTxns = seed >= TXN_SEEDS_FROM;
         int groups =
-                hasUsers || seed % SEEDS_PER_GROUPED_RUN == 0
-                        ? randomness.of("groups").nextInt(2, 6)
+                hasUsers || hasTxns || seed % SEEDS_PER_GROUPED_RUN == 0
+                        ? randomness.of("groups").nextInt(hasTxns ? 3 : 2, 6)
                         : 1;
-        SwarmConfig swarm = SwarmConfig.draw(randomness.of("swarm"), groups);
+        SwarmConfig swarm =
+                SwarmConfig.draw(
+                        randomness.of("swarm"),
+                        groups,
+                        hasTxns ? TXN_OPERATIONS_MIN : OPERATIONS_MIN);
         SplittableRandom random = randomness.of("plan");
         OptionalInt backup =
                 random.nextInt(SEEDS_PER_RESTORE) == 0
@@ -53,14 +68,22 @@ public record RunPlan(
                 SuspendFaults.Kind.draw(random, swarm),
                 backup,
                 Set.of(),
-                hasUsers);
+                hasUsers,
+                hasTxns);
     }
 
     /** The restored cluster has the same settings and kinds of faults, but other luck. */
     RunPlan afterRestore() {
         var other = new Randomness(randomness.of("restored").nextLong());
         return new RunPlan(
-                engine, other, swarm, suspensions, OptionalInt.empty(), switchedOff, hasUsers);
+                engine,
+                other,
+                swarm,
+                suspensions,
+                OptionalInt.empty(),
+                switchedOff,
+                hasUsers,
+                hasTxns);
     }
 
     /** A control: one run whose sessions do not ask for a guarantee. */
@@ -72,13 +95,21 @@ public record RunPlan(
                 suspensions,
                 OptionalInt.empty(),
                 Set.of(guarantee),
-                hasUsers);
+                hasUsers,
+                hasTxns);
     }
 
     /** A control: one run with suspensions of this kind. */
     public RunPlan with(SuspendFaults.Kind kind) {
         return new RunPlan(
-                engine, randomness, swarm, kind, OptionalInt.empty(), switchedOff, hasUsers);
+                engine,
+                randomness,
+                swarm,
+                kind,
+                OptionalInt.empty(),
+                switchedOff,
+                hasUsers,
+                hasTxns);
     }
 
     /** The lowest rate of a node's clock that the checks excuse. */

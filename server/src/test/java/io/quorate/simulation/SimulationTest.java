@@ -15,8 +15,10 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The simulator in every build: the same seeds each time, unless {@code quorate.seed} names another
@@ -32,6 +34,7 @@ final class SimulationTest {
 
     private static final int PAXOS_SEEDS = 500;
     private static final int SEEDS_WITH_USERS = 20;
+    private static final int SEEDS_WITH_TXNS = 100;
     private static final int REPEATED_SEEDS = 100;
 
     /** Not more than four, because each run needs its own part of the heap. */
@@ -92,6 +95,14 @@ final class SimulationTest {
     @Test
     void withUsersEverySeedKeepsEveryPromise() {
         UsersSimulationTest.meetEverySituation(-1, SEEDS_WITH_USERS, THREADS);
+    }
+
+    @Test
+    void withTransactionsAcrossGroupsEverySeedKeepsEveryPromise() {
+        // A late step rarely finds a lock in apply, or a vote its abort. TxnCampaign demands them.
+        Set<Situation> usual = EnumSet.copyOf(Situation.ofTxns());
+        usual.removeAll(Set.of(Situation.LOCK_MET_IN_APPLY, Situation.TXN_VOTE_AFTER_ITS_ABORT));
+        CampaignRunner.meetAll(usual, RunPlan.TXN_SEEDS_FROM, 1, SEEDS_WITH_TXNS, THREADS);
     }
 
     /** Enough has happened for the seeds to mean something. */

@@ -134,6 +134,18 @@ public final class SoleSurvivorPhase {
         checks.forEach(Runnable::run);
         for (SimulatedGroup group : groups.all()) requireRights(survivor, group);
         for (SimulatedRing ring : groups.liveRings()) requireService(survivor, ring);
+        if (groups.haveTxns()) requireEndOfTxns(survivor);
+    }
+
+    /** It may have lost any vote or decision. No lock stays for that. */
+    private void requireEndOfTxns(SimulatedHost survivor) {
+        waiter.until(
+                "a sole survivor without open transactions",
+                () ->
+                        groups.all().stream()
+                                .flatMap(group -> survivor.replica(group.id()).stream())
+                                .allMatch(its -> its.state().txns().isIdle()));
+        world.hit(Situation.SOLE_SURVIVOR_ENDED_TXNS);
     }
 
     /** The check that the survivor has kept of a group what it shows now. */

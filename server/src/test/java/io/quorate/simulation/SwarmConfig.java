@@ -161,7 +161,7 @@ public record SwarmConfig(
     }
 
     /** What the seed draws. */
-    static SwarmConfig draw(SplittableRandom random, int groups) {
+    static SwarmConfig draw(SplittableRandom random, int groups, int operationsMin) {
         long electionTimeout = Randomness.logarithmic(random, 50, 300) * MILLISECOND;
         long heartbeat = electionTimeout / (3 + random.nextInt(groups > 1 ? 2 : 6));
         RaftConfig usual = RaftConfig.defaults().withTimes(electionTimeout, heartbeat);
@@ -174,7 +174,7 @@ public record SwarmConfig(
         int clients = 2 + random.nextInt(groups > 1 ? 2 : 4);
         int sessions = 1 + random.nextInt(3);
         long chaos = (2_500 + random.nextInt(groups > 1 ? 2_000 : 5_000)) * MILLISECOND;
-        int operations = 500 + random.nextInt(100);
+        int operations = operationsMin + random.nextInt(100);
         int keys = 1 + random.nextInt(12);
         long think =
                 chaos

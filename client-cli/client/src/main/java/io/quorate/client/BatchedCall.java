@@ -82,6 +82,12 @@ final class BatchedCall<Q, R, T extends CallResult> implements LoopTask, TimerWh
         pipe.expired(nowNanos, piped);
     }
 
+    /** See {@link Piped#markAsIndependent}. */
+    BatchedCall<Q, R, T> independent() {
+        piped.markAsIndependent();
+        return this;
+    }
+
     /** Ends this call with all others on its stream. */
     void closeStream() {
         pipe.close();

@@ -7,6 +7,7 @@ import io.quorate.client.core.CallKind;
 import io.quorate.client.core.Endpoint;
 import io.quorate.client.core.Routing;
 import io.quorate.v1.KvGrpc;
+import io.quorate.v1.MultiTxnRequest;
 import io.quorate.v1.RangeRequest;
 import io.quorate.v1.RequestContext;
 
@@ -79,6 +80,38 @@ final class CallFactory {
 
     LoopTask txn(Txn txn, Completion<? super TxnResult> completion) {
         return write(KvMethod.TXN, context -> Requests.txn(context, txn), completion);
+    }
+
+    LoopTask txn(MultiTxn txn, Completion<? super MultiTxnResult> completion) {
+        MultiTxnRequest parts = Requests.multiTxn(txn);
+        return new MultiTxnCall(
+                core,
+                options,
+                txn,
+                (inGroup, ending) ->
+                        new CallFactory(core, inGroup, registrations, Optional.empty())
+                                .atCoordinator(txn, parts, ending),
+                counting(KvGrpc.getMultiTxnMethod(), completion));
+    }
+
+    private LoopTask atCoordinator(
+            MultiTxn txn, MultiTxnRequest parts, Completion<MultiTxnResult> ending) {
+        CallKind kind = registrations.isPresent() ? CallKind.WRITE_ONCE : CallKind.WRITE;
+        Function<GroupLeg, LoopTask> maker =
+                leg -> {
+                    Optional<Registration.Numbered> numbered =
+                            leg.registration().map(its -> its.next(options.context()));
+                    RequestContext context =
+                            numbered.map(Registration.Numbered::context).orElse(options.context());
+                    return new UnaryCall<>(
+                            leg.group(),
+                            KvGrpc.getMultiTxnMethod(),
+                            parts.toBuilder().setContext(context).build(),
+                            leg.machine(kind),
+                            response -> new MultiTxnResult(txn, response),
+                            numbered.map(its -> its.<MultiTxnResult>ending(ending)).orElse(ending));
+                };
+        return routed(RoutingMode.KNOWN, registrations, maker, ending);
     }
 
     LoopTask range(RangeQuery query, Completion<? super RangeResult> completion) {

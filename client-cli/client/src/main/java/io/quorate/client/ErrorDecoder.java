@@ -148,7 +148,8 @@ final class ErrorDecoder {
         return switch (detail.getReason()) {
             case NOT_LEADER -> Reason.NOT_LEADER;
             case NO_LEADER -> Reason.NO_LEADER;
-            case OVERLOADED -> Reason.OVERLOADED;
+            case OVERLOADED -> detail.getKeyLocked() ? Reason.KEY_LOCKED : Reason.OVERLOADED;
+            case TXN_ABORTED -> Reason.TXN_ABORTED;
             case INVALID -> Reason.INVALID;
             case UNSUPPORTED -> Reason.UNSUPPORTED;
             case KEYSPACE_NOT_FOUND -> Reason.KEYSPACE_NOT_FOUND;

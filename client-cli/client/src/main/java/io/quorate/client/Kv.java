@@ -152,4 +152,24 @@ public sealed interface Kv permits KvClient, Session {
 
     /** Counts the keys of a range at one revision. The server does the counting. */
     CompletableFuture<CountResult> countAsync(RangeQuery query);
+
+    /**
+     * Runs a transaction across keyspaces. It ignores this client's own keyspace.
+     *
+     * @throws KvException if the operation failed or its outcome is unknown
+     */
+    MultiTxnResult txn(MultiTxn txn);
+
+    /** Runs a transaction across keyspaces. */
+    CompletableFuture<MultiTxnResult> txnAsync(MultiTxn txn);
+
+    /**
+     * Runs a function as a transaction, and returns its result. The function runs again if a key
+     * that it has read changes before the commit, so it must have no other effects. If it throws,
+     * nothing is written. It may read and write 128 keys in each group.
+     *
+     * @throws KvException with {@code TXN_ABORTED} if no run has committed within the timeout; or
+     *     if a read or the commit failed. {@link KvClient#exactlyOnce} avoids unknown outcomes
+     */
+    <T> T transact(Function<Transaction, T> body);
 }

@@ -4,6 +4,8 @@ import com.google.protobuf.MessageLite;
 
 import io.quorate.client.core.CallKind;
 import io.quorate.client.core.CallMachine;
+import io.quorate.client.core.Outcome;
+import io.quorate.client.core.Reason;
 
 import java.util.Optional;
 
@@ -11,7 +13,8 @@ import java.util.Optional;
  * A call that the client sends by itself or on a stream, whichever is better when the call begins.
  * Runs on the client's event loop.
  */
-final class KvCall<Q extends MessageLite, R, T extends CallResult> extends CallerTask {
+final class KvCall<Q extends MessageLite, R, T extends CallResult> extends CallerTask
+        implements Completion<T> {
 
     private final GroupContext group;
     private final CallKind kind;
@@ -43,14 +46,34 @@ final class KvCall<Q extends MessageLite, R, T extends CallResult> extends Calle
     }
 
     private void choose() {
-        LoopTask best = core.isBatchingWorthwhile() ? piped() : alone();
-        chosen = Optional.of(best);
-        best.run();
+        start(core.isBatchingWorthwhile() ? piped() : alone());
+    }
+
+    private void start(LoopTask call) {
+        chosen = Optional.of(call);
+        call.run();
+    }
+
+    @Override
+    public void succeeded(T result) {
+        completion.succeeded(result);
+    }
+
+    /** A call whose key is locked leaves its stream, and waits alone. */
+    @Override
+    public void failed(KvException why) {
+        boolean waitsAlone =
+                why.reason() == Reason.KEY_LOCKED
+                        && why.outcome() == Outcome.NOT_DONE
+                        && deadlineNanos - System.nanoTime() > CallMachine.LAST_WORDS_NANOS_MAX;
+        if (waitsAlone) inCallerContext(() -> start(alone()));
+        else completion.failed(why);
     }
 
     private LoopTask piped() {
         BatchStream pipe = group.pipe(kind);
-        return new BatchedCall<>(core, pipe, kind, verb, request, deadlineNanos, completion);
+        return new BatchedCall<>(core, pipe, kind, verb, request, deadlineNanos, this)
+                .independent();
     }
 
     private LoopTask alone() {

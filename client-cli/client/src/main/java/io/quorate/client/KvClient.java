@@ -207,6 +207,22 @@ public final class KvClient implements Kv, AutoCloseable {
         return async(future -> calls.txn(txn, future));
     }
 
+    @Override
+    public MultiTxnResult txn(MultiTxn txn) {
+        return await(future -> calls.txn(txn, future));
+    }
+
+    @Override
+    public CompletableFuture<MultiTxnResult> txnAsync(MultiTxn txn) {
+        return async(future -> calls.txn(txn, future));
+    }
+
+    @Override
+    public <T> T transact(Function<Transaction, T> body) {
+        return Transaction.run(
+                with(options.withConsistency(Consistency.LINEARIZABLE))::keyspace, options, body);
+    }
+
     /** Runs a transaction. */
     public void txn(Txn txn, Completion<? super TxnResult> completion) {
         begin(completion, guarded -> calls.txn(txn, guarded));
@@ -406,6 +422,11 @@ public final class KvClient implements Kv, AutoCloseable {
     /** Lists the cluster's groups. */
     public Groups groups() {
         return new Groups(this);
+    }
+
+    /** Lists and pauses transactions across groups. */
+    public Transactions transactions() {
+        return new Transactions(this);
     }
 
     /** Creates, lists, changes and deletes keyspaces. */

@@ -15,6 +15,7 @@ import io.quorate.v1.TakeSnapshotResponse;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -53,10 +54,25 @@ public final class MemberSnapshots {
 
     /** Takes a snapshot of one group, for a caller that saves all groups. Begin with group 1. */
     public CompletableFuture<BackupPart> takePart() {
+        return takePart(this::part);
+    }
+
+    /** The same as {@link #takePart}, for a backup that has to hold whole transactions. */
+    public CompletableFuture<GroupSnapshot> takeWithChecksums() {
+        return takePart(
+                response ->
+                        new GroupSnapshot(
+                                part(response),
+                                Map.copyOf(response.getTxnChecksumsMap()),
+                                response.getLastGroup()));
+    }
+
+    private <T extends CallResult> CompletableFuture<T> takePart(
+            Function<TakeSnapshotResponse, T> reader) {
         var request = TakeSnapshotRequest.newBuilder().setSavesAllGroups(true).build();
         return client.userFuture(
                 client.requestFromMember(
-                        address, MaintenanceGrpc.getTakeSnapshotMethod(), request, this::part));
+                        address, MaintenanceGrpc.getTakeSnapshotMethod(), request, reader));
     }
 
     /**

@@ -4,6 +4,7 @@ import com.google.protobuf.MessageLite;
 
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.GetRequest;
+import io.quorate.v1.MultiTxnRequest;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.RangeContent;
 import io.quorate.v1.RangeOrder;
@@ -47,6 +48,15 @@ final class Requests {
 
     static TxnRequest txn(RequestContext context, Txn txn) {
         return TxnRequest.newBuilder().setContext(context).setTxn(TxnWire.txn(txn)).build();
+    }
+
+    /** The request without its context. */
+    static MultiTxnRequest multiTxn(MultiTxn txn) {
+        if (txn.parts().isEmpty()) throw KvException.invalid("a transaction has at least one part");
+        var request = MultiTxnRequest.newBuilder();
+        for (MultiTxn.Part part : txn.parts())
+            request.addPartsBuilder().setKeyspace(part.keyspace()).setTxn(TxnWire.txn(part.txn()));
+        return request.build();
     }
 
     static RangeRequest range(RequestOptions options, RangeQuery query) {

@@ -331,6 +331,29 @@ public final class Session implements Kv {
         wrote(result);
     }
 
+    @Override
+    public MultiTxnResult txn(MultiTxn txn) {
+        return client.await(() -> noted(this::metAll, (calls, noting) -> calls.txn(txn, noting)));
+    }
+
+    @Override
+    public CompletableFuture<MultiTxnResult> txnAsync(MultiTxn txn) {
+        return client.userFuture(noted(this::metAll, (calls, noting) -> calls.txn(txn, noting)));
+    }
+
+    @Override
+    public <T> T transact(Function<Transaction, T> body) {
+        return Transaction.run(this::keyspace, client.options(), body);
+    }
+
+    /** The same for each part of a transaction across keyspaces. */
+    private void metAll(MultiTxnResult result) {
+        for (Header part : result.headers().values()) {
+            readAt(part);
+            wroteAt(part.place());
+        }
+    }
+
     /** A delete that finds no key has read that the key does not exist. */
     private void deleted(DeleteResult result) {
         if (result.deleted()) wrote(result);

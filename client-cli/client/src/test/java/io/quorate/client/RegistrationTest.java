@@ -51,7 +51,7 @@ final class RegistrationTest extends ClientCases {
     @Test
     void aWriteThatCannotBeMadeKeepsNoNumber() {
         KvClient once = client().exactlyOnce();
-        assertThrows(NullPointerException.class, () -> once.txn(null));
+        assertThrows(NullPointerException.class, () -> once.txn((Txn) null));
         for (int i = 0; i < Numbering.UNANSWERED_MAX; i++) once.put(KEY, VALUE);
     }
 

@@ -84,6 +84,11 @@ public final class FakeCluster implements AutoCloseable {
     /** So many revisions less than the cluster has its members' snapshots have. */
     public volatile long snapshotsLag;
 
+    /**
+     * Whether there is a group 2, whose snapshots lack a transaction that those of group 1 have.
+     */
+    public volatile boolean snapshotsAreTorn;
+
     /** How many revisions the followers lack, by their status. */
     public volatile long followersLag;
 

@@ -34,11 +34,17 @@ final class FakeSnapshots extends MaintenanceGrpc.MaintenanceImplBase {
             TakeSnapshotRequest request, StreamObserver<TakeSnapshotResponse> response) {
         cluster.snapshotsHeld.incrementAndGet();
         long revision = cluster.revision.get() - cluster.snapshotsLag;
-        response.onNext(
+        var taken =
                 TakeSnapshotResponse.newBuilder()
                         .setHeader(member.header(revision))
-                        .setManifest(manifest(revision))
-                        .build());
+                        .setManifest(manifest(revision));
+        if (cluster.snapshotsAreTorn)
+            taken.setLastGroup(2)
+                    .putTxnChecksums(2, 1)
+                    .addOtherGroupsBuilder()
+                    .setGroup(2)
+                    .setKeyspace("orders");
+        response.onNext(taken.build());
         response.onCompleted();
     }
 

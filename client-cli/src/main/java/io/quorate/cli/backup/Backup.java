@@ -12,16 +12,22 @@ import io.quorate.wire.BackupFrame;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 
 /**
- * Writes a backup. It saves group 1, and then each group that its snapshot names, one after the
- * other.
+ * Writes a backup. It takes snapshots of all consensus groups, which hold whole transactions, and
+ * writes them one after the other. The snapshot of a ring is taken when it is written.
  */
 final class Backup {
 
@@ -36,16 +42,36 @@ final class Backup {
         private static final long serialVersionUID = 1L;
     }
 
+    /** What to do with snapshots that have only parts of some transactions. */
+    enum Torn {
+        SAVE,
+        REFUSE
+    }
+
+    /** Such snapshots were refused. */
+    static final class NotWhole extends IOException {
+        private static final long serialVersionUID = 1L;
+    }
+
+    /**
+     * How long transactions pause at most, in each attempt. A member needs that time to flush a
+     * store, and hashes the files afterwards.
+     */
+    private static final List<Duration> PAUSES =
+            List.of(Duration.ofSeconds(2), Duration.ofSeconds(8), Duration.ofSeconds(30));
+
     private final KvClient client;
     private final List<String> endpoints;
     private final Unconfirmed unconfirmed;
+    private final Torn torn;
     private final SortedMap<Integer, SavedSnapshot> saved = new TreeMap<>();
 
-    private final List<MemberStatuses.Row> members = new ArrayList<>();
+    private final CopyOnWriteArrayList<String> doubts = new CopyOnWriteArrayList<>();
+    private volatile List<MemberStatuses.Row> members = List.of();
+    private Optional<String> whyTorn = Optional.empty();
 
-    private final List<String> doubts = new ArrayList<>();
-
-    Backup(KvClient client, List<String> endpoints, Unconfirmed unconfirmed) {
+    Backup(KvClient client, List<String> endpoints, Unconfirmed unconfirmed, Torn torn) {
+        this.torn = torn;
         this.client = client;
         this.endpoints = endpoints;
         this.unconfirmed = unconfirmed;
@@ -66,55 +92,183 @@ final class Backup {
         return doubts;
     }
 
+    /**
+     * Why the backup has only parts of some transactions across groups; empty if it has them whole.
+     */
+    Optional<String> whyTorn() {
+        return whyTorn;
+    }
+
     void writeTo(OutputStream out) throws IOException {
-        BackupPart first = writeFirst(out);
-        for (var other : first.otherGroups().entrySet()) {
-            Optional<HeldSnapshot> taken = take(first, other.getKey(), other.getValue());
-            if (taken.isEmpty()) {
-                BackupFrame.writeEnded(out);
-                continue;
-            }
-            try (HeldSnapshot held = taken.get()) {
-                checkUpToDate(held);
-                saved.put(other.getKey(), held.writeTo(out));
+        try (var snapshots = new GroupSnapshots()) {
+            takeConsensusGroups(snapshots);
+            BackupPart first = snapshots.first();
+            BackupFrame.writeHead(out, first.otherGroups().keySet());
+            write(Groups.FIRST, snapshots.remove(Groups.FIRST), out);
+            for (var other : first.otherGroups().entrySet()) {
+                int group = other.getKey();
+                write(
+                        group,
+                        first.rings().contains(group)
+                                ? takeRing(group, other.getValue())
+                                : stillHeld(group, other.getValue(), snapshots),
+                        out);
             }
         }
         out.flush();
     }
 
-    private BackupPart writeFirst(OutputStream out) throws IOException {
+    /**
+     * A snapshot has waited while the earlier ones were written. Empty if its group has ended. If
+     * its member has lost it, a new one with the same transactions takes its place.
+     */
+    private Optional<HeldSnapshot> stillHeld(int group, String keyspace, GroupSnapshots snapshots)
+            throws IOException {
+        Optional<HeldSnapshot> earlier = snapshots.remove(group);
+        if (earlier.isEmpty()) return earlier;
+        try {
+            HeldSnapshot.await(earlier.get().touch());
+            return earlier;
+        } catch (KvException lost) {
+            take(group, keyspace, 1, snapshots);
+            Optional<HeldSnapshot> later = snapshots.remove(group);
+            if (later.isEmpty()
+                    || later.get()
+                            .taken()
+                            .txnChecksums()
+                            .equals(earlier.get().taken().txnChecksums())) return later;
+            later.get().close();
+            throw lost;
+        }
+    }
+
+    private void write(int group, Optional<HeldSnapshot> taken, OutputStream out)
+            throws IOException {
+        if (taken.isEmpty()) {
+            BackupFrame.writeEnded(out);
+            return;
+        }
+        try (HeldSnapshot held = taken.get()) {
+            held.doubt().ifPresent(doubts::add);
+            requireUpToDate(doubts);
+            saved.put(group, held.writeTo(out));
+        }
+    }
+
+    /** A cluster without transactions across groups needs no pause. */
+    private void takeConsensusGroups(GroupSnapshots snapshots) throws IOException {
+        takeFirst(1, snapshots);
+        for (var other : snapshots.others().entrySet()) {
+            if (snapshots.haveTxns()) break;
+            take(other.getKey(), other.getValue(), 1, snapshots);
+        }
+        if (!snapshots.haveTxns() || snapshots.others().isEmpty()) return;
+        Set<GroupSnapshots.Tear> before = Set.of();
+        for (Duration duration : PAUSES) {
+            boolean isDrained = takeAllAtOnce(snapshots, duration);
+            Set<GroupSnapshots.Tear> tears = snapshots.tears();
+            whyTorn =
+                    tears.stream()
+                            .findFirst()
+                            .map(
+                                    tear ->
+                                            "groups "
+                                                    + tear.group()
+                                                    + " and "
+                                                    + tear.other()
+                                                    + " differ in shared transactions");
+            // A sole survivor has lost parts. No backup of this cluster will ever have them.
+            boolean isClusterTorn = isDrained && tears.equals(before);
+            if (tears.isEmpty() || isClusterTorn) return;
+            before = tears;
+        }
+        if (torn == Torn.REFUSE) throw new NotWhole();
+    }
+
+    /** Takes all anew during a pause. Returns whether no transaction was open. */
+    private boolean takeAllAtOnce(GroupSnapshots snapshots, Duration pauseMax) throws IOException {
+        SortedMap<Integer, String> known = snapshots.others();
+        snapshots.clear();
+        var groups = new TreeSet<>(known.keySet());
+        groups.add(Groups.FIRST);
+        try (var pause = TxnPause.begin(client, groups, pauseMax)) {
+            List<Take> takes = new ArrayList<>(List.of(() -> takeFirst(groups.size(), snapshots)));
+            known.forEach(
+                    (group, keyspace) ->
+                            takes.add(() -> take(group, keyspace, groups.size(), snapshots)));
+            runAll(takes);
+            snapshots.retain(snapshots.others().keySet());
+            for (var other : snapshots.others().entrySet()) {
+                if (!known.containsKey(other.getKey()))
+                    take(other.getKey(), other.getValue(), 1, snapshots);
+            }
+            return pause.isDrained();
+        }
+    }
+
+    private interface Take {
+        void run() throws IOException;
+    }
+
+    /** Throws the first failure, when all have ended. */
+    private static void runAll(List<Take> takes) throws IOException {
+        List<Future<?>> results = new ArrayList<>();
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (Take take : takes)
+                results.add(
+                        threads.submit(
+                                () -> {
+                                    take.run();
+                                    return take;
+                                }));
+        }
+        for (Future<?> result : results) {
+            if (result.state() != Future.State.FAILED) continue;
+            if (result.exceptionNow() instanceof IOException failed) throw failed;
+            if (result.exceptionNow() instanceof RuntimeException failed) throw failed;
+            throw new IllegalStateException(result.exceptionNow());
+        }
+    }
+
+    private void takeFirst(int atOnce, GroupSnapshots snapshots) throws IOException {
         KvClient first = client.inGroup(Groups.FIRST);
         MemberStatuses cluster = MemberStatuses.require(first, endpoints);
-        members.addAll(cluster.members());
+        members = cluster.members();
         MemberStatus asked = cluster.statuses().getFirst();
         boolean hasLeader =
                 cluster.statuses().stream().anyMatch(status -> !status.leader().isEmpty());
         OptionalLong acknowledged =
                 hasLeader ? acknowledged(first, "default") : OptionalLong.empty();
-        try (HeldSnapshot held = new GroupBackup(first, "default", asked).take(acknowledged)) {
-            checkUpToDate(held);
-            BackupFrame.writeHead(out, held.part().otherGroups().keySet());
-            saved.put(Groups.FIRST, held.writeTo(out));
-            return held.part();
-        }
+        snapshots.add(
+                Groups.FIRST, new GroupBackup(first, "default", asked).take(acknowledged, atOnce));
+        requireUpToDate(snapshots.doubts());
     }
 
     /**
-     * Waits for a leader that is being elected, unless an earlier group had none either.
-     *
-     * @return empty if the group has ended
+     * Waits for a leader that is being elected, unless an earlier group had none either. Takes
+     * nothing if the group has ended.
      */
-    private Optional<HeldSnapshot> take(BackupPart first, int number, String keyspace)
+    private void take(int number, String keyspace, int atOnce, GroupSnapshots snapshots)
             throws IOException {
         KvClient group = client.inGroup(number);
         try {
-            if (first.rings().contains(number)) {
-                return Optional.of(new RingBackup(group, keyspace).take(members));
-            }
-            boolean mayHaveLeader = isUpToDate() || !status(group).leader().isEmpty();
+            boolean mayHaveLeader =
+                    snapshots.doubts().isEmpty() || !status(group).leader().isEmpty();
             OptionalLong acknowledged =
                     mayHaveLeader ? acknowledged(group, keyspace) : OptionalLong.empty();
-            return Optional.of(new GroupBackup(group, keyspace, status(group)).take(acknowledged));
+            snapshots.add(
+                    number,
+                    new GroupBackup(group, keyspace, status(group)).take(acknowledged, atOnce));
+        } catch (KvException failed) {
+            if (!hasEnded(failed)) throw failed;
+        }
+        requireUpToDate(snapshots.doubts());
+    }
+
+    /** Empty if the ring has ended. */
+    private Optional<HeldSnapshot> takeRing(int number, String keyspace) throws IOException {
+        try {
+            return Optional.of(new RingBackup(client.inGroup(number), keyspace).take(members));
         } catch (KvException failed) {
             if (hasEnded(failed)) return Optional.empty();
             throw failed;
@@ -130,9 +284,10 @@ final class Backup {
         return why.reason() == Reason.KEYSPACE_NOT_FOUND;
     }
 
-    private void checkUpToDate(HeldSnapshot held) throws NotUpToDate {
-        held.doubt().ifPresent(doubts::add);
-        if (!isUpToDate() && unconfirmed == Unconfirmed.REFUSE) throw new NotUpToDate();
+    private void requireUpToDate(List<String> found) throws NotUpToDate {
+        if (found.isEmpty() || unconfirmed == Unconfirmed.SAVE) return;
+        doubts.addAllAbsent(found);
+        throw new NotUpToDate();
     }
 
     /** The status of the first member that answers for a group. */

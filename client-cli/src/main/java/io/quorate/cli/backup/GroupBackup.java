@@ -1,13 +1,16 @@
 package io.quorate.cli.backup;
 
 import io.quorate.client.BackupPart;
+import io.quorate.client.GroupSnapshot;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.MemberSnapshots;
 import io.quorate.client.MemberStatus;
 import io.quorate.client.MemberStatus.Peer;
+import io.quorate.client.RequestOptions;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -35,9 +38,10 @@ final class GroupBackup {
      * it takes that of the member that was asked, unless that has applied nothing.
      *
      * @param acknowledged a revision that a majority has confirmed
+     * @param atOnce how many snapshots share the member's disk
      * @throws IOException if no member that answers has a state
      */
-    HeldSnapshot take(OptionalLong acknowledged) throws IOException {
+    HeldSnapshot take(OptionalLong acknowledged, int atOnce) throws IOException {
         Predicate<MemberStatus> hasState = status -> status.appliedIndex() > 0;
         Optional<MemberStatus> complete =
                 acknowledged.isEmpty()
@@ -51,10 +55,16 @@ final class GroupBackup {
                 complete.or(() -> Optional.of(asked).filter(hasState))
                         .or(() -> find(hasState))
                         .orElseThrow(this::onlyInTheLog);
+        long nanos =
+                Math.min(
+                        group.options().timeoutNanos() * atOnce,
+                        RequestOptions.TIMEOUT_MAX.toNanos());
         MemberSnapshots member =
-                group.atMember(source.header().node()).snapshotsOf(source.address());
-        BackupPart part = HeldSnapshot.await(member.takePart());
-        return new HeldSnapshot(member, part, doubt(part, acknowledged));
+                group.with(group.options().withTimeout(Duration.ofNanos(nanos)))
+                        .atMember(source.header().node())
+                        .snapshotsOf(source.address());
+        GroupSnapshot taken = HeldSnapshot.await(member.takeWithChecksums());
+        return new HeldSnapshot(member, taken, doubt(taken.part(), acknowledged));
     }
 
     private Optional<String> doubt(BackupPart part, OptionalLong acknowledged) {

@@ -3,6 +3,7 @@ package io.quorate.cli.backup;
 import io.quorate.cli.backup.SavedSnapshot.SavedFile;
 import io.quorate.client.BackupPart;
 import io.quorate.client.Bytes;
+import io.quorate.client.GroupSnapshot;
 import io.quorate.client.KvException;
 import io.quorate.client.MemberSnapshots;
 import io.quorate.wire.BackupFrame;
@@ -12,6 +13,7 @@ import java.io.OutputStream;
 import java.security.MessageDigest;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -21,13 +23,30 @@ import java.util.concurrent.CompletionException;
  *
  * @param doubt why it may lack writes that were acknowledged before; empty if it has them all
  */
-record HeldSnapshot(MemberSnapshots member, BackupPart part, Optional<String> doubt)
+record HeldSnapshot(MemberSnapshots member, GroupSnapshot taken, Optional<String> doubt)
         implements AutoCloseable {
 
     private static final int READS_AT_ONCE = 4;
 
+    BackupPart part() {
+        return taken.part();
+    }
+
+    /** Reads a byte. A member releases a snapshot that nobody has read for a minute. */
+    CompletableFuture<Bytes> touch() {
+        try {
+            List<SavedFile> files = SavedSnapshot.of(manifest()).files();
+            for (int i = 0; i < files.size(); i++) {
+                if (files.get(i).bytes() > 0) return member.read(name(), i, 0, 1);
+            }
+            return CompletableFuture.completedFuture(Bytes.EMPTY);
+        } catch (IOException reportedWhenSaved) {
+            return CompletableFuture.completedFuture(Bytes.EMPTY);
+        }
+    }
+
     private byte[] manifest() {
-        return part.snapshot().manifest().toArray();
+        return part().snapshot().manifest().toArray();
     }
 
     /** By this name the member knows the snapshot. */

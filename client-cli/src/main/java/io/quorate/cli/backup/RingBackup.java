@@ -79,7 +79,7 @@ final class RingBackup {
                                                         + keyspace
                                                         + "' answers; it is on "
                                                         + String.join(", ", ring.replicas())));
-        return new HeldSnapshot(member, HeldSnapshot.await(member.takePart()), doubt);
+        return new HeldSnapshot(member, HeldSnapshot.await(member.takeWithChecksums()), doubt);
     }
 
     private String doubt(Optional<Token> acknowledged) {

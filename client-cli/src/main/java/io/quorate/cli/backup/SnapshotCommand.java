@@ -41,7 +41,8 @@ import java.util.SortedMap;
             "        must not exist. Each is the state of one moment, with its history. Writes go",
             "        on meanwhile. If no majority is up, kvctl saves what the first endpoint that",
             "        answers has, and warns that acknowledged writes may be missing. Only you can",
-            "        read FILE.",
+            "        read FILE. Transactions across groups pause for a moment, so that FILE has",
+            "        all parts of each or none.",
             "status  checks every byte of FILE and prints which revision it holds.",
             "",
             "With '-' as FILE, save writes the backup to standard output and its report to",
@@ -87,6 +88,14 @@ public final class SnapshotCommand extends Subcommand {
             description = "With save: fail if acknowledged writes may be missing.")
     private boolean wantsUpToDate;
 
+    @Option(
+            names = "--allow-torn",
+            description =
+                    "With save: go on if the backup has only parts of some"
+                            + " transactions across groups, as it may"
+                            + " while a group has no majority.")
+    private boolean allowsTorn;
+
     @Override
     public Set<SharedOption> uses() {
         return action == Action.status
@@ -98,6 +107,8 @@ public final class SnapshotCommand extends Subcommand {
     protected int run(KvClient client, Streams streams) throws IOException {
         if (wantsUpToDate && action == Action.status)
             throw usageError("only 'save' takes --up-to-date");
+        if (allowsTorn && action == Action.status)
+            throw usageError("only 'save' takes --allow-torn");
         return switch (action) {
             case save -> isStream() ? stream(client, streams) : save(client, streams);
             case status -> status(streams);
@@ -139,7 +150,12 @@ public final class SnapshotCommand extends Subcommand {
     /** Without a draft, the backup goes to standard output. */
     private int save(KvClient client, Optional<Path> temp, Streams streams) throws IOException {
         var unconfirmed = wantsUpToDate ? Backup.Unconfirmed.REFUSE : Backup.Unconfirmed.SAVE;
-        var backup = new Backup(client, globals().endpoints(), unconfirmed);
+        var backup =
+                new Backup(
+                        client,
+                        globals().endpoints(),
+                        unconfirmed,
+                        allowsTorn ? Backup.Torn.SAVE : Backup.Torn.REFUSE);
         try {
             if (temp.isPresent()) writeFile(backup, temp.get());
             else backup.writeTo(streams.out());
@@ -147,6 +163,13 @@ public final class SnapshotCommand extends Subcommand {
             printError("NOT_UP_TO_DATE", NOT_UP_TO_DATE + "; nothing was saved", streams);
             printDoubts(backup, streams);
             return ExitCode.NOT_FOUND_OR_REFUSED;
+        } catch (Backup.NotWhole refused) {
+            return refuse(
+                    "TORN",
+                    backup.whyTorn().orElseThrow()
+                            + "; nothing was saved. See 'kvctl transactions list',"
+                            + " or use --allow-torn",
+                    streams);
         } catch (FileAlreadyExistsException another) {
             return refuse(
                     "FILE_EXISTS",
@@ -160,6 +183,15 @@ public final class SnapshotCommand extends Subcommand {
         if (isStream()) streams.err().println(report);
         else streams.line(report);
         if (!backup.isUpToDate()) streams.err().println("kvctl snapshot: " + NOT_UP_TO_DATE + ".");
+        backup.whyTorn()
+                .ifPresent(
+                        why ->
+                                streams.err()
+                                        .println(
+                                                "kvctl snapshot: the backup has only"
+                                                        + " parts of some transactions: "
+                                                        + why
+                                                        + "."));
         printDoubts(backup, streams);
         return ExitCode.DONE;
     }

@@ -50,6 +50,8 @@ public final class ErrorMessages {
                                 STATES_DIVIDED,
                                 KEYSPACE_EXISTS,
                                 SIBLINGS_FULL,
+                                KEY_LOCKED,
+                                TXN_ABORTED,
                                 KEYSPACE_FULL,
                                 UNAUTHENTICATED,
                                 PERMISSION_DENIED,
@@ -172,6 +174,8 @@ public final class ErrorMessages {
             case TOO_FEW_REPLICAS -> "too few replicas answered";
             case SIBLINGS_FULL -> "the key has as many values as it may";
             case CONFLICT -> "writes are in conflict";
+            case KEY_LOCKED -> "a key is locked";
+            case TXN_ABORTED -> "the transaction was aborted";
             case UNAUTHENTICATED -> "the cluster wants a valid credential";
             case PERMISSION_DENIED -> "the user lacks a right";
             case USERS_OFF -> "users are off";
@@ -264,6 +268,8 @@ public final class ErrorMessages {
                             + " --advertise-client). A restored cluster is another one too:"
                             + " begin again";
             case TOO_FEW_REPLICAS -> "See 'kvctl member list', or ask for fewer with --r or --w";
+            case KEY_LOCKED -> "See 'kvctl transactions list', and try again";
+            case TXN_ABORTED -> "See 'kvctl group list', and try again";
             case SIBLINGS_FULL, CONFLICT ->
                     "Merge the values with 'kvctl resolve --keyspace NAME KEY VALUE'";
             case UNAUTHENTICATED ->

@@ -66,6 +66,11 @@ public final class Json {
         return write(() -> generator.writeString(value));
     }
 
+    /** A number that is a list's element. */
+    public Json value(long value) {
+        return write(() -> generator.writeNumber(value));
+    }
+
     /** Ends the innermost object. The end of the whole frees the buffer for the next one. */
     public Json end() {
         write(generator::writeEndObject);

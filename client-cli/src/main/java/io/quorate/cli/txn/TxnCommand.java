@@ -9,6 +9,8 @@ import io.quorate.cli.output.Streams;
 import io.quorate.cli.output.Text;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Kv;
+import io.quorate.client.MultiTxn;
+import io.quorate.client.MultiTxnResult;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnResult;
 
@@ -46,12 +48,17 @@ import java.util.Optional;
             "Put words with spaces in '...' or \"...\". In \"...\", \\n, \\r, \\t, \\\", \\\\ and",
             "\\xNN are escapes. Quote 'then' and 'else' where they are a key or a value.",
             "",
+            "A transaction across keyspaces has a part for each, which begins with 'in KEYSPACE:'",
+            "after a new line or a semicolon. If all compares hold, all parts are done, and else",
+            "none. It has no 'else', no --lease and no --fence.",
+            "",
             "The exit code is 0 if the 'then' part was done, and 6 if the 'else' part was done.",
             "",
             "Examples:",
             "  kvctl txn 'if absent(owner) then put owner me else get owner'",
             "  kvctl txn 'put a 1; put b 2'        two keys at one revision",
             "  kvctl txn --session mine 'put a 3'  as part of a session",
+            "  kvctl txn 'in stock: if mod(pen) = 7 then put pen 4; in orders: put 17 pen'",
             "  kvctl txn < transaction.txt"
         })
 public final class TxnCommand extends WriteCommand {
@@ -65,7 +72,67 @@ public final class TxnCommand extends WriteCommand {
 
     @Override
     protected int run(Kv store, Streams streams) throws IOException {
-        Txn txn = txn(streams);
+        String given = text(streams);
+        try {
+            Optional<MultiTxn> parts = TxnParser.readParts(given);
+            return parts.isPresent()
+                    ? run(store, parts.get(), streams)
+                    : run(store, TxnParser.read(given), streams);
+        } catch (TxnParser.SyntaxException unreadable) {
+            throw usageError(unreadable.getMessage());
+        }
+    }
+
+    private int run(Kv store, MultiTxn txn, Streams streams) throws IOException {
+        rejectOptions("on a transaction with parts", "--fence");
+        if (isGiven("--keyspace"))
+            throw usageError("--keyspace has no effect on a transaction with parts");
+        MultiTxnResult result = store.txn(txn);
+        if (wantsJson()) streams.line(json(result));
+        else print(result, streams);
+        return result.succeeded() ? ExitCode.DONE : ExitCode.COMPARE_FAILED;
+    }
+
+    private static void print(MultiTxnResult result, Streams streams) throws IOException {
+        streams.line(
+                result.failed()
+                        .map(
+                                failed ->
+                                        "failure: compare "
+                                                + (failed.index() + 1)
+                                                + " in "
+                                                + failed.keyspace()
+                                                + " does not hold")
+                        .orElse("success"));
+        for (var part : result.headers().entrySet()) {
+            streams.line("in " + part.getKey() + ": revision " + part.getValue().revision());
+            if (result.succeeded()) print(result.in(part.getKey()).results(), streams);
+        }
+    }
+
+    private static String json(MultiTxnResult result) {
+        var json = new Json().object().field("succeeded", result.succeeded());
+        result.failed()
+                .ifPresent(
+                        failed ->
+                                json.field("failed_keyspace", failed.keyspace())
+                                        .field("failed_compare", failed.index() + 1));
+        json.list("parts");
+        result.headers()
+                .forEach(
+                        (keyspace, header) -> {
+                            json.object()
+                                    .field("keyspace", keyspace)
+                                    .field("group", header.group())
+                                    .field("revision", header.revision());
+                            if (result.succeeded()) results(json, result.in(keyspace).results());
+                            json.end();
+                        });
+        return json.endList().header(result.header()).end().toString();
+    }
+
+    private int run(Kv store, Txn txn, Streams streams) throws IOException {
+        if (txn.equals(Txn.when())) throw usageError("the transaction is empty");
         Optional<TxnResult> decided = runTxn(store, txn, streams);
         if (decided.isEmpty()) return ExitCode.OUTCOME_UNKNOWN;
         TxnResult result = decided.get();
@@ -81,21 +148,13 @@ public final class TxnCommand extends WriteCommand {
         return result.succeeded() ? ExitCode.DONE : ExitCode.COMPARE_FAILED;
     }
 
-    private Txn txn(Streams streams) throws IOException {
+    private String text(Streams streams) throws IOException {
         if (text.isEmpty() && streams.inIsTerminal()) {
             streams.err().println("kvctl txn: type the transaction, and then Ctrl-D.");
         }
-        String given =
-                text.isPresent()
-                        ? text.get()
-                        : Arguments.string(ByteOrderMark.strip(streams.in().readAllBytes()));
-        try {
-            Txn txn = TxnParser.read(given);
-            if (!txn.equals(Txn.when())) return txn;
-        } catch (TxnParser.SyntaxException unreadable) {
-            throw usageError(unreadable.getMessage());
-        }
-        throw usageError("the transaction is empty");
+        return text.isPresent()
+                ? text.get()
+                : Arguments.string(ByteOrderMark.strip(streams.in().readAllBytes()));
     }
 
     private static void print(List<TxnResult.Each> results, Streams streams) throws IOException {
@@ -115,8 +174,12 @@ public final class TxnCommand extends WriteCommand {
     }
 
     private static void branch(Json json, TxnResult.Branch branch) {
-        json.field("succeeded", branch.succeeded()).list("results");
-        for (TxnResult.Each each : branch.results()) {
+        results(json.field("succeeded", branch.succeeded()), branch.results());
+    }
+
+    private static void results(Json json, List<TxnResult.Each> results) {
+        json.list("results");
+        for (TxnResult.Each each : results) {
             json.object();
             switch (each) {
                 case TxnResult.Put _ -> json.field("operation", "put");

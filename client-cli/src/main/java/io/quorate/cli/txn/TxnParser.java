@@ -5,11 +5,13 @@ import io.quorate.client.Compare;
 import io.quorate.client.Compare.Field;
 import io.quorate.client.Compare.Relation;
 import io.quorate.client.Keys;
+import io.quorate.client.MultiTxn;
 import io.quorate.client.Txn;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * Parses the text form of a transaction: {@code if} and its compares, then {@code then} and {@code
@@ -45,6 +47,39 @@ final class TxnParser {
 
     static Txn read(String text) throws SyntaxException {
         return new TxnParser().txn(TxnTokenizer.statements(text));
+    }
+
+    /**
+     * Reads parts that each begin with {@code in KEYSPACE:}. Empty if the text has no such part.
+     */
+    static Optional<MultiTxn> readParts(String text) throws SyntaxException {
+        List<TxnTokenizer.Statement> statements = TxnTokenizer.statements(text);
+        if (statements.stream().noneMatch(TxnTokenizer.Statement::beginsPart))
+            return Optional.empty();
+        if (!statements.getFirst().beginsPart())
+            throw syntaxError(
+                    statements.getFirst(), "begin every part with 'in KEYSPACE:', also the first");
+        List<MultiTxn.Part> parts = new ArrayList<>();
+        int from = 0;
+        while (from < statements.size()) {
+            int to = from + 1;
+            while (to < statements.size() && !statements.get(to).beginsPart()) to++;
+            parts.add(part(statements.get(from), statements.subList(from + 1, to)));
+            from = to;
+        }
+        return Optional.of(new MultiTxn(parts));
+    }
+
+    private static MultiTxn.Part part(
+            TxnTokenizer.Statement head, List<TxnTokenizer.Statement> body) throws SyntaxException {
+        String name = head.size() == 2 ? head.word(1) : "";
+        if (name.length() < 2 || !name.endsWith(":"))
+            throw syntaxError(head, "begin a part with 'in KEYSPACE:'");
+        Txn txn = new TxnParser().txn(body);
+        if (txn.equals(Txn.when())) throw syntaxError(head, "the part 'in " + name + "' is empty");
+        if (!txn.failure().isEmpty())
+            throw syntaxError(head, "a transaction with parts has no 'else'");
+        return new MultiTxn.Part(name.substring(0, name.length() - 1), txn);
     }
 
     private Txn txn(List<TxnTokenizer.Statement> statements) throws SyntaxException {

@@ -32,6 +32,10 @@ final class TxnTokenizer {
             return words.get(at);
         }
 
+        boolean beginsPart() {
+            return words.getFirst().equals("in");
+        }
+
         /** A key or a value. */
         Bytes bytes(int at) {
             return Subcommand.bytes(words.get(at));
@@ -193,7 +197,10 @@ final class TxnTokenizer {
             inCompares = false;
         }
         if (!wasQuoted && words.isEmpty() && ended.equals("if")) inCompares = true;
+        if (words.isEmpty() && ended.equals("in")) inCompares = false;
         words.add(ended);
+        if (words.size() == 2 && words.getFirst().equals("in") && ended.endsWith(":"))
+            endStatement();
     }
 
     private void endStatement() {

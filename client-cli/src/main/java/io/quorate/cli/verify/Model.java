@@ -14,7 +14,13 @@ public enum Model {
     /** Both, with the same clients. */
     ALL,
     /** What a quorum keyspace promises. A {@link QuorumWorkloadRun} checks it. */
-    QUORUM;
+    QUORUM,
+    /** Transactions across groups are strictly serializable. A {@link TxnWorkloadRun} checks it. */
+    TRANSACTIONS;
+
+    boolean makesKeyspaces() {
+        return this == QUORUM || this == TRANSACTIONS;
+    }
 
     boolean includesLinearizability() {
         return this != SESSIONS;

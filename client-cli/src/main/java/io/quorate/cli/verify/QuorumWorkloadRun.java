@@ -28,13 +28,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /** Lets clients work on a new quorum keyspace for a while, checks their history, and deletes it. */
-public final class QuorumWorkloadRun {
+public final class QuorumWorkloadRun extends OneRoundRun {
 
     /** After so many operations a key gives way to a new one, which bounds the checker's work. */
     private static final int OPERATIONS_PER_KEY = 100;
@@ -49,9 +48,6 @@ public final class QuorumWorkloadRun {
     private final String keyspace;
     private final WorkloadRun.Settings settings;
     private final List<Access> history = Collections.synchronizedList(new ArrayList<>());
-    private final AtomicLong failures = new AtomicLong();
-    private Optional<KvException> leftBehind = Optional.empty();
-    private volatile boolean isStopped;
 
     /**
      * @param keyspace a name that is free
@@ -62,31 +58,12 @@ public final class QuorumWorkloadRun {
         this.settings = settings;
     }
 
-    /** Ends the run early. May be called from any thread. */
-    public void stop() {
-        isStopped = true;
-    }
-
-    /** How many operations are recorded. May be called from any thread. */
+    @Override
     public long soFar() {
         return history.size();
     }
 
-    /** How many operations were not done, or have an unknown outcome. */
-    public long failures() {
-        return failures.get();
-    }
-
-    /** Why the keyspace could not be deleted; empty if it was. */
-    public Optional<KvException> leftBehind() {
-        return leftBehind;
-    }
-
-    /**
-     * Returns a finding for each promise.
-     *
-     * @throws KvException if the run could not begin
-     */
+    @Override
     public List<Finding> run() {
         int copies = create().ring().orElseThrow().copies();
         try (var members = new MemberClients(client, settings.addresses(), System.nanoTime())) {
@@ -112,7 +89,7 @@ public final class QuorumWorkloadRun {
         try {
             client.keyspaces().delete(keyspace);
         } catch (KvException why) {
-            if (why.reason() != Reason.KEYSPACE_NOT_FOUND) leftBehind = Optional.of(why);
+            if (why.reason() != Reason.KEYSPACE_NOT_FOUND) leftBehind.put(keyspace, why);
         }
     }
 

@@ -70,6 +70,8 @@ import java.util.concurrent.CompletableFuture;
             "",
             "The model 'quorum' is no part of 'all'. It tests a new quorum keyspace verify-ID with",
             "every R and W for one round, and deletes it. A lost disk may break its promises.",
+            "Nor is 'transactions'. It makes three groups, moves amounts between accounts in them,",
+            "and appends to lists in several at once. It checks the sum, and looks for cycles.",
             "",
             "Exit codes: 0 if all guarantees hold; 7 if one was broken, and kvctl then prints the",
             "operations that show it; 8 if a checker could not decide; 3 if no request was",
@@ -162,11 +164,15 @@ public final class VerifyCommand extends KeyspaceScopedCommand {
         checkRange("--seconds", seconds, SECONDS_MAX);
         checkRange("--clients", clients, CLIENTS_MAX);
         checkRange("--keys", keys, KEYS_MAX);
-        if (model == Model.QUORUM) {
+        if (model.makesKeyspaces()) {
             rejectOptions(
-                    "with '--model quorum'", "--check", "--history", "--overload", "--keyspaces");
+                    "with '--model " + model + "'",
+                    "--check",
+                    "--history",
+                    "--overload",
+                    "--keyspaces");
             if (isGiven("--keyspace"))
-                throw usageError("'--model quorum' makes a keyspace of its own");
+                throw usageError("'--model " + model + "' makes a keyspace of its own");
         }
         if (check.isPresent()) {
             if (history.isPresent()) throw usageError("give either --history or --check");
@@ -214,7 +220,8 @@ public final class VerifyCommand extends KeyspaceScopedCommand {
                         seed.orElseGet(() -> random.nextLong(SEEDS)),
                         overloads ? Load.OVERLOAD : Load.NORMAL,
                         WorkloadRun.OPERATIONS_MAX / names.size());
-        if (model == Model.QUORUM) return QuorumVerification.run(this, client, settings, streams);
+        if (model.makesKeyspaces())
+            return OneRoundVerification.run(this, client, settings, streams);
         var rounds = new ParallelRounds(names.stream().map(client::keyspace).toList(), settings);
         interruption().onInterrupt(rounds::stop, globals().timeout().plus(CHECK_TIMEOUT));
         List<CompletableFuture<WorkloadRounds.Last>> last;

@@ -197,4 +197,19 @@ final class SnapshotCommandTest {
         for (KvctlRun ran : List.of(save(), other.join())) assertTrue(ran.code() <= 1, ran.err());
         assertEquals(0, KvctlRun.kvctl("snapshot", "status", file().toString()).code());
     }
+
+    /** These members refuse a pause, as those without a leader do. */
+    @Test
+    void aTornBackupIsSavedOnlyIfThatIsAllowed() {
+        cluster.snapshotsAreTorn = true;
+        KvctlRun refused = save();
+        assertEquals(1, refused.code(), refused.err());
+        assertTrue(refused.err().contains("--allow-torn"), refused.err());
+        assertFalse(Files.exists(file()));
+        assertEquals(0, cluster.snapshotsHeld.get());
+
+        KvctlRun saved = save("--allow-torn");
+        assertEquals(0, saved.code(), saved.err());
+        assertTrue(saved.err().contains("groups 1 and 2 differ"), saved.err());
+    }
 }

@@ -8,12 +8,16 @@ import io.quorate.client.Compare;
 import io.quorate.client.Compare.Field;
 import io.quorate.client.Compare.Relation;
 import io.quorate.client.Keys;
+import io.quorate.client.MultiTxn;
 import io.quorate.client.RangeQuery;
 import io.quorate.client.RangeQuery.Direction;
 import io.quorate.client.RangeQuery.SortBy;
 import io.quorate.client.Txn;
 
 import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Optional;
 
 class TxnParserTest {
 
@@ -179,5 +183,26 @@ class TxnParserTest {
     private static void unreadable(String why, String text) {
         var found = assertThrows(TxnParser.SyntaxException.class, () -> TxnParser.read(text));
         assertEquals(why, found.getMessage());
+    }
+
+    @Test
+    void readsPartsAndLeavesAKeyNamedInAlone() throws TxnParser.SyntaxException {
+        assertEquals(
+                Optional.of(
+                        MultiTxn.in("x", Txn.when(Compare.absent(A)).then(Txn.put(A, B)))
+                                .and("y", Txn.when().then(Txn.read(Keys.of(B))))),
+                TxnParser.readParts("in x: if absent(a) then put a b\n in y: get b"));
+        assertEquals(Optional.empty(), TxnParser.readParts("put in x:"));
+    }
+
+    @Test
+    void refusesPartsThatAreUnnamedEmptyOrHaveAnElse() {
+        for (String text :
+                List.of(
+                        "put a b; in x: get a",
+                        "in x get a",
+                        "in x:; in y: get a",
+                        "in x: if exists(a) then get a else get b"))
+            assertThrows(TxnParser.SyntaxException.class, () -> TxnParser.readParts(text), text);
     }
 }

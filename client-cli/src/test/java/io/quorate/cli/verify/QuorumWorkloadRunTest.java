@@ -115,7 +115,7 @@ final class QuorumWorkloadRunTest {
         var run = new QuorumWorkloadRun(client, "verify-1", settings);
 
         assertThrows(OutcomeUnknownException.class, run::run);
-        assertTrue(run.leftBehind().isPresent());
+        assertEquals(1, run.leftBehind().size());
     }
 
     private static final class LosesCreations implements ClientInterceptor {

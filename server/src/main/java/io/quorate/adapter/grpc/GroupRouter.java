@@ -29,6 +29,7 @@ import io.quorate.v1.LeasesGrpc;
 import io.quorate.v1.LocksGrpc;
 import io.quorate.v1.MaintenanceGrpc;
 import io.quorate.v1.RolesGrpc;
+import io.quorate.v1.TransactionsGrpc;
 import io.quorate.v1.UsersGrpc;
 import io.quorate.v1.WatchGrpc;
 import io.quorate.wire.GroupHeader;
@@ -51,6 +52,7 @@ final class GroupRouter {
                     WatchGrpc.getServiceDescriptor(),
                     LeasesGrpc.getServiceDescriptor(),
                     HistoryGrpc.getServiceDescriptor(),
+                    TransactionsGrpc.getServiceDescriptor(),
                     LocksGrpc.getServiceDescriptor(),
                     ElectionsGrpc.getServiceDescriptor(),
                     ClusterGrpc.getServiceDescriptor(),

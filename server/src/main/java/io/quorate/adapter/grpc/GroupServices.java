@@ -7,12 +7,14 @@ import io.netty.channel.EventLoop;
 import io.quorate.adapter.grpc.access.GroupContext;
 import io.quorate.adapter.grpc.access.KeyspaceResolver;
 import io.quorate.adapter.grpc.access.ViewReads;
+import io.quorate.adapter.grpc.access.WriteSubmitter;
 import io.quorate.adapter.grpc.call.GroupCalls;
 import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.call.ResponseHeaders;
 import io.quorate.adapter.grpc.etcd.EtcdApi;
 import io.quorate.adapter.grpc.kv.HistoricalGets;
 import io.quorate.adapter.grpc.kv.KvService;
+import io.quorate.adapter.grpc.kv.MultiTxns;
 import io.quorate.adapter.grpc.kv.Pipelines;
 import io.quorate.adapter.grpc.lock.ElectionsService;
 import io.quorate.adapter.grpc.lock.LockContext;
@@ -100,7 +102,12 @@ final class GroupServices implements GroupCalls {
         leases = new LeasesService(context);
         services.addAll(
                 List.of(
-                        new KvService(context, historicalGets, pipelines),
+                        new KvService(
+                                context,
+                                historicalGets,
+                                pipelines,
+                                multiTxns(node, group, context)),
+                        new TransactionsService(context, group, node.localGroups().txns()),
                         new KeyspacesService(
                                 context, placement, new RingRecovery(context, group, surveyor)),
                         new ClientsService(context),
@@ -120,6 +127,23 @@ final class GroupServices implements GroupCalls {
                         : Optional.empty();
         accounts.ifPresent(its -> services.addAll(its.all()));
         maintenance.start();
+    }
+
+    private static MultiTxns multiTxns(
+            ServiceContext node, ServedGroup group, GroupContext context) {
+        LocalGroups groups = node.localGroups();
+        var writes =
+                new WriteSubmitter(
+                        write -> group.mailbox().post(groups.txns().begin(group.id(), write)),
+                        context.failures(),
+                        node.calls());
+        return new MultiTxns(
+                groups.firstState(),
+                groups::directory,
+                node.access().sync(),
+                writes,
+                context.headers(),
+                context.failures());
     }
 
     EtcdApi.FirstGroup forEtcd(ServedGroup first) {

@@ -10,7 +10,10 @@ import io.grpc.ServerInterceptor;
 import io.quorate.adapter.grpc.auth.AccessControl;
 import io.quorate.adapter.grpc.auth.KnownRights;
 import io.quorate.adapter.grpc.auth.RightsSync;
+import io.quorate.core.command.Limits;
+import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.engine.GroupId;
 import io.quorate.v1.AlterKeyspaceRequest;
 import io.quorate.v1.ConsistencyLevel;
 import io.quorate.v1.DeleteKeyspaceRequest;
@@ -21,6 +24,8 @@ import io.quorate.v1.GetRequest;
 import io.quorate.v1.KeyspacesGrpc;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.LeaderRequest;
+import io.quorate.v1.MultiTxnPart;
+import io.quorate.v1.MultiTxnRequest;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.RangeRequest;
 import io.quorate.v1.RequestContext;
@@ -32,6 +37,7 @@ import io.quorate.wire.ClusterHeader;
 import io.quorate.wire.GroupHeader;
 import io.quorate.wire.RedirectHeader;
 
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -51,6 +57,7 @@ final class KeyspaceRouter implements ServerInterceptor {
                             KvGrpc.getPutMethod(),
                             KvGrpc.getDeleteMethod(),
                             KvGrpc.getTxnMethod(),
+                            KvGrpc.getMultiTxnMethod(),
                             WatchGrpc.getWatchMethod(),
                             ElectionsGrpc.getLeaderMethod(),
                             ElectionsGrpc.getObserveMethod(),
@@ -86,7 +93,7 @@ final class KeyspaceRouter implements ServerInterceptor {
      * The keyspace by which a request is routed. A request that brings something of one group stays
      * in group 1, whose refusal names the header: its client may not know that there are groups.
      */
-    private static Optional<String> keyspaceOf(Object request, boolean isAuto) {
+    private Optional<String> keyspaceOf(Object request, boolean isAuto) {
         return switch (request) {
             case GetRequest get -> keyspaceOf(get.getContext(), isAuto);
             case RangeRequest range -> keyspaceOf(range.getContext(), isAuto);
@@ -94,6 +101,8 @@ final class KeyspaceRouter implements ServerInterceptor {
             case DeleteRequest delete -> keyspaceOf(delete.getContext(), isAuto);
             case TxnRequest txn when !hasLease(txn.getTxn()) ->
                     keyspaceOf(txn.getContext(), isAuto);
+            case MultiTxnRequest txn ->
+                    coordinator(txn).flatMap(name -> named(name, txn.getContext(), isAuto));
             case WatchRequest watch -> keyspaceOf(watch.getContext(), isAuto);
             case LeaderRequest leader -> keyspaceOf(leader.getContext(), isAuto);
             case DescribeKeyspaceRequest describe ->
@@ -116,6 +125,21 @@ final class KeyspaceRouter implements ServerInterceptor {
                         || !context.getSessionToken().isEmpty();
         boolean isOfOneGroup = context.getClientId() != 0 || (isInSession && !isAuto);
         return isOfOneGroup ? Optional.empty() : Optional.of(keyspace);
+    }
+
+    /** The keyspace in the lowest group. One that this node does not know counts as group 1's. */
+    private Optional<String> coordinator(MultiTxnRequest txn) {
+        Directory directory = groups.directory();
+        return txn.getPartsList().stream()
+                .limit(Limits.TXN_TOTAL_MAX)
+                .map(MultiTxnPart::getKeyspace)
+                .min(
+                        Comparator.comparing(
+                                name ->
+                                        directory
+                                                .named(name)
+                                                .map(KeyspaceLocation::group)
+                                                .orElse(GroupId.FIRST)));
     }
 
     private static boolean hasLease(Txn txn) {

@@ -4,6 +4,8 @@ import io.quorate.adapter.grpc.dynamo.ServedRing;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.Members;
 import io.quorate.core.placement.Zones;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.txn.TxnDriver;
 
 import java.util.List;
 
@@ -21,6 +23,12 @@ public interface LocalGroups {
 
     /** The consensus groups that this node holds, ascending. */
     List<ServedGroup> groups();
+
+    /** The driver of transactions across these groups. */
+    TxnDriver txns();
+
+    /** The state of group 1. */
+    KeyValueMachine firstState();
 
     /** The rings that this node holds, ascending. */
     List<ServedRing> rings();

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -209,12 +210,16 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
             StreamObserver<TakeSnapshotResponse> responses) {
         Manifest manifest = taken.manifest();
         List<KeyspaceRoute> others =
-                taken.locations().stream().map(MaintenanceService::route).toList();
+                taken.contents().directory().locations().stream()
+                        .map(MaintenanceService::route)
+                        .toList();
         if (!others.isEmpty() && !request.getSavesAllGroups()) {
             source.release(manifest.id());
             Responses.fail(responses, GrpcErrors.unsupported(NO_WHOLE_BACKUP));
             return;
         }
+        Map<Integer, Long> checksums = new TreeMap<>();
+        taken.contents().txnChecksums().forEach((group, sum) -> checksums.put(group.value(), sum));
         HeldSnapshot same = held.get(manifest.id());
         int holders = same == null ? 1 : same.holders() + 1;
         held.put(manifest.id(), new HeldSnapshot(manifest, holders, clock.getAsLong()));
@@ -227,6 +232,8 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
                                         .setHeader(
                                                 header.toBuilder().setRevision(manifest.revision()))
                                         .addAllOtherGroups(others)
+                                        .putAllTxnChecksums(checksums)
+                                        .setLastGroup(taken.contents().directory().last().value())
                                         .setManifest(Payloads.toWire(manifest.encode()))
                                         .build()));
     }

@@ -3,12 +3,31 @@ package io.quorate.adapter.grpc;
 import io.quorate.adapter.grpc.digest.DigestCodec;
 import io.quorate.adapter.grpc.dynamo.DynamoCodec;
 import io.quorate.adapter.grpc.paxos.PaxosCodec;
+import io.quorate.adapter.grpc.peer.MessageKind;
 import io.quorate.adapter.grpc.peer.PeerCodec;
 import io.quorate.adapter.grpc.raft.RaftCodec;
 import io.quorate.adapter.grpc.snapshot.SnapshotCodec;
+import io.quorate.adapter.grpc.transport.Payloads;
+import io.quorate.core.state.mvcc.KeySpan;
+import io.quorate.peer.v1.PeerMessage.BodyCase;
+import io.quorate.replica.api.ReadBarrier;
 
 /** The table of all kinds of messages that members send to each other. */
 public final class PeerCodecs {
+
+    private static final MessageKind<ReadBarrier> READ_BARRIER =
+            new MessageKind<>(
+                    ReadBarrier.class,
+                    BodyCase.READ_BARRIER,
+                    (wire, barrier) ->
+                            wire.getReadBarrierBuilder()
+                                    .setFrom(Payloads.toWire(barrier.keys().from()))
+                                    .setTo(Payloads.toWire(barrier.keys().to())),
+                    wire ->
+                            new ReadBarrier(
+                                    new KeySpan(
+                                            Payloads.fromWire(wire.getReadBarrier().getFrom()),
+                                            Payloads.fromWire(wire.getReadBarrier().getTo()))));
 
     public static final PeerCodec ALL =
             new PeerCodec(
@@ -18,7 +37,8 @@ public final class PeerCodecs {
                     DynamoCodec.CHANGE_REQUEST,
                     SnapshotCodec.KIND,
                     DigestCodec.DIGEST,
-                    DigestCodec.HEALTH);
+                    DigestCodec.HEALTH,
+                    READ_BARRIER);
 
     private PeerCodecs() {}
 }

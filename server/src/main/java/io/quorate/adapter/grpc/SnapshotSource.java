@@ -1,12 +1,11 @@
 package io.quorate.adapter.grpc;
 
 import io.quorate.core.Bytes;
-import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.replica.snapshot.Manifest;
+import io.quorate.replica.storage.SnapshotContents;
 import io.quorate.replica.storage.StateDirectories;
 
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -16,10 +15,7 @@ public interface SnapshotSource {
     /** The result of taking a snapshot. */
     sealed interface Result {}
 
-    /**
-     * @param locations the keyspace locations in its directory, which a backup must hold too
-     */
-    record Taken(Manifest manifest, List<KeyspaceLocation> locations) implements Result {}
+    record Taken(Manifest manifest, SnapshotContents contents) implements Result {}
 
     /** Why there is no snapshot. */
     enum NotTaken implements Result {
@@ -34,7 +30,7 @@ public interface SnapshotSource {
     static Result takeFrom(StateDirectories shelf) throws IOException {
         Optional<Manifest> manifest = shelf.takeSnapshot();
         if (manifest.isPresent())
-            return new Taken(manifest.get(), shelf.locationsIn(manifest.get()));
+            return new Taken(manifest.get(), shelf.contentsOf(manifest.get()));
         boolean isEmpty = shelf.flush() && shelf.durableApplied().index() == 0;
         return isEmpty ? NotTaken.NO_STATE : NotTaken.NO_SPACE;
     }

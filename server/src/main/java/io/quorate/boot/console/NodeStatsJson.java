@@ -10,11 +10,18 @@ import io.quorate.core.dynamo.api.ReplicaCondition;
 import io.quorate.core.dynamo.api.RingStatus;
 import io.quorate.core.dynamo.api.RingStatus.Count;
 import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.GroupId;
+import io.quorate.replica.txn.TxnStatus;
 
+import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 /** Writes a node's groups and quorum keyspaces for the console. */
 record NodeStatsJson(NodeId self, JsonText json) {
+
+    private static final int TXNS_MAX = 10;
 
     void write(NodeStats stats) {
         json.object("groups")
@@ -27,7 +34,33 @@ record NodeStatsJson(NodeId self, JsonText json) {
         stats.topGroups().forEach(this::group);
         json.endList().end().list("rings");
         stats.rings().forEach(this::ring);
-        json.endList();
+        json.endList()
+                .object("transactions")
+                .field("open", stats.txns().open().size())
+                .field("committed", stats.txns().committed())
+                .field("aborted", stats.txns().aborted())
+                .list("oldest");
+        stats.txns().open().stream()
+                .sorted(Comparator.comparingLong(TxnStatus::ageNanos).reversed())
+                .limit(TXNS_MAX)
+                .forEach(this::transaction);
+        json.endList().end();
+    }
+
+    private void transaction(TxnStatus txn) {
+        json.object()
+                .field("id", txn.id().toString())
+                .field("stage", word(txn.stage()))
+                .field("groups", numbers(txn.groups()))
+                .field("waitsFor", numbers(txn.waitsFor()))
+                .field("ageSeconds", txn.ageNanos() / 1e9)
+                .end();
+    }
+
+    private static String numbers(List<GroupId> groups) {
+        return groups.stream()
+                .map(group -> Integer.toString(group.value()))
+                .collect(Collectors.joining(", "));
     }
 
     private void group(GroupSample group) {

@@ -29,6 +29,7 @@ import io.quorate.replica.journal.JournalLimits;
 import io.quorate.replica.journal.JournalVersionException;
 import io.quorate.replica.snapshot.ContentHash;
 import io.quorate.replica.snapshot.Manifest;
+import io.quorate.replica.storage.SnapshotContents;
 import io.quorate.replica.storage.StateDirectories;
 import io.quorate.replica.storage.StateKind;
 
@@ -72,6 +73,9 @@ final class BackupRestorer {
 
     /** Where the log of each group begins. */
     private final SortedMap<GroupId, LogId> bases = new TreeMap<>();
+
+    /** What each restored group said about the others. */
+    private final SortedMap<GroupId, SnapshotContents> saved = new TreeMap<>();
 
     BackupRestorer(NodeId self, BackupReader backup, long clusterId, StateOpener stateOpener) {
         this.self = self;
@@ -149,7 +153,7 @@ final class BackupRestorer {
     /** Restores the states of all groups and rings. Returns what the node has to hold. */
     RosterFile restoreStates() throws IOException {
         try (StateDirectories directories = stateOpener.open(GroupId.FIRST, StateKind.KEY_VALUE)) {
-            KeyValueMachine first = restoreState(backup.first(), directories);
+            KeyValueMachine first = restoreState(GroupId.FIRST, backup.first(), directories);
             List<KeyspaceLocation> locations = first.directory().locations();
             backup.requireAllGroups(locations);
             for (KeyspaceLocation location : locations) {
@@ -160,6 +164,20 @@ final class BackupRestorer {
             }
             backup.requireEnd();
             bases.put(GroupId.FIRST, first.applied());
+            List<String> torn =
+                    SnapshotContents.torn(saved).stream()
+                            .map(
+                                    group ->
+                                            first.directory()
+                                                    .find(group)
+                                                    .map(its -> "'" + its.keyspace().name() + "'")
+                                                    .orElse("those of group 1"))
+                            .toList();
+            if (!torn.isEmpty())
+                LOG.warn(
+                        "the backup has only parts of some transactions across groups:"
+                                + " check the keyspaces {}",
+                        String.join(", ", torn));
             if (!first.accounts().users().isEmpty()) {
                 LOG.warn(
                         "the users and rights are those of the backup: API keys, certificates,"
@@ -173,7 +191,8 @@ final class BackupRestorer {
     private void restore(KeyspaceLocation location, Manifest part) throws IOException {
         try (StateDirectories directories =
                 stateOpener.open(location.group(), StateKind.KEY_VALUE)) {
-            bases.put(location.group(), restoreState(part, directories).applied());
+            bases.put(
+                    location.group(), restoreState(location.group(), part, directories).applied());
         }
     }
 
@@ -199,10 +218,11 @@ final class BackupRestorer {
     }
 
     /** Restores the current part in a new epoch, without the members of the old cluster. */
-    private KeyValueMachine restoreState(Manifest part, StateDirectories directories)
+    private KeyValueMachine restoreState(GroupId group, Manifest part, StateDirectories directories)
             throws IOException {
         backup.installPart(directories, part);
         var state = new KeyValueMachine(directories.live(), 0);
+        saved.put(group, SnapshotContents.of(state));
         if (!state.beginEpoch(clusterId) || !directories.flush()) throw diskFull();
         return state;
     }

@@ -1,6 +1,6 @@
 package io.quorate.core.access;
 
-/** The decision on a request. */
+/** The decision on a request. Rows hold it by its position. */
 public enum Access {
     ALLOWED,
     /** The user lacks a right. */

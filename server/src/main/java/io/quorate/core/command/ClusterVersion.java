@@ -35,8 +35,11 @@ public final class ClusterVersion {
     /** The version that brought bulk deletes, values over 1 MiB, and leases over 30 days. */
     public static final int WITH_HIGHER_LIMITS = 5;
 
+    /** The version that brought transactions across groups. */
+    public static final int WITH_MULTI_TXNS = 6;
+
     /** The highest version that this software understands. */
-    public static final int NEWEST = WITH_USERS;
+    public static final int NEWEST = WITH_MULTI_TXNS;
 
     private ClusterVersion() {}
 }

@@ -10,6 +10,7 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.core.placement.Zones;
 
 import java.util.List;
+import java.util.Optional;
 
 /** A command that a log entry carries for the state machine. */
 public sealed interface Command {
@@ -80,6 +81,62 @@ public sealed interface Command {
      */
     record Txn(List<Compare> compares, List<Operation> success, List<Operation> failure)
             implements Change {}
+
+    /**
+     * Begins a transaction across groups, in the log of its coordinator. All parts are done or
+     * none. With a single part it needs no other entry. Exists from {@link
+     * ClusterVersion#WITH_MULTI_TXNS} on.
+     *
+     * @param parts ascending by group. The first is the coordinator's own
+     */
+    record MultiTxn(List<TxnPart> parts) implements Write {
+
+        /** The groups that have to save a part together with this one for a backup to be whole. */
+        public List<GroupId> writersBeside(TxnPart part) {
+            return parts.stream()
+                    .filter(other -> part.writes() && other.writes())
+                    .map(TxnPart::group)
+                    .filter(group -> !group.equals(part.group()))
+                    .toList();
+        }
+    }
+
+    /**
+     * A step of two-phase commit. Leaders derive these from applied states, so a step may be late
+     * or come twice. It then changes nothing.
+     */
+    sealed interface TxnStep extends Command {}
+
+    /**
+     * Makes a participant vote. For a yes it locks the keys of its part.
+     *
+     * @param caller whose rights the part needs
+     * @param writers see {@link MultiTxn#writersBeside}
+     */
+    record Prepare(TxnId id, Caller caller, TxnPart part, List<GroupId> writers)
+            implements TxnStep {}
+
+    /**
+     * Records the coordinator's decision, and does or drops its own part. The first decision
+     * stands.
+     */
+    record Decide(TxnId id, Decision decision) implements TxnStep {}
+
+    /** Does a participant's part of a committed transaction, and unlocks its keys. */
+    record Finish(TxnId id) implements TxnStep {}
+
+    /**
+     * Removes a transaction at its coordinator, once it is aborted or all groups have finished it.
+     *
+     * @param response what a client that has numbered it gets from now on
+     */
+    record Close(TxnId id, Optional<Outcome> response) implements TxnStep {}
+
+    /**
+     * Removes a participant's parts of closed transactions. A part that still has locks was
+     * aborted.
+     */
+    record Release(GroupId coordinator, OpenTxns txns) implements TxnStep {}
 
     /**
      * Registers a client whose changes take effect exactly once (Ongaro's thesis, section 6.3). The

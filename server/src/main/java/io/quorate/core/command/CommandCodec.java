@@ -86,6 +86,9 @@ public final class CommandCodec {
     /** A flag of a user's command: it is a bulk delete. */
     private static final int IN_BULK = 4;
 
+    /** A flag of a user's or a numbered command: it is a transaction across groups. */
+    private static final int ACROSS_GROUPS = 8;
+
     private CommandCodec() {}
 
     /** The command's bytes, in an array of their own. */
@@ -94,6 +97,10 @@ public final class CommandCodec {
         switch (command) {
             case Command.Change change -> OperationCodec.write(to, change);
             case Command.Fenced fenced -> OperationCodec.write(to, fenced);
+            case Command.MultiTxn txn ->
+                    TxnCodec.write(head(to, TxnCodec.MULTI_TXN, NO_FLAGS), txn);
+            case Command.TxnStep step ->
+                    TxnCodec.write(head(to, TxnCodec.kind(step), NO_FLAGS), step);
             case Command.BulkDelete(Keys.Range keys) ->
                     KeysCodec.write(head(to, BULK_DELETE, NO_FLAGS), keys);
             case Command.Clock clock -> head(to, CLOCK, NO_FLAGS).varint(clock.nanos());
@@ -144,7 +151,7 @@ public final class CommandCodec {
             case Command.SetRights(Accounts copy) ->
                     head(to, SET_RIGHTS, NO_FLAGS).raw(AccountCodec.encode(copy));
             case Command.Once once ->
-                    head(to, ONCE, NO_FLAGS)
+                    head(to, ONCE, takesLocks(once.change()) ? ACROSS_GROUPS : NO_FLAGS)
                             .varint(once.client())
                             .varint(once.sequence())
                             .varint(once.sequence() - once.lowestUnanswered())
@@ -160,6 +167,7 @@ public final class CommandCodec {
                 BY_RULES_OF_VERSION_2
                         | (dependsOnTime(command) ? TIMED : NO_FLAGS)
                         | (isBulkDelete(command) ? IN_BULK : NO_FLAGS)
+                        | (takesLocks(command) ? ACROSS_GROUPS : NO_FLAGS)
                         | (by.purpose() == Command.Purpose.LOCK ? FOR_LOCK : NO_FLAGS);
         head(to, BY, flags)
                 .varint(by.caller().user())
@@ -204,6 +212,8 @@ public final class CommandCodec {
             case Command.Delete _,
                     Command.BulkDelete _,
                     Command.Txn _,
+                    Command.MultiTxn _,
+                    Command.TxnStep _,
                     Command.CompareDigests _,
                     Command.KeepState _,
                     Command.CreateKeyspace _,
@@ -261,7 +271,10 @@ public final class CommandCodec {
                 long client = reader.varint();
                 long sequence = reader.varint();
                 long lowest = sequence - reader.varint();
-                yield new Command.Once(client, sequence, lowest, reader.sized());
+                Bytes change = reader.sized();
+                if (takesLocks(change) != ((flags & ACROSS_GROUPS) != 0))
+                    throw reader.malformed("has a flag that its change does not match");
+                yield new Command.Once(client, sequence, lowest, change);
             }
             case GRANT_LEASE -> new Command.GrantLease(reader.varint(), reader.varint());
             case KEEP_ALIVE_LEASE -> new Command.KeepAliveLease(reader.varint());
@@ -292,7 +305,7 @@ public final class CommandCodec {
             case CHANGE_ACCOUNTS -> new Command.ChangeAccounts(AccountCodec.change(reader));
             case SET_RIGHTS -> new Command.SetRights(AccountCodec.decode(reader.rest()));
             case RAISE_VERSION -> new Command.RaiseVersion(reader.intVarint());
-            default -> throw reader.malformed("has the unknown kind " + kind);
+            default -> TxnCodec.read(reader, kind);
         };
     }
 
@@ -300,7 +313,8 @@ public final class CommandCodec {
         return switch (kind) {
             case REGISTER_CLIENT -> UNORDERED;
             case COMPACT -> BY_AGE;
-            case BY -> TIMED | FOR_LOCK | IN_BULK;
+            case BY -> TIMED | FOR_LOCK | IN_BULK | ACROSS_GROUPS;
+            case ONCE -> ACROSS_GROUPS;
             case ALTER_KEYSPACE -> KEYS_MAX | BYTES_MAX | VALUE_BYTES_MAX;
             default -> NO_FLAGS;
         };
@@ -361,7 +375,7 @@ public final class CommandCodec {
                         || kind == RAISE_VERSION
                         || kind == EXPIRE_LEASES
                         || kind == KEEP_STATE;
-        return kind > CLOCK && kind != BULK_DELETE && !isToARevision && !isInternal;
+        return kind > CLOCK && kind < BULK_DELETE && !isToARevision && !isInternal;
     }
 
     /** The most keys with a time to live that an encoded command may put. */
@@ -393,5 +407,29 @@ public final class CommandCodec {
     /** Whether an encoded command exists only from {@link ClusterVersion#WITH_USERS} on. */
     public static boolean needsUsers(Bytes command) {
         return command.size() > 1 && command.at(1) >= BY && command.at(1) <= SET_RIGHTS;
+    }
+
+    /** Whether an encoded command is a {@link Command.MultiTxn} or a {@link Command.TxnStep}. */
+    public static boolean isAcrossGroups(Bytes command) {
+        if (command.size() <= FLAGS_AT) return false;
+        int kind = command.at(1);
+        return kind == BY || kind == ONCE
+                ? (command.at(FLAGS_AT) & ACROSS_GROUPS) != 0
+                : (kind >= TxnCodec.MULTI_TXN && kind <= TxnCodec.RELEASE);
+    }
+
+    /** Whether an encoded command is one of those that may lock keys. */
+    public static boolean takesLocks(Bytes command) {
+        return isAcrossGroups(command) && command.at(1) <= TxnCodec.PREPARE;
+    }
+
+    /** Whether an encoded command is a step of a transaction after its votes. */
+    public static boolean endsTxn(Bytes command) {
+        return isAcrossGroups(command) && !takesLocks(command);
+    }
+
+    /** Whether another group takes its next step once it learns of an encoded command. */
+    public static boolean isAwaitedByOtherGroups(Bytes command) {
+        return isAcrossGroups(command) && command.at(1) <= TxnCodec.FINISH;
     }
 }

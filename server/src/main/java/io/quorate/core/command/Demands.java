@@ -8,7 +8,10 @@ import io.quorate.core.access.Right;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** The rights that each command demands. A transaction demands those of all its branches. */
+/**
+ * The rights that each command demands. A transaction demands those of all its branches. Of one
+ * across groups, each group judges its own part.
+ */
 public final class Demands {
 
     private Demands() {}
@@ -25,6 +28,7 @@ public final class Demands {
             case Command.Change change -> isMet(change, of);
             case Command.Fenced(Fence fence, Command.Change change) ->
                     of.coversLockOf(fence.keyspace(), fence.key()) && isMet(change, of);
+            case Command.MultiTxn txn -> isMet(txn.parts().getFirst().txn(), of);
             case Command.BulkDelete delete -> covers(Right.WRITE, delete.keys(), of);
             case Command.Once once -> areMet(CommandCodec.decodeWrite(once.change()), of);
             case Command.RegisterClient _, Command.KeepAliveClient _, Command.UnregisterClient _ ->
@@ -45,6 +49,7 @@ public final class Demands {
             case Command.ChangeAccounts(AccountChange.SignOut(String user)) -> of.isRootOr(user);
             case Command.ChangeAccounts _ -> of.has(Right.ROOT);
             case Command.By _,
+                    Command.TxnStep _,
                     Command.SetRights _,
                     Command.Clock _,
                     Command.ExpireLeases _,
@@ -87,6 +92,7 @@ public final class Demands {
             case Command.Compact _,
                     Command.DeleteKeyspace _,
                     Command.ChangeAccounts _,
+                    Command.TxnStep _,
                     Command.SetRights _,
                     Command.Clock _,
                     Command.ExpireLeases _,
@@ -129,6 +135,7 @@ public final class Demands {
     private static boolean isOfLocks(Command.Write write, Privileges of) {
         return of.has(Right.LEASE)
                 && switch (write) {
+                    case Command.MultiTxn _ -> false;
                     case Command.Fenced(Fence fence, Command.Change change) ->
                             of.coversLockOf(fence.keyspace(), fence.key()) && isOfLocks(change, of);
                     case Command.Change change ->
@@ -140,7 +147,7 @@ public final class Demands {
                 };
     }
 
-    private static Stream<Keys> keys(Operation operation) {
+    static Stream<Keys> keys(Operation operation) {
         return switch (operation) {
             case Command.Put put -> Stream.of(new Keys.One(put.keyspace(), put.key()));
             case Command.Delete delete -> Stream.of(delete.keys());

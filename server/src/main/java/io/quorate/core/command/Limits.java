@@ -54,6 +54,9 @@ public final class Limits {
     /** How deep transactions may be nested; one that holds none is 1 deep. */
     public static final int TXN_DEPTH_MAX = 32;
 
+    /** How many groups a transaction may have parts in. */
+    public static final int TXN_GROUPS_MAX = 16;
+
     /** How many keys in ranges one entry may read. Apply depends on it, so it must never change. */
     public static final int ENTRY_KEYS_MAX = 10_000;
 
@@ -168,6 +171,8 @@ public final class Limits {
             case Command.Delete delete -> whyInvalid(delete.keys());
             case Command.BulkDelete delete -> whyInvalid(delete.keys());
             case Command.Txn txn -> TxnLimits.whyInvalid(txn);
+            case Command.MultiTxn txn -> TxnLimits.whyInvalid(txn);
+            case Command.TxnStep _ -> Optional.of("clients cannot take steps of two-phase commit");
             case Command.Fenced fenced ->
                     whyInvalid(fenced.fence()).or(() -> whyInvalid(fenced.change()));
             case Command.Once once -> whyInvalid(once);

@@ -1,5 +1,7 @@
 package io.quorate.core.command;
 
+import io.quorate.core.engine.GroupId;
+
 import java.util.List;
 import java.util.Optional;
 
@@ -62,6 +64,32 @@ public sealed interface Outcome {
         /** One did not. */
         FAILURE
     }
+
+    /**
+     * A transaction across groups has begun. Its response comes when all groups have finished it.
+     */
+    record Begun(TxnId id) implements Outcome {}
+
+    /**
+     * All parts of a transaction across groups are done.
+     *
+     * @param revisions one for each part: the one that it made, or found if it changed nothing
+     * @param results one for each operation, part after part; none if they were not kept
+     */
+    record Committed(List<Long> revisions, List<Outcome> results) implements Outcome {
+
+        public Committed withoutResults() {
+            return new Committed(revisions, List.of());
+        }
+    }
+
+    /**
+     * A compare of a transaction across groups did not hold, so no part is done.
+     *
+     * @param compare its position in the part of its group
+     * @param revision at which that group has read
+     */
+    record Unmet(GroupId group, int compare, long revision) implements Outcome {}
 
     /** A client was registered under this id. */
     record Registered(long client) implements Outcome {}

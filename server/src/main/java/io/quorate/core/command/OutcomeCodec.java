@@ -1,6 +1,8 @@
 package io.quorate.core.command;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.access.Access;
+import io.quorate.core.engine.GroupId;
 import io.quorate.core.store.RowReader;
 import io.quorate.core.store.RowWriter;
 
@@ -26,7 +28,21 @@ public final class OutcomeCodec {
     private static final int KEYSPACE_FULL = 21;
     private static final int VALUE_TOO_LARGE = 22;
 
+    private static final int BEGUN = 30;
+    private static final int COMMITTED = 31;
+    private static final int UNMET = 32;
+    private static final int TXN_TIMED_OUT = 33;
+    private static final int FORBIDDEN = 34;
+
     private OutcomeCodec() {}
+
+    /** As much of an outcome as the table of clients caches. */
+    public static Outcome cacheable(Outcome outcome) {
+        if (encode(outcome).size() <= Limits.OUTCOME_BYTES_MAX) return outcome;
+        return outcome instanceof Outcome.Committed committed
+                ? committed.withoutResults()
+                : new Outcome.Refused(new Rejection.ResponseNotCached());
+    }
 
     public static Bytes encode(Outcome outcome) {
         RowWriter to = new RowWriter(32);
@@ -34,7 +50,7 @@ public final class OutcomeCodec {
         return to.done();
     }
 
-    private static void write(RowWriter to, Outcome outcome) {
+    public static void write(RowWriter to, Outcome outcome) {
         switch (outcome) {
             case Outcome.Put put -> {
                 to.unsignedByte(PUT).varint(put.revision());
@@ -56,6 +72,13 @@ public final class OutcomeCodec {
                 to.varint(txn.results().size());
                 for (Outcome result : txn.results()) write(to, result);
             }
+            case Outcome.Begun(TxnId id) -> TxnCodec.write(to.unsignedByte(BEGUN), id);
+            case Outcome.Committed committed ->
+                    to.unsignedByte(COMMITTED)
+                            .list(committed.revisions(), to::varint)
+                            .list(committed.results(), result -> write(to, result));
+            case Outcome.Unmet(GroupId group, int compare, long revision) ->
+                    to.unsignedByte(UNMET).varint(group.value()).varint(compare).varint(revision);
             case Outcome.Refused refused -> write(to, refused.rejection());
             case Outcome.Registered _,
                     Outcome.Leased _,
@@ -86,7 +109,11 @@ public final class OutcomeCodec {
             }
             case Rejection.ValueTooLarge value ->
                     to.unsignedByte(VALUE_TOO_LARGE).varint(value.max());
+            case Rejection.TxnTimedOut(GroupId group) ->
+                    to.unsignedByte(TXN_TIMED_OUT).varint(group.value());
+            case Rejection.Forbidden(Access why) -> to.unsignedByte(FORBIDDEN).choice(why);
             case Rejection.Compacted _,
+                    Rejection.KeyLocked _,
                     Rejection.FutureRevision _,
                     Rejection.KeyspaceExists _,
                     Rejection.TooManyKeyspaces _,
@@ -130,7 +157,7 @@ public final class OutcomeCodec {
         return outcome;
     }
 
-    private static Outcome read(RowReader from) {
+    public static Outcome read(RowReader from) {
         int kind = from.unsignedByte();
         return switch (kind) {
             case PUT -> {
@@ -163,6 +190,17 @@ public final class OutcomeCodec {
                 yield new Outcome.Refused(new Rejection.KeyspaceFull(name, limits));
             }
             case VALUE_TOO_LARGE -> new Outcome.Refused(new Rejection.ValueTooLarge(from.varint()));
+            case BEGUN -> new Outcome.Begun(TxnCodec.id(from));
+            case COMMITTED ->
+                    new Outcome.Committed(
+                            from.list(Integer.MAX_VALUE, from::varint),
+                            from.list(Integer.MAX_VALUE, () -> read(from)));
+            case UNMET ->
+                    new Outcome.Unmet(RouteCodec.group(from), from.intVarint(), from.varint());
+            case TXN_TIMED_OUT ->
+                    new Outcome.Refused(new Rejection.TxnTimedOut(RouteCodec.group(from)));
+            case FORBIDDEN ->
+                    new Outcome.Refused(new Rejection.Forbidden(from.choice(Access.values())));
             case NOT_CACHED -> new Outcome.Refused(new Rejection.ResponseNotCached());
             default -> throw from.malformed("is of the unknown kind " + kind);
         };

@@ -2,6 +2,7 @@ package io.quorate.core.command;
 
 import io.quorate.core.access.Access;
 import io.quorate.core.access.AccountRefusal;
+import io.quorate.core.engine.GroupId;
 
 /** Why the state machine refused a command. The reason is the same on every replica. */
 public sealed interface Rejection {
@@ -82,6 +83,19 @@ public sealed interface Rejection {
      */
     record StaleFence(long expected, long found) implements Rejection {}
 
+    /**
+     * A transaction across groups has locked one of the command's keys. No client's table records
+     * this.
+     */
+    record KeyLocked() implements Rejection {}
+
+    /**
+     * A transaction across groups was aborted at its deadline.
+     *
+     * @param group the first that had not voted
+     */
+    record TxnTimedOut(GroupId group) implements Rejection {}
+
     /** A lease with this id already exists. */
     record LeaseExists(long lease) implements Rejection {}
 
@@ -129,7 +143,10 @@ public sealed interface Rejection {
      */
     record TooManyClients(int max) implements Rejection {}
 
-    /** A rejection that concerns users. No client's table records it. */
+    /**
+     * A rejection that concerns users. A client's table records it only as the vote of a
+     * participant.
+     */
     sealed interface OfUsers extends Rejection {}
 
     /** The command's user may not do it. */

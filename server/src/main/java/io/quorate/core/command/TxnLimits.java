@@ -19,13 +19,56 @@ final class TxnLimits {
 
     /** Why a transaction must not be proposed, in words for the caller; empty if it may be. */
     static Optional<String> whyInvalid(Command.Txn txn) {
-        Optional<String> error = new TxnLimits().whyInvalid(txn, 1);
-        if (error.isPresent()) return error;
-        Optional<Bytes> duplicate = new ChangedKeys().findDuplicate(txn);
-        if (duplicate.isPresent()) {
+        return new TxnLimits().whyInvalidWhole(txn).or(() -> whyTooLong(txn));
+    }
+
+    /** The same for a transaction across groups. Its parts share the limits of one transaction. */
+    static Optional<String> whyInvalid(Command.MultiTxn txn) {
+        int groups = txn.parts().size();
+        if (groups < 1 || groups > Limits.TXN_GROUPS_MAX) {
             return Optional.of(
-                    "the transaction changes a key twice: " + printable(duplicate.get()));
+                    "a transaction has parts in 1 to "
+                            + Limits.TXN_GROUPS_MAX
+                            + " groups, not in "
+                            + groups);
         }
+        var limits = new TxnLimits();
+        for (TxnPart part : txn.parts()) {
+            Optional<String> error =
+                    whyNoPart(part.txn()).or(() -> limits.whyInvalidWhole(part.txn()));
+            if (error.isPresent()) return error;
+        }
+        return whyTooLong(txn);
+    }
+
+    /** A vote for yes must hold whatever happens later, and a lease may end. */
+    private static Optional<String> whyNoPart(Command.Txn txn) {
+        if (!txn.failure().isEmpty())
+            return Optional.of("a transaction across keyspaces has no else branch");
+        for (Operation operation : txn.success()) {
+            if (operation instanceof Command.Txn)
+                return Optional.of("a transaction across keyspaces has no nested transaction");
+            if (operation instanceof Command.Put put && (put.lease() != 0 || put.ttlNanos() != 0))
+                return Optional.of(
+                        "a transaction across keyspaces puts no key"
+                                + " with a lease or a time to live");
+        }
+        return Optional.empty();
+    }
+
+    private Optional<String> whyInvalidWhole(Command.Txn txn) {
+        return whyInvalid(txn, 1)
+                .or(
+                        () ->
+                                new ChangedKeys()
+                                        .findDuplicate(txn)
+                                        .map(
+                                                key ->
+                                                        "the transaction changes a key twice: "
+                                                                + printable(key)));
+    }
+
+    private static Optional<String> whyTooLong(Command txn) {
         int bytes = CommandCodec.encode(txn).size();
         if (bytes > Limits.CHANGE_BYTES_MAX) {
             return Optional.of(

@@ -115,6 +115,12 @@ public sealed interface Input {
      */
     record GroupCreated() implements Input {}
 
+    /**
+     * Other members wait for what is committed. A leader tells them in its next turn, and not some
+     * milliseconds later.
+     */
+    record AnnounceCommit() implements Input {}
+
     /** The turn has no more inputs. The engine now emits the effects that it gathered. */
     record TurnEnds() implements Input {}
 }

@@ -21,6 +21,9 @@ import java.util.Optional;
  */
 final class Learner {
 
+    /** So long after a slot was chosen, an idle member is notified of it. */
+    private static final long NOTICE_NANOS = 5_000_000;
+
     /** The newest chosen values, without a gap. */
     final SlotWindow chosen = new SlotWindow();
 
@@ -29,7 +32,7 @@ final class Learner {
     private final SlotWindow open;
     private Configuration configuration;
     private long learned;
-    private long learnedAtNanos;
+    private long noticeNanos;
     private long highestOrigin;
     private long written;
     private long superseded;
@@ -62,9 +65,16 @@ final class Learner {
         return learned;
     }
 
-    /** When this process last learned a slot. */
-    long learnedAtNanos() {
-        return learnedAtNanos;
+    /**
+     * When an idle member is told what was learned. The clients of a chosen value often write again
+     * before, which takes the news along.
+     */
+    long noticeNanos() {
+        return noticeNanos;
+    }
+
+    void announce() {
+        noticeNanos = context.nowNanos();
     }
 
     /** The last learned slot, with the highest origin up to there. */
@@ -115,7 +125,7 @@ final class Learner {
 
     private void learn(StoredValue next) {
         learned++;
-        learnedAtNanos = context.nowNanos();
+        noticeNanos = context.nowNanos() + NOTICE_NANOS;
         move(next);
         if (configuration.slot() == learned)
             context.note(new Event.MembersChanged(learned, members()));

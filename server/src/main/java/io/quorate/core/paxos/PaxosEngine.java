@@ -109,6 +109,7 @@ public final class PaxosEngine implements Engine {
             case Input.TransferLeadership it -> requests.transfer(it.request(), it.to());
             case Input.Unhealthy(var nodes) -> context.unhealthy = nodes;
             case Input.Resign() -> proposer.resign();
+            case Input.AnnounceCommit() -> learner.announce();
             case Input.GroupCreated() -> proposer.beginSoon("the group is new");
             case Input.Persisted(long ticket) -> persisted(ticket);
             case Input.Applied(long slot) -> applied(slot);

@@ -8,9 +8,6 @@ import io.quorate.core.paxos.message.PaxosMessage.Accepted;
 /** What a leader knows of another member, and what it has sent it, in one ballot. */
 final class Progress {
 
-    /** So long after a slot was chosen, an idle member is notified of it. */
-    private static final long NOTICE_NANOS = 5_000_000;
-
     final NodeId id;
     final Inflight inflight;
     private final PaxosContext context;
@@ -117,17 +114,12 @@ final class Progress {
         return sentRound < readRound
                 || sentLearned < learner.configuration().slot()
                 || context.isDue(context.heartbeatAfter(sentAtNanos))
-                || (sentLearned < learner.learned() && context.isDue(noticeNanos(learner)));
+                || (sentLearned < learner.learned() && context.isDue(learner.noticeNanos()));
     }
 
     void arm(Alarm alarm, Learner learner) {
 
         alarm.ifAhead(heardAtNanos + context.config.timeoutNanos());
-        if (sentLearned < learner.learned()) alarm.at(noticeNanos(learner));
-    }
-
-    /** The clients of a chosen value often write again before, which takes the news along. */
-    private static long noticeNanos(Learner learner) {
-        return learner.learnedAtNanos() + NOTICE_NANOS;
+        if (sentLearned < learner.learned()) alarm.at(learner.noticeNanos());
     }
 }

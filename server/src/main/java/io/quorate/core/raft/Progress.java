@@ -37,6 +37,10 @@ final class Progress {
     private long heardAtNanos;
     private long sentAtNanos;
     private long sentCommit;
+
+    /** As much of that as the messages have proven to be in the follower's log. */
+    private long provenCommit;
+
     private long sentRound;
     private long ackedRound;
 
@@ -84,6 +88,15 @@ final class Progress {
 
     long sentRound() {
         return sentRound;
+    }
+
+    /** Whether it has an entry up to some index, and cannot know yet that this is committed. */
+    boolean missesCommit(long index) {
+        return provenCommit < Math.min(index, matchIndex());
+    }
+
+    void proved(long commit, long lastSent) {
+        provenCommit = Math.max(provenCommit, Math.min(commit, Math.max(matchIndex(), lastSent)));
     }
 
     long sentCommit() {

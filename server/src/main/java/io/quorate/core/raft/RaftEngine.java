@@ -140,6 +140,7 @@ public final class RaftEngine implements Engine {
                     transfer.begin(request, to);
             case Input.Unhealthy(var nodes) -> state.unhealthy = nodes;
             case Input.Resign() -> resign();
+            case Input.AnnounceCommit() -> state.announcedIndex = state.commitIndex();
             case Input.GroupCreated() -> election.campaignSoon("the group is new");
             case Input.TurnEnds() -> turnEnds();
         }

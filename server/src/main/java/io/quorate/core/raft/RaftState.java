@@ -65,6 +65,9 @@ final class RaftState {
     private long commitIndex;
     private long committedAtNanos;
 
+    /** The last entry whose commit the followers wait for. */
+    long announcedIndex;
+
     RaftState(RaftConfig config, NodeId self, RecoveredState recovered, LogMemory memory) {
         this.config = config;
         this.memory = memory;

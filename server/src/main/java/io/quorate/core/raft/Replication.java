@@ -214,6 +214,7 @@ final class Replication {
             follower.armRetransmit(alarm, state.config.retransmitNanos());
             alarm.ifAhead(follower.heardAtNanos() + state.config.electionTimeoutNanos());
             if (follower.sentCommit() < state.commitIndex()) alarm.at(commitNoticeNanos());
+            if (follower.missesCommit(state.announcedIndex)) alarm.atOnce();
         }
     }
 
@@ -257,6 +258,7 @@ final class Replication {
 
     private boolean isHeartbeatDue(Progress follower, long round) {
         return follower.sentRound() < round
+                || follower.missesCommit(state.announcedIndex)
                 || state.isHeartbeatDueSince(follower.sentAtNanos())
                 || (follower.sentCommit() < state.commitIndex()
                         && state.nowNanos() - commitNoticeNanos() >= 0);
@@ -286,6 +288,7 @@ final class Replication {
                 new AppendEntries(
                         state.currentTerm(), prev, entries, state.commitIndex(), round, heldByAll));
         follower.sent(state.nowNanos(), state.commitIndex(), round);
+        follower.proved(state.commitIndex(), prev.index() + entries.size());
     }
 
     private void fetch(Progress follower, long from) {

@@ -6,11 +6,13 @@ import io.quorate.core.access.Caller;
 import io.quorate.core.access.Owner;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Demands;
+import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Rejection;
 import io.quorate.core.state.table.AccountTable;
 import io.quorate.core.state.table.ClientTable;
 import io.quorate.core.state.table.LeaseTable;
 
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -50,8 +52,15 @@ final class Authorizer {
         Owner owner = now.owner(request.caller());
         Access access = now.judge(request.caller(), its -> Demands.areMet(request, its));
         if (access != Access.ALLOWED) {
-            boolean wasDone =
-                    request.command() instanceof Command.Once once && clients.wasDone(once, owner);
+            Optional<Outcome> earlier =
+                    request.command() instanceof Command.Once once
+                            ? clients.earlierOutcome(once, owner)
+                            : Optional.empty();
+            // Nobody can say yet whether an open transaction is done, so its repeat must come
+            // again.
+            if (earlier.filter(Outcome.Begun.class::isInstance).isPresent())
+                return new Verdict.Refuse(new Rejection.KeyLocked());
+            boolean wasDone = earlier.filter(Authorizer::isDone).isPresent();
             boolean mayComeAgain =
                     access == Access.UNAUTHENTICATED && !request.caller().isAnonymous();
             return new Verdict.Refuse(
@@ -63,6 +72,11 @@ final class Authorizer {
         return foreign.isPresent()
                 ? new Verdict.Refuse(new Rejection.UnknownLease(foreign.getAsLong()))
                 : new Verdict.Execute(request.command(), owner);
+    }
+
+    private static boolean isDone(Outcome outcome) {
+        return !(outcome instanceof Outcome.Refused(Rejection why))
+                || why instanceof Rejection.ResponseNotCached;
     }
 
     /** The lease of another user, whose place in a queue the command would use. */

@@ -79,7 +79,7 @@ final class BulkDeletion {
         this.next = span.from();
         if (!state.keyspaces().isLive(keys.keyspace()))
             reject(new Rejection.UnknownKeyspace(keys.keyspace()));
-        else if (span.from().compareTo(span.to()) >= 0) phase = Phase.READY;
+        else if (span.isEmpty()) phase = Phase.READY;
     }
 
     /** Whether only {@link #finish} is left. */

@@ -1,6 +1,7 @@
 package io.quorate.core.state;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.InvariantViolation;
 import io.quorate.core.access.Owner;
 import io.quorate.core.command.ApplyRules;
 import io.quorate.core.command.Command;
@@ -14,6 +15,8 @@ import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Previous;
 import io.quorate.core.command.Query;
 import io.quorate.core.command.Rejection;
+import io.quorate.core.command.TxnPart;
+import io.quorate.core.command.Usage;
 import io.quorate.core.command.Version;
 import io.quorate.core.state.batch.EntryChanges;
 import io.quorate.core.state.row.RowLayout;
@@ -21,6 +24,7 @@ import io.quorate.core.state.row.VersionRow;
 import io.quorate.core.state.table.KeyspaceTable;
 import io.quorate.core.state.table.LeaseKeyReader;
 import io.quorate.core.state.table.LeaseTable;
+import io.quorate.core.state.txn.TxnTable;
 import io.quorate.core.store.StoreBatch;
 import io.quorate.core.store.StoreView;
 
@@ -29,6 +33,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /**
@@ -37,15 +44,30 @@ import java.util.function.Supplier;
  */
 final class CommandExecutor {
 
+    static final Outcome KEY_LOCKED = new Outcome.Refused(new Rejection.KeyLocked());
+
+    /** Why a command is executed. */
+    private enum Run {
+        /** To check it, and to make its changes. */
+        PLAIN,
+        /** To vote on a part. Its changes are dropped. */
+        DRY,
+        /** To make the changes of a part. Nothing may refuse them. */
+        VOTED
+    }
+
     private final Supplier<StoreView> views;
     private final EntryChanges entryChanges;
     private final LeaseTable leases;
     private final KeyspaceTable keyspaces;
+    private final TxnTable txns;
+    private final IntFunction<Usage> reserved;
     private final EntryBudget budget = new EntryBudget();
     private final Map<Long, Long> ttlLeases = new LinkedHashMap<>();
     private long index;
     private ApplyRules rules = ApplyRules.OF_VERSION_1;
     private Owner owner = Owner.ANYONE;
+    private Run run = Run.PLAIN;
 
     /**
      * @param views shows the store as the earlier batches left it
@@ -55,8 +77,11 @@ final class CommandExecutor {
             Supplier<StoreView> views,
             EntryChanges entryChanges,
             LeaseTable leases,
-            KeyspaceTable keyspaces) {
+            KeyspaceTable keyspaces,
+            TxnTable txns) {
         this.views = views;
+        this.txns = txns;
+        this.reserved = txns::reserved;
         this.entryChanges = entryChanges;
         this.leases = leases;
         this.keyspaces = keyspaces;
@@ -81,14 +106,57 @@ final class CommandExecutor {
         index = entry;
         rules = entryRules;
         owner = entryOwner;
+        run = Run.PLAIN;
         Outcome outcome =
                 switch (command) {
                     case Command.Change change -> executeChange(change);
                     case Command.Fenced fenced -> executeFenced(fenced);
+                    case Command.MultiTxn _ ->
+                            throw new InvariantViolation("a transaction is executed part by part");
                 };
         Optional<Rejection> rejection = budget.rejection();
         if (rejection.isPresent()) return new Outcome.Refused(rejection.get());
         ttlLeases.forEach((lease, ttlNanos) -> leases.grantTtlLease(lease, ttlNanos, now, owner));
+        entryChanges.commit(batch);
+        return outcome;
+    }
+
+    /** Executes a part of a transaction across groups, and drops its changes. */
+    Outcome dryRun(TxnPart part) {
+        entryChanges.begin();
+        budget.begin(ApplyRules.OF_VERSION_2);
+        run = Run.DRY;
+        List<Compare> compares = part.txn().compares();
+        int met = 0;
+        while (met < compares.size() && holds(compares.get(met))) met++;
+        Outcome outcome =
+                met < compares.size()
+                        ? new Outcome.Unmet(part.group(), met, entryChanges.revision())
+                        : branch(Outcome.Branch.SUCCESS, part.txn().success());
+        keyspaces.checkQuota(entryChanges.changes(), reserved).ifPresent(budget::reject);
+        return budget.rejection().<Outcome>map(Outcome.Refused::new).orElse(outcome);
+    }
+
+    /** By keyspace: how much the last dry run would add. What it would free is not free yet. */
+    SortedMap<Integer, Usage> growth() {
+        SortedMap<Integer, Usage> growth = new TreeMap<>();
+        for (EntryChanges.Change change : entryChanges.changes())
+            growth.merge(
+                    RowLayout.keyspace(change.row()), KeyspaceTable.growth(change), Usage::plus);
+        growth.replaceAll((_, its) -> new Usage(Math.max(0, its.keys()), Math.max(0, its.bytes())));
+        return growth;
+    }
+
+    /** Executes a part whose dry run has succeeded, and adds its changes to the batch. */
+    Outcome.Txn commit(TxnPart part, StoreBatch batch) {
+        entryChanges.begin();
+        budget.beginUnlimited();
+        run = Run.VOTED;
+        Outcome.Txn outcome = branch(Outcome.Branch.SUCCESS, part.txn().success());
+        InvariantViolation.require(
+                budget.rejection().isEmpty(),
+                "a part fails after its vote: %s",
+                budget.rejection());
         entryChanges.commit(batch);
         return outcome;
     }
@@ -101,7 +169,7 @@ final class CommandExecutor {
     /** Executes a change if the keyspaces have the quota for it. */
     private Outcome executeChange(Command.Change change) {
         Outcome outcome = executeOperation(change);
-        keyspaces.checkQuota(entryChanges.changes()).ifPresent(budget::reject);
+        keyspaces.checkQuota(entryChanges.changes(), reserved).ifPresent(budget::reject);
         if (rules != ApplyRules.OF_VERSION_1
                 && !leases.hasCapacityFor(ttlLeases.size() - endedTtlLeases())) {
             budget.reject(new Rejection.TooManyLeases(Limits.LEASES_MAX));
@@ -132,6 +200,7 @@ final class CommandExecutor {
         try (var attached = new LeaseKeyReader(views)) {
             keys = keysOf(attached, lease);
         }
+        if (isLocked(keys)) return KEY_LOCKED;
         long count = deleteLeaseKeys(lease, keys);
         long revision = entryChanges.revision();
         entryChanges.commitDropped();
@@ -142,7 +211,8 @@ final class CommandExecutor {
 
     /**
      * Expires due leases as one change, as many as one entry may. The first one has the budget of a
-     * revoke. A later one ends whole or waits for the next entry.
+     * revoke. A later one ends whole or waits for the next entry. The keys of one stay while any is
+     * locked.
      */
     void expireLeases(long now, ApplyRules entryRules, StoreBatch batch) {
         if (entryRules == ApplyRules.OF_VERSION_1) {
@@ -156,9 +226,11 @@ final class CommandExecutor {
         try (var attached = new LeaseKeyReader(views)) {
             for (boolean isFirst = true; next.isPresent(); isFirst = false) {
                 Attached keys = keysOf(attached, next.get());
-                if (keys.isComplete() || isFirst) deleteLeaseKeys(next.get(), keys);
+                boolean isLocked = isLocked(keys);
+                if (isLocked) leases.postponeRemoval(next.get(), now);
+                else if (keys.isComplete() || isFirst) deleteLeaseKeys(next.get(), keys);
                 if (!keys.isComplete()) break;
-                leases.remove(next.get());
+                if (!isLocked) leases.remove(next.get());
                 budget.limitKeys(Limits.EXPIRED_KEYS_MAX);
                 next =
                         budget.countKey() && budget.hasKeysLeft()
@@ -172,6 +244,22 @@ final class CommandExecutor {
 
     /** Keys of a lease, as rows in LATEST with their versions, as far as the budget goes. */
     private record Attached(List<Map.Entry<Bytes, VersionRow>> rows, boolean isComplete) {}
+
+    private boolean isLocked(Attached keys) {
+        return txns.hasLocks() && keys.rows().stream().anyMatch(key -> txns.isLocked(key.getKey()));
+    }
+
+    /**
+     * A key whose lease has ended gets no new lock. Overlapping transactions could keep it for
+     * ever.
+     */
+    private boolean mayLock(VersionRow live) {
+        if (run != Run.DRY) return true;
+        long lease = live.readHead().lease();
+        if (lease == 0 || leases.isLive(lease, Owner.ANYONE)) return true;
+        budget.reject(new Rejection.KeyLocked());
+        return false;
+    }
 
     private Attached keysOf(LeaseKeyReader attached, long lease) {
         List<Map.Entry<Bytes, VersionRow>> rows = new ArrayList<>();
@@ -272,8 +360,12 @@ final class CommandExecutor {
     private Outcome put(Command.Put put) {
         Bytes row = RowLayout.latest(put.keyspace(), put.key());
         Optional<VersionRow> live = entryChanges.live(row);
-        if (live.isPresent() && !budget.countHeld(live.get().size())) return new Outcome.Nothing();
-        Optional<Rejection> rejection = keyspaces.whyNotPut(put.keyspace(), put.value().size());
+        if (live.isPresent() && !(budget.countHeld(live.get().size()) && mayLock(live.get())))
+            return new Outcome.Nothing();
+        Optional<Rejection> rejection =
+                run == Run.VOTED
+                        ? Optional.empty()
+                        : keyspaces.whyNotPut(put.keyspace(), put.value().size());
         if (rejection.isPresent()) {
             budget.reject(rejection.get());
             return new Outcome.Nothing();
@@ -328,15 +420,18 @@ final class CommandExecutor {
     private Outcome txn(Command.Txn txn) {
         boolean holds = true;
         for (Compare compare : txn.compares()) holds = holds && holds(compare);
+        return holds
+                ? branch(Outcome.Branch.SUCCESS, txn.success())
+                : branch(Outcome.Branch.FAILURE, txn.failure());
+    }
+
+    private Outcome.Txn branch(Outcome.Branch branch, List<Operation> operations) {
         List<Outcome> results = new ArrayList<>();
-        for (Operation operation : holds ? txn.success() : txn.failure()) {
+        for (Operation operation : operations) {
             if (budget.rejection().isPresent()) break;
             results.add(executeOperation(operation));
         }
-        return new Outcome.Txn(
-                entryChanges.revision(),
-                holds ? Outcome.Branch.SUCCESS : Outcome.Branch.FAILURE,
-                results);
+        return new Outcome.Txn(entryChanges.revision(), branch, results);
     }
 
     private boolean holds(Compare compare) {
@@ -354,7 +449,8 @@ final class CommandExecutor {
 
     private void visit(Keys keys, EntryChanges.Visitor visitor) {
         if (budget.rejection().isPresent()) return;
-        if (!keyspaces.isLive(keys.keyspace())) {
+        // An empty range has no lock that would keep its keyspace after a vote.
+        if (run != Run.VOTED && !keyspaces.isLive(keys.keyspace())) {
             budget.reject(new Rejection.UnknownKeyspace(keys.keyspace()));
             return;
         }
@@ -363,7 +459,7 @@ final class CommandExecutor {
                 Bytes row = RowLayout.latest(one.keyspace(), one.key());
                 entryChanges
                         .live(row)
-                        .filter(live -> budget.countRead(live.size()))
+                        .filter(live -> budget.countRead(live.size()) && mayLock(live))
                         .ifPresent(live -> visitor.visit(row, live));
             }
             case Keys.Range range -> {
@@ -378,6 +474,7 @@ final class CommandExecutor {
                             (row, live) ->
                                     budget.countKey()
                                             && budget.countRead(live.size())
+                                            && mayLock(live)
                                             && visitor.visit(row, live));
                 }
             }

@@ -19,6 +19,7 @@ final class EntryBudget {
     private int keys;
     private long readMax;
     private long countRead;
+    private long bytesMax;
     private long bytes;
     private int versions;
     private long deletedKeyBytesMax;
@@ -33,6 +34,7 @@ final class EntryBudget {
         countRead = 0;
         deletedKeyBytesMax = isOfVersion1 ? Long.MAX_VALUE : Limits.ENTRY_KEY_BYTES_MAX;
         deletedKeyBytes = 0;
+        bytesMax = Limits.ENTRY_BYTES_MAX;
         bytes = 0;
         versions = 0;
         rejection = Optional.empty();
@@ -43,6 +45,13 @@ final class EntryBudget {
      */
     void limitKeys(int ofKeys) {
         keysMax = ofKeys;
+    }
+
+    /** Lifts all limits, for work that an earlier entry has measured. */
+    void beginUnlimited() {
+        begin(ApplyRules.OF_VERSION_1);
+        keysMax = Integer.MAX_VALUE;
+        bytesMax = Long.MAX_VALUE;
     }
 
     boolean hasKeysLeft() {
@@ -79,7 +88,7 @@ final class EntryBudget {
      */
     boolean countHeld(int size) {
         bytes += size;
-        if (++versions > 1 && bytes > Limits.ENTRY_BYTES_MAX) {
+        if (++versions > 1 && bytes > bytesMax) {
             reject(new Rejection.TooManyBytes(Limits.ENTRY_BYTES_MAX));
         }
         return rejection.isEmpty();

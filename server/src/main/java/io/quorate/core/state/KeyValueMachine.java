@@ -5,8 +5,10 @@ import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
 import io.quorate.core.access.AccountChange;
 import io.quorate.core.access.Accounts;
+import io.quorate.core.access.Caller;
 import io.quorate.core.access.Owner;
 import io.quorate.core.command.ApplyRules;
+import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Digest;
@@ -24,6 +26,7 @@ import io.quorate.core.state.batch.BatchChanges;
 import io.quorate.core.state.batch.EntryChanges;
 import io.quorate.core.state.batch.WatchEventBuffer;
 import io.quorate.core.state.digest.IncrementalDigest;
+import io.quorate.core.state.mvcc.KeySpan;
 import io.quorate.core.state.mvcc.KeyValueView;
 import io.quorate.core.state.mvcc.PurgeRows;
 import io.quorate.core.state.mvcc.RangeCounts;
@@ -41,11 +44,13 @@ import io.quorate.core.state.table.DeadlineQueue;
 import io.quorate.core.state.table.DirectoryTable;
 import io.quorate.core.state.table.InitialState;
 import io.quorate.core.state.table.KeyspaceTable;
+import io.quorate.core.state.table.LeaseKeyReader;
 import io.quorate.core.state.table.LeaseTable;
 import io.quorate.core.state.table.LogTimeTable;
 import io.quorate.core.state.table.MembersTable;
 import io.quorate.core.state.table.RevisionJumps;
 import io.quorate.core.state.table.RevisionTimeMarks;
+import io.quorate.core.state.txn.TxnTable;
 import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
@@ -87,6 +92,8 @@ public final class KeyValueMachine {
     private AccountTable accounts;
     private Authorizer authorizer;
     private CommandExecutor executor;
+    private TxnTable txns;
+    private TwoPhaseCommit twoPhaseCommit;
     private LogTimeTable time;
     private MembersTable members;
     private CompactionTable history;
@@ -146,6 +153,7 @@ public final class KeyValueMachine {
         this.keyspaces = new KeyspaceTable(store, digest);
         this.directory = new DirectoryTable(store, digest, keyspaces);
         this.accounts = new AccountTable(store, digest, keyspaces, pending.cost());
+        this.txns = new TxnTable(store, digest, pending.cost());
         this.authorizer = new Authorizer(accounts, clients, leases);
         this.tables =
                 List.of(
@@ -158,11 +166,13 @@ public final class KeyValueMachine {
                         keyspaces,
                         directory,
                         accounts,
+                        txns,
                         comparison,
                         version,
                         digest);
         var entryChanges = new EntryChanges(pending, this.new ChangeDispatcher(), empty);
-        this.executor = new CommandExecutor(store::view, entryChanges, leases, keyspaces);
+        this.executor = new CommandExecutor(store::view, entryChanges, leases, keyspaces, txns);
+        this.twoPhaseCommit = new TwoPhaseCommit(txns, executor, authorizer, accounts, clients);
         this.counts = new RangeCounts();
         this.ofDeletions =
                 new BulkDeletion.Tables(
@@ -265,6 +275,15 @@ public final class KeyValueMachine {
         return leases.all(owner);
     }
 
+    /** The first keys that are attached to a lease. */
+    public List<KeySpan> keysOfLease(long lease, int max) {
+        List<KeySpan> keys = new ArrayList<>();
+        try (var attached = new LeaseKeyReader(store::view)) {
+            leases.visit(attached, lease, row -> keys.add(KeySpan.ofRow(row)) && keys.size() < max);
+        }
+        return keys;
+    }
+
     /** The users and roles after the last applied entry; outside group 1, the group's copy. */
     public Accounts accounts() {
         return accounts.committed();
@@ -278,6 +297,13 @@ public final class KeyValueMachine {
     /** The keyspaces after the last applied entry. */
     public KeyspaceTable keyspaces() {
         return keyspaces;
+    }
+
+    /**
+     * The transactions across groups after the last applied entry. A snapshot brings another table.
+     */
+    public TxnTable txns() {
+        return txns;
     }
 
     /** The directory after the last applied entry. Only group 1 has locations in it. */
@@ -367,11 +393,12 @@ public final class KeyValueMachine {
         return entry.kind() == Entry.Kind.COMMAND && CommandCodec.isBulkDelete(entry.payload());
     }
 
-    /** Empty unless the entry is a bulk delete that its user may make. */
+    /** Empty unless the entry is a bulk delete that its user may make, and meets no lock. */
     private Optional<BulkDeletion> beginDeletion(Entry entry) {
         return isBulkDelete(entry)
                         && authorizer.judge(CommandCodec.decode(entry.payload()))
                                 instanceof Authorizer.Verdict.Execute(Command.BulkDelete delete, _)
+                        && !txns.blocks(delete)
                 ? Optional.of(new BulkDeletion(ofDeletions, delete.keys()))
                 : Optional.empty();
     }
@@ -386,26 +413,50 @@ public final class KeyValueMachine {
             case NO_OP -> NOTHING;
             case MEMBERSHIP -> {
                 Outcome outcome = members.change(entry.payload());
-                if (!isOfFirstGroup() && members.now().ids().size() == 1) accounts.expireCopy();
+                if (members.now().ids().size() == 1) allowForLostEntries();
                 yield outcome;
             }
             case COMMAND -> {
                 ApplyRules rules = CommandCodec.rules(entry.payload());
-                yield switch (authorizer.judge(CommandCodec.decode(entry.payload()))) {
+                Command request = CommandCodec.decode(entry.payload());
+                Caller caller = request instanceof Command.By by ? by.caller() : Caller.ANONYMOUS;
+                yield switch (authorizer.judge(request)) {
                     case Authorizer.Verdict.Execute(Command command, Owner owner) ->
-                            outcome(entry.index(), command, rules, owner);
+                            outcome(entry.index(), command, rules, owner, caller);
                     case Authorizer.Verdict.Refuse(Rejection why) -> new Outcome.Refused(why);
                 };
             }
         };
     }
 
-    private Outcome outcome(long index, Command command, ApplyRules rules, Owner owner) {
+    /**
+     * The only member of a group may be a sole survivor, which lacks entries that other groups know
+     * of.
+     */
+    private void allowForLostEntries() {
+        if (!isOfFirstGroup()) accounts.expireCopy();
+        if (version.now() >= ClusterVersion.WITH_MULTI_TXNS) txns.skipNumbers();
+    }
+
+    /** A sole survivor may have lost this entry too, and then could not skip numbers before. */
+    private Outcome raiseVersion(Command.RaiseVersion raise) {
+        boolean bringsTxns =
+                version.now() < ClusterVersion.WITH_MULTI_TXNS
+                        && raise.version() >= ClusterVersion.WITH_MULTI_TXNS;
+        if (bringsTxns && members.now().ids().size() == 1 && !members.now().removed().isEmpty())
+            txns.skipNumbers();
+        return version.raise(raise);
+    }
+
+    private Outcome outcome(
+            long index, Command command, ApplyRules rules, Owner owner, Caller caller) {
         return switch (command) {
-            case Command.Write write ->
-                    executor.execute(write, index, time.now(), rules, owner, batch);
-            case Command.BulkDelete _ -> deletion.orElseThrow().finish(batch);
-            case Command.Once applyOnce -> applyOnce(applyOnce, index, rules, owner);
+            case Command.MultiTxn txn -> begin(txn, caller, Optional.empty());
+            case Command.Write write -> write(write, index, rules, owner);
+            case Command.TxnStep step -> twoPhaseCommit.apply(step, batch);
+            case Command.BulkDelete _ ->
+                    deletion.map(its -> its.finish(batch)).orElse(CommandExecutor.KEY_LOCKED);
+            case Command.Once applyOnce -> applyOnce(applyOnce, index, rules, owner, caller);
             case Command.RegisterClient register ->
                     clients.register(register, idBase + index, time.now(), owner);
             case Command.KeepAliveClient keep ->
@@ -423,7 +474,7 @@ public final class KeyValueMachine {
             case Command.Compact compact -> history.compact(compact, pending.revision());
             case Command.CompactOlder older ->
                     history.compact(older, time.now(), pending.revision());
-            case Command.RaiseVersion raise -> version.raise(raise);
+            case Command.RaiseVersion raise -> raiseVersion(raise);
             case Command.KeepState keep -> comparison.keep(keep, batch);
             case Command.CompareDigests compare -> comparison.compare(compare, index, batch);
             case Command.CreateKeyspace create -> keyspaces.create(create, pending::advance);
@@ -431,7 +482,10 @@ public final class KeyValueMachine {
             case Command.CreateRoutedKeyspace create -> directory.create(create, pending::advance);
             case Command.ChangeRing change -> directory.change(change, members.now());
             case Command.SetZones set -> directory.set(set);
-            case Command.DeleteKeyspace delete -> directory.delete(delete, pending::advance);
+            case Command.DeleteKeyspace delete ->
+                    txns.blocks(delete)
+                            ? CommandExecutor.KEY_LOCKED
+                            : directory.delete(delete, pending::advance);
             case Command.ChangeAccounts(AccountChange change) ->
                     accounts.change(change, pending::advance);
             case Command.SetRights(Accounts copy) -> accounts.copy(copy);
@@ -450,13 +504,34 @@ public final class KeyValueMachine {
         return NOTHING;
     }
 
-    private Outcome applyOnce(Command.Once applyOnce, long index, ApplyRules rules, Owner owner) {
+    private Outcome write(Command.Write write, long index, ApplyRules rules, Owner owner) {
+        return txns.blocks(write)
+                ? CommandExecutor.KEY_LOCKED
+                : executor.execute(write, index, time.now(), rules, owner, batch);
+    }
+
+    private Outcome begin(Command.MultiTxn txn, Caller caller, Optional<Command.Once> numbered) {
+        return txns.blocks(txn)
+                ? CommandExecutor.KEY_LOCKED
+                : twoPhaseCommit.begin(txn, caller, numbered, batch);
+    }
+
+    /**
+     * A change that meets a lock is not recorded, so its client can repeat it under the same
+     * number.
+     */
+    private Outcome applyOnce(
+            Command.Once applyOnce, long index, ApplyRules rules, Owner owner, Caller caller) {
         return switch (clients.deduplicate(applyOnce, time.now(), owner)) {
             case ClientTable.Verdict.Respond(Outcome outcome) -> outcome;
             case ClientTable.Verdict.Execute _ -> {
                 Command.Write write = CommandCodec.decodeWrite(applyOnce.change());
-                Outcome outcome = executor.execute(write, index, time.now(), rules, owner, batch);
-                clients.recordOutcome(applyOnce, outcome, owner);
+                Outcome outcome =
+                        write instanceof Command.MultiTxn txn
+                                ? begin(txn, caller, Optional.of(applyOnce))
+                                : write(write, index, rules, owner);
+                if (!outcome.equals(CommandExecutor.KEY_LOCKED))
+                    clients.recordOutcome(applyOnce, outcome, owner);
                 yield outcome;
             }
         };

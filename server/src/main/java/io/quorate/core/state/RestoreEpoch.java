@@ -19,6 +19,7 @@ import io.quorate.core.state.table.DirectoryTable;
 import io.quorate.core.state.table.InitialState;
 import io.quorate.core.state.table.KeyspaceRows;
 import io.quorate.core.state.table.RevisionJumps;
+import io.quorate.core.state.txn.TxnRows;
 import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
@@ -35,7 +36,8 @@ import java.util.Optional;
  * far above those of the saved state, and on every member of the new cluster at the same place.
  *
  * <p>The new state has no members, no reports on states and no registered clients, because the
- * clients may have received responses that the saved table does not know.
+ * clients may have received responses that the saved table does not know. It has no open
+ * transactions across groups: their prepared parts are dropped.
  */
 public final class RestoreEpoch {
 
@@ -84,7 +86,7 @@ public final class RestoreEpoch {
      *     clients may be gone
      */
     boolean begin() {
-        return removeClients() && removeUnfinishedHistory() && write(this::beginRows);
+        return removeClientsAndTxns() && removeUnfinishedHistory() && write(this::beginRows);
     }
 
     /** What a {@link BulkDeletion} had copied when the state was saved. */
@@ -113,10 +115,11 @@ public final class RestoreEpoch {
                 .orElse(RowLayout.Applied.NOTHING);
     }
 
-    private boolean removeClients() {
+    private boolean removeClientsAndTxns() {
         try (StoreView view = store.view()) {
             return delete(view, ClientRows.begin(), ClientRows.end())
-                    && delete(view, ClientRows.outcomesBegin(), ClientRows.outcomesEnd());
+                    && delete(view, ClientRows.outcomesBegin(), ClientRows.outcomesEnd())
+                    && delete(view, TxnRows.BEGIN, TxnRows.END);
         }
     }
 

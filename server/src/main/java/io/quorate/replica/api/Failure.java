@@ -19,7 +19,11 @@ public sealed interface Failure {
      * The node is overloaded: a bounded queue is full. {@code AdmissionControl} refuses most such
      * requests.
      */
-    record Overloaded(String queue) implements Failure {}
+    record Overloaded(String queue) implements Failure {
+
+        /** The limit for new transactions across groups is 0 while a backup takes its snapshots. */
+        public static final Overloaded BACKUP = new Overloaded("backup");
+    }
 
     /** An earlier write, which must take effect first, was not done. */
     record OutOfOrder() implements Failure {}
@@ -49,6 +53,12 @@ public sealed interface Failure {
 
     /** The command is beyond the limits of the version that the group has now. */
     record VersionTooOld() implements Failure {}
+
+    /**
+     * A transaction across groups has kept one of the keys locked for as long as the request could
+     * wait.
+     */
+    record KeyLocked() implements Failure {}
 
     /** The disk is full, so the journal has no space. */
     record NoSpace() implements Failure {}

@@ -35,6 +35,13 @@ public interface GroupReplica {
         return true;
     }
 
+    /**
+     * Whether other groups may act on this replica's state: it is neither corrupt nor in dispute.
+     */
+    default boolean isStateTrusted() {
+        return true;
+    }
+
     /** The number of client requests that wait or are in flight. */
     int requestsInFlight();
 

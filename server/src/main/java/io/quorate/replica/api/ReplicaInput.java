@@ -3,6 +3,7 @@ package io.quorate.replica.api;
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.access.Accounts;
+import io.quorate.core.command.Outcome;
 import io.quorate.core.dynamo.api.ClusterUpdate;
 import io.quorate.core.dynamo.api.RingRequest;
 import io.quorate.core.engine.Entry;
@@ -115,7 +116,43 @@ public sealed interface ReplicaInput {
      * @param command in the state machine's encoding. The caller must validate it first, because
      *     nothing checks it after this point
      */
-    record Write(Bytes command, WriteCallback callback) implements Request, ForGroup {}
+    record Write(Bytes command, WriteCallback callback) implements Request, ForGroup {
+
+        /** The same write, which runs an action right before its caller learns how it has ended. */
+        public Write whenEnded(Runnable action) {
+            return new Write(
+                    command,
+                    new WriteCallback() {
+                        @Override
+                        public void done(Outcome outcome, ReplicaPosition position) {
+                            action.run();
+                            callback.done(outcome, position);
+                        }
+
+                        @Override
+                        public void failed(Failure failure) {
+                            action.run();
+                            callback.failed(failure);
+                        }
+
+                        @Override
+                        public boolean mayPropose() {
+                            return callback.mayPropose();
+                        }
+
+                        @Override
+                        public void leadershipEnded() {
+                            callback.leadershipEnded();
+                        }
+                    });
+        }
+    }
+
+    /**
+     * A step of two-phase commit. Unlike a client's write, it is not refused on overload: locks
+     * wait for it.
+     */
+    record TxnStep(Write write) implements ForGroup {}
 
     /** A change of the membership. */
     record Change(MembershipChange change, ChangeCallback callback) implements Request, ForGroup {}

@@ -8,6 +8,12 @@ import io.quorate.core.command.Outcome;
  */
 public interface WriteCallback {
 
+    /**
+     * Clients repeat no write in their last half second, so they learn in time that it was not
+     * done.
+     */
+    long LOCK_WAIT_NANOS = 250_000_000;
+
     /** The replica applied the committed command. */
     void done(Outcome outcome, ReplicaPosition position);
 
@@ -30,4 +36,17 @@ public interface WriteCallback {
      * propose any write that has to follow this one.
      */
     default void leadershipEnded() {}
+
+    /**
+     * Writes for which this is equal enter the log in their order, so all wait if one waits for a
+     * lock.
+     */
+    default Object order() {
+        return this;
+    }
+
+    /** How long the write may wait at the leader for the locks of transactions. */
+    default long lockWaitNanos() {
+        return LOCK_WAIT_NANOS;
+    }
 }

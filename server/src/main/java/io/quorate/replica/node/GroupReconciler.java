@@ -13,9 +13,13 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.placement.Zones;
 import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.txn.TxnDriver;
 
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -30,9 +34,6 @@ public final class GroupReconciler {
 
     /** The least time between two reconciliations. */
     private static final long RECONCILE_NANOS = 100_000_000;
-
-    /** How long group 1 may have no leader: far longer than an election takes. */
-    private static final long ISOLATION_TIMEOUT_NANOS = 5_000_000_000L;
 
     /** The node. It opens and closes replicas. */
     public interface Host {
@@ -53,6 +54,8 @@ public final class GroupReconciler {
     private final Host host;
     private final LeaderBalancer balancer;
     private final RingReconciler rings;
+    private final TxnDriver txns = new TxnDriver(new TxnHost());
+    private final NodeId self;
 
     /**
      * The newest first, because it has the fewest clients that a leadership transfer would disturb.
@@ -66,22 +69,24 @@ public final class GroupReconciler {
     private long rightsVersion;
 
     private long nextReconcileNanos = Long.MIN_VALUE;
-    private long isolationDeadlineNanos = Long.MAX_VALUE;
 
     /**
      * @param stored the directory that the host has stored last
      */
     public GroupReconciler(NodeId self, Directory stored, GroupScheduler scheduler, Host host) {
+        this.self = self;
         this.directory = stored;
         this.scheduler = scheduler;
         this.host = host;
         this.rings = new RingReconciler(scheduler, this::first, this::directory, this::zones);
         this.balancer = new LeaderBalancer(self);
+        scheduler.alsoCount(txns::callers);
     }
 
     /** Manages a consensus group from now on. Group 1 comes before the first reconciliation. */
     public void register(GroupId group, Engine engine, KeyValueMachine state) {
         groups.put(group, new ManagedGroup(group, engine, state, scheduler));
+        txns.register(group, engine.view(), state);
         rightsVersion = 0;
     }
 
@@ -93,6 +98,12 @@ public final class GroupReconciler {
     /** Stops managing a group that was unregistered. */
     public void unregister(GroupId group) {
         groups.remove(group);
+        txns.unregister(group);
+    }
+
+    /** The driver of transactions across groups. */
+    public TxnDriver txns() {
+        return txns;
     }
 
     /**
@@ -122,6 +133,7 @@ public final class GroupReconciler {
             host.follow(newest, first().state.epoch());
         }
         followRights();
+        scheduler.passAt(txns.run(nowNanos));
         if (nowNanos < nextReconcileNanos) return;
         nextReconcileNanos = nowNanos + RECONCILE_NANOS;
         if (first().isIdleLeader()) recordZones();
@@ -137,9 +149,24 @@ public final class GroupReconciler {
         transferIfIsolated(nowNanos);
         var voters = new TreeSet<>(first().engine.view().members().nextVoters());
         voters.retainAll(scheduler.connected());
-        voters.removeIf(voter -> !first().mayLead(voter));
+        voters.removeIf(voter -> !first().mayLead(voter) || !seesTransactions(voter));
+        if (!seesTransactions(self)) transferGroupsWithTxns(voters);
         balancer.rebalance(groups.values(), voters);
         groups.values().forEach(ManagedGroup::reconcileEnds);
+    }
+
+    /** A leader takes the steps of transactions by its own node's replicas of the other groups. */
+    private boolean seesTransactions(NodeId member) {
+        return groups.values().stream()
+                .allMatch(managed -> !managed.state.txns().wasUsed() || managed.mayLead(member));
+    }
+
+    private void transferGroupsWithTxns(Set<NodeId> successors) {
+        for (ManagedGroup managed : groups.values()) {
+            if (managed.isIdleLeader() && managed.state.txns().wasUsed())
+                managed.nextTransferee(first().engine.view().members(), successors)
+                        .ifPresent(managed::transferLeadership);
+        }
     }
 
     private void followRights() {
@@ -177,21 +204,44 @@ public final class GroupReconciler {
 
     /**
      * A removed node may never learn of its removal, and then its groups would never follow. So a
-     * node transfers their leadership when it has lost contact with group 1.
+     * node transfers their leadership when it has lost contact with group 1. Open transactions may
+     * wait for any group that it has lost contact with.
      */
     private void transferIfIsolated(long nowNanos) {
         EngineView cluster = first().engine.view();
-        if (cluster.leader().isPresent()) isolationDeadlineNanos = Long.MAX_VALUE;
-        else
-            isolationDeadlineNanos =
-                    Math.min(isolationDeadlineNanos, nowNanos + ISOLATION_TIMEOUT_NANOS);
-        if (nowNanos < isolationDeadlineNanos && cluster.role() != EngineStatus.Role.OUTSIDER)
-            return;
-        isolationDeadlineNanos = Long.MAX_VALUE;
+        List<ManagedGroup> lost =
+                groups.values().stream()
+                        .filter(managed -> managed.leaderTimesOut(nowNanos))
+                        .toList();
+        boolean isIsolated = lost.contains(first()) || cluster.role() == EngineStatus.Role.OUTSIDER;
         for (ManagedGroup managed : groups.values()) {
-            if (managed.isIdleLeader())
+            boolean isStuck = !lost.isEmpty() && !managed.state.txns().isIdle();
+            if (managed.isIdleLeader() && (isIsolated || isStuck))
                 managed.nextTransferee(cluster.members(), scheduler.connected())
                         .ifPresent(managed::transferLeadership);
+        }
+    }
+
+    private final class TxnHost implements TxnDriver.Host {
+
+        @Override
+        public long nowNanos() {
+            return scheduler.nowNanos();
+        }
+
+        @Override
+        public void post(GroupId group, ReplicaInput input) {
+            scheduler.post(group, input);
+        }
+
+        @Override
+        public boolean isStateTrusted(GroupId group) {
+            return scheduler.isStateTrusted(group);
+        }
+
+        @Override
+        public boolean hasEnded(GroupId group) {
+            return directory().hasEnded(group);
         }
     }
 }

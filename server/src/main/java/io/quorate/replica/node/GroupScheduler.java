@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
@@ -60,6 +61,8 @@ public final class GroupScheduler implements Mailboxes {
     private boolean hasSpace = true;
     private volatile boolean isDiskStalled;
     private Optional<Failure> refusal = Optional.empty();
+    private IntSupplier requestsElsewhere = () -> 0;
+    private long extraPassNanos = Long.MAX_VALUE;
     private int turnsLeft;
     private int requests;
     private long refused;
@@ -234,7 +237,7 @@ public final class GroupScheduler implements Mailboxes {
     /** When the next pass is needed, unless something arrives before. It may lie in the past. */
     public long wakeNanos() {
         if (!runQueue.isEmpty()) return Long.MIN_VALUE;
-        long first = watchdog.wakeNanos();
+        long first = Math.min(watchdog.wakeNanos(), extraPassNanos);
         for (Slot slot : slots.values()) first = Math.min(first, wakeNanos(slot));
         return first;
     }
@@ -283,7 +286,19 @@ public final class GroupScheduler implements Mailboxes {
 
     /** The client requests that wait or are in flight. */
     public int requests() {
-        return requests;
+        return requests + requestsElsewhere.getAsInt();
+    }
+
+    /** Counts requests that have left their replica, and still wait for their response. */
+    void alsoCount(IntSupplier waiting) {
+        requestsElsewhere = waiting;
+    }
+
+    /**
+     * Asks for a pass, for the work that follows each. It replaces the time that was set before.
+     */
+    void passAt(long nanos) {
+        extraPassNanos = nanos;
     }
 
     /** How many requests were refused because there were too many. */
@@ -302,6 +317,16 @@ public final class GroupScheduler implements Mailboxes {
     boolean mayLead(GroupId group, NodeId member) {
         Slot slot = slots.get(group);
         return slot != null && slot.replica.mayLead(member);
+    }
+
+    /** See {@link GroupReplica#isStateTrusted}. */
+    boolean isStateTrusted(GroupId group) {
+        Slot slot = slots.get(group);
+        return slot != null && slot.replica.isStateTrusted();
+    }
+
+    long nowNanos() {
+        return clock.getAsLong();
     }
 
     /** This node, and the peers whose connections to it are open. */

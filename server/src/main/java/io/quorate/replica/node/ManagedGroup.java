@@ -29,6 +29,9 @@ import java.util.Set;
  */
 final class ManagedGroup implements ChangeCallback, WriteCallback {
 
+    /** How long a group may have no leader: far longer than an election takes. */
+    private static final long LEADERLESS_NANOS_MAX = 5_000_000_000L;
+
     final GroupId group;
     final Engine engine;
     final KeyValueMachine state;
@@ -38,6 +41,7 @@ final class ManagedGroup implements ChangeCallback, WriteCallback {
     private int refusedSteps;
     private long rightsVersion;
     private long earlierCommit = Long.MAX_VALUE;
+    private long leaderDeadlineNanos = Long.MAX_VALUE;
     private Members syncedClusterMembers = Members.NONE;
     private Members syncedGroupMembers = Members.NONE;
 
@@ -73,6 +77,17 @@ final class ManagedGroup implements ChangeCallback, WriteCallback {
             syncedClusterMembers = cluster;
             syncedGroupMembers = own;
         }
+    }
+
+    /** Whether this node has known no leader for too long. If so, the time begins again. */
+    boolean leaderTimesOut(long nowNanos) {
+        leaderDeadlineNanos =
+                engine.view().leader().isPresent()
+                        ? Long.MAX_VALUE
+                        : Math.min(leaderDeadlineNanos, nowNanos + LEADERLESS_NANOS_MAX);
+        if (nowNanos < leaderDeadlineNanos) return false;
+        leaderDeadlineNanos = Long.MAX_VALUE;
+        return true;
     }
 
     /** Whether a member is not known to be too unhealthy to lead. */

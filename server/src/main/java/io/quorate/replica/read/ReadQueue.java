@@ -3,7 +3,9 @@ package io.quorate.replica.read;
 import io.quorate.core.Alarm;
 import io.quorate.core.NodeId;
 import io.quorate.core.Timed;
+import io.quorate.core.state.mvcc.KeySpan;
 import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReadBarrier;
 import io.quorate.replica.api.ReadCallback;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.ReplicaObserver;
@@ -32,6 +34,14 @@ public final class ReadQueue implements Timed {
 
         /** Another member that has everything that was committed, if one is known. */
         Optional<NodeId> leader();
+
+        /** Whether any key is locked. */
+        boolean hasLocks();
+
+        /** Whether a prepared transaction writes one of some keys. */
+        boolean isLocked(KeySpan keys);
+
+        void sendToLeader(ReadBarrier barrier);
     }
 
     private static final Failure STALLED = new Failure.Overloaded("store");
@@ -40,6 +50,7 @@ public final class ReadQueue implements Timed {
     private final ReplicaObserver observer;
     private final PendingReads pending = new PendingReads();
     private final SessionReads sessions;
+    private final LockedReads locked;
     private final StalenessTracker freshness = new StalenessTracker();
     private List<ReadCallback> arrived = new ArrayList<>();
     private long lastTicket;
@@ -48,11 +59,22 @@ public final class ReadQueue implements Timed {
         this.server = server;
         this.observer = observer;
         this.sessions = new SessionReads(server, observer);
+        this.locked = new LockedReads(server, observer);
     }
 
     /** The number of waiting reads. Indexes that are confirmed on their behalf do not count. */
     public int size() {
-        return pending.size() - sessions.rounds() + sessions.size();
+        return pending.size() - sessions.rounds() + sessions.size() + locked.size();
+    }
+
+    /** Whether any of them waits for a lock. It must see each state in which locks have changed. */
+    public boolean awaitsUnlock() {
+        return locked.size() > 0;
+    }
+
+    /** Serves the reads that have waited for locks which are gone now. */
+    public void retryLocked() {
+        locked.retry();
     }
 
     /** How many of them wait for their session's floor. */
@@ -119,17 +141,16 @@ public final class ReadQueue implements Timed {
     }
 
     /** Serves the reads whose conditions hold now that an index is applied. */
-    public void applied(long appliedIndex) {
+    public void applied(long nowNanos, long appliedIndex) {
         sessions.serveReached();
         pending.serveApplied(
-                appliedIndex,
-                freshness::confirmed,
-                callback -> server.serve(callback, server.position()));
+                appliedIndex, freshness::confirmed, callback -> locked.serve(nowNanos, callback));
     }
 
     @Override
     public void tick(long nowNanos) {
         sessions.expire(nowNanos);
+        locked.tick(nowNanos);
         int expired = pending.expire(nowNanos, STALLED);
         if (expired > 0) observer.readsFailed(STALLED, expired);
     }
@@ -137,6 +158,7 @@ public final class ReadQueue implements Timed {
     @Override
     public void arm(Alarm alarm) {
         sessions.arm(alarm);
+        locked.arm(alarm);
         pending.arm(alarm);
     }
 
@@ -144,6 +166,7 @@ public final class ReadQueue implements Timed {
     public void refuseAll(Failure failure) {
         pending.refuseAll(failure);
         sessions.refuseAll(failure);
+        locked.refuseAll(failure);
         for (ReadCallback callback : arrived) callback.failed(failure);
         arrived = new ArrayList<>();
     }

@@ -3,20 +3,25 @@ package io.quorate.replica.read;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.EngineView;
 import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.mvcc.KeySpan;
+import io.quorate.replica.api.ReadBarrier;
 import io.quorate.replica.api.ReadCallback;
 import io.quorate.replica.api.ReplicaPosition;
 
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Serves a replica's state to readers, and tracks the position that responses carry. */
 public final class ReadServer implements ReadQueue.StateAccess {
 
     private final EngineView engine;
     private final KeyValueMachine state;
+    private final Consumer<ReadBarrier> toLeader;
     private ReplicaPosition position;
 
-    public ReadServer(EngineView engine, KeyValueMachine state) {
+    public ReadServer(EngineView engine, KeyValueMachine state, Consumer<ReadBarrier> toLeader) {
         this.engine = engine;
+        this.toLeader = toLeader;
         this.state = state;
         this.position = ReplicaPosition.of(engine.round(), state);
     }
@@ -37,5 +42,20 @@ public final class ReadServer implements ReadQueue.StateAccess {
     @Override
     public Optional<NodeId> leader() {
         return engine.leads() ? Optional.empty() : engine.leader();
+    }
+
+    @Override
+    public boolean hasLocks() {
+        return state.txns().hasLocks();
+    }
+
+    @Override
+    public boolean isLocked(KeySpan keys) {
+        return state.txns().blocksRead(keys);
+    }
+
+    @Override
+    public void sendToLeader(ReadBarrier barrier) {
+        toLeader.accept(barrier);
     }
 }

@@ -1,7 +1,6 @@
 package io.quorate.replica.storage;
 
 import io.quorate.core.Bytes;
-import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.store.Store;
 import io.quorate.replica.journal.Disk;
 import io.quorate.replica.journal.DiskFile;
@@ -24,10 +23,10 @@ import java.util.TreeMap;
 final class Checkpoints {
 
     private record Checkpoint(
-            String directory, Manifest manifest, List<KeyspaceLocation> locations, int references) {
+            String directory, Manifest manifest, SnapshotContents contents, int references) {
 
         Checkpoint withReferences(int count) {
-            return new Checkpoint(directory, manifest, locations, count);
+            return new Checkpoint(directory, manifest, contents, count);
         }
     }
 
@@ -79,13 +78,13 @@ final class Checkpoints {
         taken.put(
                 id,
                 same == null
-                        ? new Checkpoint(name, manifest, state.locations(), 1)
+                        ? new Checkpoint(name, manifest, state.contents(), 1)
                         : same.withReferences(same.references() + 1));
         return Optional.of(manifest);
     }
 
-    List<KeyspaceLocation> locationsIn(Bytes snapshot) {
-        return taken.get(snapshot).locations();
+    SnapshotContents contentsOf(Bytes snapshot) {
+        return taken.get(snapshot).contents();
     }
 
     private static List<SnapshotFile> files(Disk directory) throws IOException {

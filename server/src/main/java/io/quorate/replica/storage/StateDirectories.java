@@ -2,7 +2,6 @@ package io.quorate.replica.storage;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.InvariantViolation;
-import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.state.digest.DigestCoverage;
 import io.quorate.core.store.Store;
@@ -158,8 +157,8 @@ public final class StateDirectories implements AutoCloseable {
     }
 
     /** The keyspace locations that a snapshot names, which was taken here and is not released. */
-    public List<KeyspaceLocation> locationsIn(Manifest snapshot) {
-        return checkpoints.locationsIn(snapshot.id());
+    public SnapshotContents contentsOf(Manifest snapshot) {
+        return checkpoints.contentsOf(snapshot.id());
     }
 
     /** Releases a snapshot that was taken here. */

@@ -1,6 +1,5 @@
 package io.quorate.replica.storage;
 
-import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.digest.DigestCoverage;
@@ -9,7 +8,6 @@ import io.quorate.core.store.Store;
 import io.quorate.replica.dynamo.RingStore;
 import io.quorate.replica.snapshot.Manifest;
 
-import java.util.List;
 import java.util.Optional;
 
 /** The kind of state in a store, as far as snapshots must read and verify it. */
@@ -24,7 +22,7 @@ public enum StateKind {
         @Override
         Summary summary(Store store) {
             var state = new KeyValueMachine(store, 0);
-            return new Summary(state.applied(), state.revision(), state.directory().locations());
+            return new Summary(state.applied(), state.revision(), SnapshotContents.of(state));
         }
 
         @Override
@@ -66,7 +64,9 @@ public enum StateKind {
         @Override
         Summary summary(Store store) {
             return new Summary(
-                    new LogId(1, Math.max(1, RingStore.applied(store).index())), 0, List.of());
+                    new LogId(1, Math.max(1, RingStore.applied(store).index())),
+                    0,
+                    SnapshotContents.NONE);
         }
 
         @Override
@@ -77,7 +77,7 @@ public enum StateKind {
     };
 
     /** A snapshot's metadata, read from its rows. */
-    record Summary(LogId applied, long revision, List<KeyspaceLocation> locations) {}
+    record Summary(LogId applied, long revision, SnapshotContents contents) {}
 
     abstract LogId durableApplied(Store store);
 

@@ -1,6 +1,7 @@
 package io.quorate.replica.watch;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.state.mvcc.IntervalTree;
 import io.quorate.core.state.mvcc.KeyEvent;
 import io.quorate.core.state.mvcc.KeySpan;
 

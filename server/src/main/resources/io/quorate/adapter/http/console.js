@@ -9,6 +9,7 @@ import {showGroups} from "./groups.js";
 import {showKeys} from "./keys.js";
 import {showMembers} from "./members.js";
 import {showRings} from "./rings.js";
+import {showTransactions} from "./transactions.js";
 import {openSession, pause, request} from "./session.js";
 import {byId, element, write} from "./text.js";
 
@@ -40,6 +41,7 @@ function takeMoment(now) {
   showMembers(now, moments.at(-2));
   showGroups(now, moments.at(-2));
   showRings(now, moments.at(-2));
+  showTransactions(now);
   showEvents(now.events);
   showPlainText(now);
   takeChanges(now.writes);

@@ -1,6 +1,7 @@
 package io.quorate.adapter.metrics;
 
 import io.quorate.core.swim.SwimStatus;
+import io.quorate.replica.txn.TxnStats;
 
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +24,12 @@ final class MetricSamples {
     private MetricSamples() {}
 
     static NodeSample of(List<GroupSample> groups, List<RingSample> rings) {
-        var census = new NodeStats(groups, rings, new SwimStatus(new TreeMap<>(), List.of(), 0, 0));
+        var census =
+                new NodeStats(
+                        groups,
+                        rings,
+                        new SwimStatus(new TreeMap<>(), List.of(), 0, 0),
+                        TxnStats.NONE);
         return new NodeSample(
                 groups.getFirst().replica(),
                 census,

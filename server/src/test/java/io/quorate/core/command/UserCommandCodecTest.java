@@ -131,7 +131,7 @@ final class UserCommandCodecTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "012988 02 00 011600 05",
+                "012990 02 00 011600 05",
                 "012a01 02",
                 "012a00 12",
                 "012a00 0f 0172 01 08 00 00 00"

@@ -156,6 +156,9 @@ final class KeyValueHistory {
                     Outcome.Leased _,
                     Outcome.Compacted _,
                     Outcome.OfKeyspace _,
+                    Outcome.Begun _,
+                    Outcome.Committed _,
+                    Outcome.Unmet _,
                     Outcome.Refused _,
                     Outcome.Nothing _ ->
                     false;

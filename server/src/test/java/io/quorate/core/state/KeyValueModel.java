@@ -63,6 +63,7 @@ public final class KeyValueModel {
                 switch ((Command.Write) command) {
                     case Command.Change change -> scratch.operate(change);
                     case Command.Fenced fenced -> scratch.executeFenced(fenced);
+                    case Command.MultiTxn txn -> throw new AssertionError(txn);
                 };
         if (!scratch.changed.isEmpty()) {
             states.add(scratch.state);

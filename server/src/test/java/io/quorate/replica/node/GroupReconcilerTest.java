@@ -1,9 +1,11 @@
 package io.quorate.replica.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.access.Caller;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
@@ -13,6 +15,8 @@ import io.quorate.core.command.DigestReports;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.KeyspaceLimits;
 import io.quorate.core.command.Route;
+import io.quorate.core.command.TxnId;
+import io.quorate.core.command.TxnPart;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.Effect;
@@ -312,5 +316,24 @@ final class GroupReconcilerTest {
         assertEquals(List.of(), asked);
         run(2);
         assertEquals(List.of("2 to n3"), asked);
+    }
+
+    @Test
+    void aGroupWithOpenTransactionsLeavesANodeThatHasLostAnotherGroup() {
+        for (NodeId node : MEMBERS.ids())
+            scheduler.postAll(new ReplicaInput.PeerConnected(node, 1, ClusterVersion.NEWEST));
+        Group lost = create("a");
+        lost.leader = Optional.empty();
+        run(10);
+        assertEquals(List.of(), asked);
+
+        var part = new TxnPart(GroupId.FIRST, new Command.Txn(List.of(), List.of(), List.of()));
+        first.apply(
+                CommandCodec.encode(
+                        new Command.Prepare(
+                                new TxnId(lost.id, 1), Caller.ANONYMOUS, part, List.of())));
+        run(6);
+        assertEquals(1, asked.size(), asked::toString);
+        assertTrue(asked.getFirst().startsWith("1 to "));
     }
 }

@@ -6,8 +6,10 @@ import io.quorate.core.NodeId;
 import io.quorate.core.engine.Event;
 import io.quorate.core.session.Floor;
 import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.mvcc.KeySpan;
 import io.quorate.core.store.MemoryStore;
 import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReadBarrier;
 import io.quorate.replica.api.ReadCallback;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.ReplicaObserver;
@@ -49,6 +51,21 @@ final class ReadQueueTest {
     }
 
     private final class Here implements ReadQueue.StateAccess {
+
+        @Override
+        public boolean hasLocks() {
+            return false;
+        }
+
+        @Override
+        public boolean isLocked(KeySpan keys) {
+            return false;
+        }
+
+        @Override
+        public void sendToLeader(ReadBarrier barrier) {
+            throw new AssertionError(barrier);
+        }
 
         private final KeyValueMachine state = new KeyValueMachine(new MemoryStore());
 
@@ -115,7 +132,7 @@ final class ReadQueueTest {
         assertEquals(OptionalLong.of(ticket), reads.requestReadIndex(now));
         now += millis * MS;
         reads.confirmed(ticket, 100);
-        reads.applied(100);
+        reads.applied(0, 100);
     }
 
     @Test
@@ -133,13 +150,13 @@ final class ReadQueueTest {
         assertEquals(2, reads.size(), "the round is nobody's request");
         assertEquals(OptionalLong.empty(), reads.requestReadIndex(now), "one round for both");
         here = new Floor(1, 12);
-        reads.applied(50);
+        reads.applied(0, 50);
         assertEquals(shown(), eleven);
         assertEquals(List.of(), thirteen);
         reads.refused(1, new Failure.NotConfirmed());
         assertEquals(List.of(), thirteen, "it waits for the floor, not for the leader");
         here = new Floor(1, 13);
-        reads.applied(51);
+        reads.applied(0, 51);
         assertEquals(shown(), thirteen);
         assertEquals(0, reads.size());
     }
@@ -164,7 +181,7 @@ final class ReadQueueTest {
 
     private void round2() {
         reads.confirmed(1, 100);
-        reads.applied(100);
+        reads.applied(0, 100);
     }
 
     @Test
@@ -173,9 +190,9 @@ final class ReadQueueTest {
         assertEquals(OptionalLong.of(1), reads.requestReadIndex(now));
         List<Object> later = session(new Floor(1, 12), LONG);
         reads.confirmed(1, 100);
-        reads.applied(99);
+        reads.applied(0, 99);
         assertEquals(List.of(), forged, "what was committed is not applied yet");
-        reads.applied(100);
+        reads.applied(0, 100);
         assertEquals(List.of(new Failure.FutureFloor(new Floor(1, 11), here)), forged);
         assertEquals(List.of(), later, "it came after the round began");
         round(2, 1);
@@ -200,7 +217,7 @@ final class ReadQueueTest {
         List<Object> waits = session(new Floor(1, 12), LONG);
         List<Object> old = session(new Floor(0, 5), LONG);
         here = new Floor(1, 12);
-        reads.applied(100);
+        reads.applied(0, 100);
         assertEquals(shown(), waits);
         assertEquals(List.of(new Failure.OtherEpoch(new Floor(0, 5), here)), old);
     }
@@ -243,10 +260,10 @@ final class ReadQueueTest {
         List<Object> read = bounded(1_000);
         reads.requestReadIndex(now);
         reads.confirmed(1, 100);
-        reads.applied(99);
+        reads.applied(0, 99);
         assertEquals(List.of(), read);
         assertEquals(List.of(), bounded(1_000));
-        reads.applied(100);
+        reads.applied(0, 100);
         assertEquals(shownWithin(0), read);
     }
 
@@ -258,9 +275,9 @@ final class ReadQueueTest {
         bounded(1);
         reads.requestReadIndex(now);
         reads.confirmed(2, 100);
-        reads.applied(100);
+        reads.applied(0, 100);
         reads.confirmed(1, 90);
-        reads.applied(100);
+        reads.applied(0, 100);
         assertEquals(shownWithin(0), bounded(0));
     }
 
@@ -278,7 +295,7 @@ final class ReadQueueTest {
         reads.submit(now, new ReplicaInput.Read(ReplicaInput.ReadLevel.LINEARIZABLE, read));
         reads.requestReadIndex(now);
         reads.confirmed(1, 100);
-        reads.applied(99);
+        reads.applied(0, 99);
         now += PendingReads.WAIT_NANOS_MAX - 1;
         reads.tick(now);
         assertEquals(List.of(), read.responses);
@@ -286,7 +303,7 @@ final class ReadQueueTest {
         assertEquals(List.of(new Failure.Overloaded("store")), read.responses);
         assertEquals(List.of(new Failure.Overloaded("store")), observed);
         assertEquals(0, reads.size());
-        reads.applied(100);
+        reads.applied(0, 100);
         assertEquals(1, read.responses.size());
     }
 

@@ -95,6 +95,9 @@ record OperationRequest(Operation operation) implements ClientRequest<Operation.
                         Outcome.Leased _,
                         Outcome.Compacted _,
                         Outcome.OfKeyspace _,
+                        Outcome.Begun _,
+                        Outcome.Committed _,
+                        Outcome.Unmet _,
                         Outcome.Nothing _ ->
                         throw new AssertionError("a write came out as " + outcome);
             }
@@ -172,6 +175,7 @@ record OperationRequest(Operation operation) implements ClientRequest<Operation.
                         Failure.DiskLost _,
                         Failure.DiskStalled _,
                         Failure.VersionTooOld _,
+                        Failure.KeyLocked _,
                         Failure.ChangeFailure _ -> {}
             }
             attempt.refuse(WireFailures.of(failure));

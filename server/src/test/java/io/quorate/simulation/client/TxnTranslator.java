@@ -135,6 +135,9 @@ final class TxnTranslator {
                             Outcome.Leased _,
                             Outcome.Compacted _,
                             Outcome.OfKeyspace _,
+                            Outcome.Begun _,
+                            Outcome.Committed _,
+                            Outcome.Unmet _,
                             Outcome.Refused _,
                             Outcome.Nothing _ ->
                             false;
@@ -161,6 +164,9 @@ final class TxnTranslator {
                     Outcome.Leased _,
                     Outcome.Compacted _,
                     Outcome.OfKeyspace _,
+                    Outcome.Begun _,
+                    Outcome.Committed _,
+                    Outcome.Unmet _,
                     Outcome.Refused _,
                     Outcome.Nothing _ ->
                     throw new InvariantViolation(step + " came out as " + result);

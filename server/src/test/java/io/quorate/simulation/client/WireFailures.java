@@ -26,6 +26,7 @@ public final class WireFailures {
             case Failure.NotLeader _ -> notDone(Reason.NO_LEADER, RETRY_AFTER_NANOS);
             case Failure.Overloaded _, Failure.OutOfOrder _ ->
                     notDone(Reason.OVERLOADED, RETRY_AFTER_NANOS);
+            case Failure.KeyLocked _ -> notDone(Reason.KEY_LOCKED, RETRY_AFTER_NANOS);
             case Failure.NoState _ -> notDone(Reason.BEHIND, RETRY_AFTER_NANOS);
             case Failure.NotConfirmed _, Failure.DiskStalled _ -> notDone(Reason.NOT_CONFIRMED, 0);
             case Failure.VersionTooOld _ -> notDone(Reason.NOT_CONFIRMED, RETRY_AFTER_NANOS);
@@ -63,6 +64,8 @@ public final class WireFailures {
                     Rejection.TooManyClients _,
                     Rejection.TooManyLeases _ ->
                     notDone(Reason.OVERLOADED, RETRY_AFTER_NANOS);
+            case Rejection.KeyLocked _ -> notDone(Reason.KEY_LOCKED, RETRY_AFTER_NANOS);
+            case Rejection.TxnTimedOut _ -> notDone(Reason.TXN_ABORTED, 0);
             case Rejection.UnknownLease _ -> notDone(Reason.LEASE_NOT_FOUND, 0);
             case Rejection.LeaseExists _ -> notDone(Reason.LEASE_EXISTS, 0);
             case Rejection.UnknownKeyspace _ -> notDone(Reason.KEYSPACE_NOT_FOUND, 0);

@@ -72,7 +72,7 @@ public final class GroupOperator {
     }
 
     private void addClients(KeyspaceLocation home) {
-        if (random.nextInt(4) == 0) world.hit(Situation.GROUP_WAS_QUIET);
+        if (random.nextInt(4) < (groups.haveTxns() ? 3 : 1)) world.hit(Situation.GROUP_WAS_QUIET);
         else if (home.ring().isEmpty()) groups.of(home.group()).begin(cluster);
         else groups.ring(home.group()).begin(cluster, healer);
     }
@@ -86,7 +86,7 @@ public final class GroupOperator {
         int version = leader.replica(GroupId.FIRST).orElseThrow().state().clusterVersion();
         if (members.isChanging() || version < ClusterVersion.WITH_GROUPS) return;
         String name = "home" + random.nextInt(world.swarm().groups() - 1);
-        boolean isRing = random.nextInt(5) < 2;
+        boolean isRing = random.nextInt(5) < 2 && !groups.haveTxns();
         var keyspace =
                 new Command.CreateKeyspace(
                         name,

@@ -310,6 +310,7 @@ public final class MembershipOperator {
                         Failure.NoSpace _,
                         Failure.DiskStalled _,
                         Failure.VersionTooOld _,
+                        Failure.KeyLocked _,
                         Failure.DiskLost _,
                         Failure.ShuttingDown _ ->
                         world.hit(Situation.CHANGE_REFUSED);

@@ -20,6 +20,7 @@ final class CommandParts {
         return switch (write) {
             case Command.Change change -> change;
             case Command.Fenced fenced -> fenced.change();
+            case Command.MultiTxn txn -> throw new AssertionError("no single change: " + txn);
         };
     }
 

@@ -2,6 +2,7 @@ package io.quorate.simulation.model;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.command.Command;
+import io.quorate.core.command.Compare;
 import io.quorate.core.command.Keys;
 import io.quorate.core.command.KeyspaceLimits;
 import io.quorate.core.command.Operation;
@@ -12,6 +13,7 @@ import io.quorate.core.engine.LogId;
 import io.quorate.simulation.model.KeyspacesModel.Held;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -119,6 +121,13 @@ final class KeyspaceEffect {
             case Command.Put put -> put(put);
             case Command.Delete delete -> delete(delete);
             case Command.Txn txn -> {
+                if (!txn.compares().stream()
+                        .allMatch(
+                                compare ->
+                                        keys(compare.keys().keyspace())
+                                                .filter(keys -> holds(compare, keys))
+                                                .isPresent()))
+                    yield new Outcome.Txn(revision(), Outcome.Branch.FAILURE, List.of());
                 List<Outcome> results = new ArrayList<>();
                 for (Operation each : txn.success()) {
                     if (objection.isEmpty()) results.add(step(each));
@@ -154,20 +163,35 @@ final class KeyspaceEffect {
     private Outcome delete(Command.Delete delete) {
         Optional<Map<Bytes, Held>> keys = keys(delete.keys().keyspace());
         if (keys.isEmpty()) return new Outcome.Nothing();
-        List<Bytes> ended =
-                switch (delete.keys()) {
-                    case Keys.One one ->
-                            keys.get().containsKey(one.key()) ? List.of(one.key()) : List.of();
-                    case Keys.Range range -> {
-                        if (range.start().isEmpty()) yield List.copyOf(keys.get().keySet());
-                        throw new AssertionError("who asks for " + range);
-                    }
-                };
+        List<Bytes> ended = List.copyOf(among(delete.keys(), keys.get()).keySet());
         if (!ended.isEmpty()) changed(delete.keys().keyspace(), keys.get());
         for (Bytes key : ended) {
             keys.get().remove(key);
             made.add(new Made(delete.keys().keyspace(), key, Optional.empty()));
         }
         return new Outcome.Deleted(revision(), ended.size());
+    }
+
+    static boolean contains(Keys keys, Bytes key) {
+        return switch (keys) {
+            case Keys.One one -> one.key().equals(key);
+            case Keys.Range(int _, Bytes start, Bytes end) ->
+                    start.compareTo(key) <= 0 && (end.isEmpty() || key.compareTo(end) < 0);
+        };
+    }
+
+    static Map<Bytes, Held> among(Keys keys, Map<Bytes, Held> all) {
+        Map<Bytes, Held> some = new TreeMap<>(all);
+        some.keySet().removeIf(key -> !contains(keys, key));
+        return some;
+    }
+
+    /** Callers ask for a value, or for no key at all. */
+    static boolean holds(Compare compare, Map<Bytes, Held> all) {
+        Collection<Held> found = among(compare.keys(), all).values();
+        return compare.test() instanceof Compare.Test.Value value
+                ? !found.isEmpty()
+                        && found.stream().allMatch(held -> held.value().equals(value.operand()))
+                : found.isEmpty();
     }
 }

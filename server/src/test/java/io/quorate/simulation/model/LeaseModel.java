@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * The reference model of the leases and their keys. No lease of a run holds more keys than one
@@ -53,7 +54,7 @@ public final class LeaseModel {
             Comparator.comparingInt(Keys.One::keyspace).thenComparing(Keys.One::key);
 
     private static final class Known {
-        final long ttl;
+        long ttl;
         final long sinceTerm;
         final boolean isOfOneKey;
         final TreeSet<Keys.One> keys = new TreeSet<>(AS_ROWS);
@@ -161,6 +162,25 @@ public final class LeaseModel {
 
     private static int byDeadline(Known one, Known other) {
         return Long.compare(one.deadline, other.deadline);
+    }
+
+    /** Postpones the end of the leases that have a locked key. Answers the others. */
+    List<Long> postponeLocked(List<Long> due, Predicate<Keys.One> isLocked, long time) {
+        List<Long> free = new ArrayList<>();
+        for (long id : due) {
+            Known known = leases.get(id);
+            if (known.keys.stream().noneMatch(isLocked)) {
+                free.add(id);
+            } else {
+                known.ttl = 0;
+                known.deadline = time + 250_000_000;
+            }
+        }
+        return free;
+    }
+
+    boolean isPostponed(long id) {
+        return leases.containsKey(id) && leases.get(id).ttl == 0;
     }
 
     /** It is no more. Answers what hung on it. */

@@ -40,6 +40,7 @@ public final class StateModel {
     private final FenceModel fences = new FenceModel();
     private final KeyspacesModel keyspaces = new KeyspacesModel(leases);
     private final UsersModel users = new UsersModel(this);
+    private final TxnModel txns = new TxnModel(this);
     private ClientTableModel clients = new ClientTableModel();
     private CommandOutcomes commands = new CommandOutcomes();
     private ModelListeners listeners;
@@ -58,6 +59,7 @@ public final class StateModel {
     /** Begins as the group of a home, which has a range of ids of its own. */
     public void found(KeyspaceLocation home, StateModel first) {
         users.follow(first.users);
+        txns.follow(first.txns);
         keyspaces.found(home.keyspace());
         idBase = (home.group().value() + 1L) << 38;
     }
@@ -66,7 +68,7 @@ public final class StateModel {
     void restore(Map<LogId, Command> saved, RestoreGap gap, StateModel old) {
         ModelListeners present = listeners;
         listeners = ModelListeners.NONE;
-        users.restore(old.users, () -> saved.forEach(this::apply));
+        users.restore(old.users, () -> txns.restore(() -> saved.forEach(this::apply)));
         listeners = present;
         revision = gap.end();
         clients = new ClientTableModel();
@@ -86,6 +88,10 @@ public final class StateModel {
     /** The time of the log. */
     long time() {
         return time;
+    }
+
+    public TxnModel txns() {
+        return txns;
     }
 
     public UsersModel users() {
@@ -130,6 +136,7 @@ public final class StateModel {
         lastWrites = List.of();
         if (command instanceof Command.By request) users.apply(id, request);
         else if (command instanceof Command.SetRights(Accounts copy)) users.copy(id, copy);
+        else if (TxnModel.isMeant(command)) txns.apply(id, command);
         else if (KeyspacesModel.areMeant(command)) inKeyspaces(id, command);
         else inDefault(id, command);
     }
@@ -143,19 +150,32 @@ public final class StateModel {
     }
 
     private void inKeyspaces(LogId id, Command command) {
-        Optional<Rejection> stale = stale(command);
+        Optional<Rejection> refusal =
+                txns.blocks(command) ? Optional.of(new Rejection.KeyLocked()) : stale(command);
         Outcome outcome =
-                stale.isPresent()
-                        ? new Outcome.Refused(stale.get())
+                refusal.isPresent()
+                        ? new Outcome.Refused(refusal.get())
                         : keyspaces.apply(command, id, time, revision);
         commands.addOutcome(command, outcome);
         revision = Math.max(revision, KeyspacesModel.revision(outcome));
     }
 
+    /** Makes the changes of a part. Its compares must hold as they did at its vote. */
+    void applyVoted(LogId id, Command.Txn changes) {
+        Outcome outcome = keyspaces.apply(changes, id, time, revision);
+        InvariantViolation.require(
+                outcome instanceof Outcome.Txn done && done.branch() == Outcome.Branch.SUCCESS,
+                "%s comes to %s after its vote",
+                changes,
+                outcome);
+        revision = KeyspacesModel.revision(outcome);
+    }
+
     private void inDefault(LogId id, Command command) {
         var effect = new Effect(id);
         switch (command) {
-            case Command.Write write -> write(effect, write);
+            case Command.Change change -> write(effect, change);
+            case Command.Fenced fenced -> write(effect, fenced);
             case Command.Once once -> once(effect, once);
             case Command.Clock clock ->
                     advanceTime(effect, clock.nanos(), now -> leases.due(now).stream().toList());
@@ -181,6 +201,8 @@ public final class StateModel {
             case Command.Compact compact -> past.compact(compact, revision);
             case Command.CompactOlder older -> past.compact(older, time, revision);
             case Command.BulkDelete _,
+                    Command.MultiTxn _,
+                    Command.TxnStep _,
                     Command.CreateKeyspace _,
                     Command.CreateRoutedKeyspace _,
                     Command.SetZones _,
@@ -227,7 +249,7 @@ public final class StateModel {
                 nanos >= time, "the time of the log is %d, and goes back to %d", time, nanos);
         time = nanos;
         clients.expire(time, listeners.numbered());
-        List<Long> ended = due.apply(time);
+        List<Long> ended = leases.postponeLocked(due.apply(time), txns::keeps, time);
         if (!ended.isEmpty()) listeners.leased().ended(ended, end(effect, ended));
         keyspaces.removeRows();
     }

@@ -28,6 +28,7 @@ import io.quorate.replica.node.Mailboxes;
 import io.quorate.replica.storage.MemoryStates;
 import io.quorate.replica.storage.StateDirectories;
 import io.quorate.replica.storage.StateKind;
+import io.quorate.replica.txn.TxnDriver;
 import io.quorate.replica.watch.WatchShares;
 import io.quorate.simulation.SwarmConfig;
 import io.quorate.simulation.world.SimulatedGroups;
@@ -116,6 +117,10 @@ public final class SimulatedGroupHost implements GroupReconciler.Host {
         Set<GroupId> all = new TreeSet<>(held.keySet());
         all.addAll(rings.keySet());
         return all;
+    }
+
+    public TxnDriver txns() {
+        return steward.txns();
     }
 
     /** Where the messages of peers go. */

@@ -168,7 +168,7 @@ public final class SimulatedHost implements SimulatedNetwork.Receiver {
     }
 
     /** Whether what it does belongs to the true history. */
-    boolean isWitness() {
+    public boolean isWitness() {
         return !ties.isSecond() && survival.isEmpty();
     }
 

@@ -192,6 +192,11 @@ public final class SimulatedReplica
     }
 
     @Override
+    public boolean isStateTrusted() {
+        return replica.isStateTrusted();
+    }
+
+    @Override
     public int requestsInFlight() {
         return replica.requestsInFlight();
     }
@@ -263,6 +268,10 @@ public final class SimulatedReplica
     public void applied(int entries, long appliedIndex) {
         if (isWitness && !disk.wasCorrupt()) {
             world.history().comesTo(host.id().name(), appliedIndex, state.digest());
+            world.history()
+                    .state()
+                    .txns()
+                    .requireMatches(host.id().name(), appliedIndex, state.txns());
             if (world.history().requireUnchangedIfDenied(host.id().name(), appliedIndex))
                 world.hit(Situation.DENIAL_LEFT_THE_DIGEST);
         }

@@ -119,6 +119,9 @@ public final class HistoryWorkload {
                                 Outcome.Registered _,
                                 Outcome.Leased _,
                                 Outcome.OfKeyspace _,
+                                Outcome.Begun _,
+                                Outcome.Committed _,
+                                Outcome.Unmet _,
                                 Outcome.Nothing _ ->
                                 false;
                     };

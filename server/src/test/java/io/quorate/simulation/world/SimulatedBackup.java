@@ -11,6 +11,7 @@ import io.quorate.core.store.MemoryStore;
 import io.quorate.core.store.Store;
 import io.quorate.replica.snapshot.Manifest;
 import io.quorate.replica.storage.MemoryStates;
+import io.quorate.replica.storage.SnapshotContents;
 import io.quorate.replica.storage.StateDirectories;
 import io.quorate.replica.storage.StateKind;
 import io.quorate.simulation.node.SimulatedHost;
@@ -35,9 +36,14 @@ import java.util.TreeMap;
  * @param version of the saved directory
  * @param indexes the last saved entry of each consensus group
  * @param ringWrites the saved writes of each ring, by their numbers
+ * @param hasWholeTxns whether it has all parts of each transaction across groups or none
  */
 public record SimulatedBackup(
-        Bytes file, long version, Map<GroupId, Long> indexes, Map<GroupId, BitSet> ringWrites) {
+        Bytes file,
+        long version,
+        Map<GroupId, Long> indexes,
+        Map<GroupId, BitSet> ringWrites,
+        boolean hasWholeTxns) {
 
     /** Empty if a node that is asked has no healthy state, or a run with groups has none now. */
     public static Optional<SimulatedBackup> of(
@@ -73,6 +79,7 @@ public record SimulatedBackup(
         }
         SortedMap<GroupId, byte[]> parts = new TreeMap<>();
         Map<GroupId, Long> indexes = new TreeMap<>();
+        Map<GroupId, SnapshotContents> contents = new TreeMap<>();
         Map<GroupId, BitSet> ringWrites = new TreeMap<>();
         for (var source : sources.entrySet()) {
             GroupId id = source.getKey();
@@ -81,6 +88,7 @@ public record SimulatedBackup(
             if (replica.isPresent()) {
                 part = part(replica.get().store(), StateKind.KEY_VALUE);
                 indexes.put(id, replica.get().state().applied().index());
+                contents.put(id, SnapshotContents.of(replica.get().state()));
             } else {
                 SimulatedRing.Node node = groups.ring(id).node(source.getValue());
                 part = part(node.store(), StateKind.RING);
@@ -92,7 +100,12 @@ public record SimulatedBackup(
         }
         byte[] file = parts.size() == 1 ? parts.get(GroupId.FIRST) : BackupFiles.ofGroups(1, parts);
         return Optional.of(
-                new SimulatedBackup(Bytes.wrap(file), directory.version(), indexes, ringWrites));
+                new SimulatedBackup(
+                        Bytes.wrap(file),
+                        directory.version(),
+                        indexes,
+                        ringWrites,
+                        SnapshotContents.torn(contents).isEmpty()));
     }
 
     private static boolean isHealthy(SimulatedHost host, GroupId group) {

@@ -54,6 +54,11 @@ public final class SimulatedGroups {
         }
     }
 
+    /** Whether transactions span them. */
+    public boolean haveTxns() {
+        return stage.plan().hasTxns();
+    }
+
     public SimulatedGroup first() {
         return all.getFirst();
     }

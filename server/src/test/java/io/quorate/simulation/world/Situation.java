@@ -259,7 +259,28 @@ public enum Situation {
     LEASE_OF_ANOTHER_USER_HIDDEN(false),
     CLIENT_OF_ANOTHER_USER_HIDDEN(false),
     WATCH_DENIED_AFTER_A_SNAPSHOT(false),
-    WATCH_DENIED_AFTER_ITS_EVENTS(false);
+    WATCH_DENIED_AFTER_ITS_EVENTS(false),
+
+    TXN_COMMITTED(false),
+    TXN_COMMITTED_IN_MANY_GROUPS(false),
+    TXN_ABORTED_BY_A_VOTE(false),
+    TXN_TIMED_OUT(false),
+    TXN_VOTE_AFTER_ITS_ABORT(false),
+    TXN_STEP_CAME_TWICE(false),
+    TXN_PREPARE_AFTER_ITS_RELEASE(false),
+    TXN_REPEATED_BY_ITS_CLIENT(false),
+
+    TXN_MET_A_KEY_WHOSE_LEASE_HAD_ENDED(false),
+    LOCK_KEPT_A_KEY_BEYOND_ITS_LEASE(false),
+    LOCK_MET_IN_APPLY(false),
+    READ_BESIDE_LOCKS(false),
+    READ_WAITED_TOO_LONG_FOR_A_LOCK(false),
+    BACKUP_WAS_WHOLE(false),
+    BACKUP_WAS_TORN(false),
+    BACKUP_WAS_WHOLE_IN_A_PAUSE(false),
+    WHOLE_BACKUP_RESTORED(false),
+    TORN_BACKUP_RESTORED(false),
+    SOLE_SURVIVOR_ENDED_TXNS(false);
 
     private final boolean isWanted;
     private final Optional<EngineKind> onlyUnder;
@@ -281,6 +302,11 @@ public enum Situation {
     /** Those that only seeds with users meet. */
     public static Set<Situation> ofUsers() {
         return EnumSet.range(COMMAND_ALLOWED_AT_APPLY, WATCH_DENIED_AFTER_ITS_EVENTS);
+    }
+
+    /** Those that only seeds with transactions across groups meet. */
+    public static Set<Situation> ofTxns() {
+        return EnumSet.range(TXN_COMMITTED, SOLE_SURVIVOR_ENDED_TXNS);
     }
 
     /** Whether a large campaign must meet it. */

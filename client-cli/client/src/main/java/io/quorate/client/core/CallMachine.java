@@ -246,7 +246,8 @@ public final class CallMachine {
             }
             case NOT_DONE ->
                     switch (refused.reason().remedy()) {
-                        case NONE -> fail(undone(), refused.reason(), refused.message());
+                        case NONE ->
+                                fail(finalOutcome(refused), refused.reason(), refused.message());
                         case TIME -> overloaded(now, refused.retryAfterNanos());
                         case NAMED_MEMBER -> follow(now, refused);
                         case ANOTHER_MEMBER -> tryAnother(now);
@@ -386,6 +387,13 @@ public final class CallMachine {
     /** The call's outcome if the last attempt was refused: an earlier one may have taken effect. */
     private Outcome undone() {
         return mayBeDone ? Outcome.UNKNOWN : Outcome.NOT_DONE;
+    }
+
+    /**
+     * The cluster records an abort under the transaction's number, so it holds for all attempts.
+     */
+    private Outcome finalOutcome(Input.Refused refused) {
+        return refused.reason() == Reason.TXN_ABORTED ? Outcome.NOT_DONE : undone();
     }
 
     private List<Effect> fail(Outcome outcome, Reason reason, String message) {

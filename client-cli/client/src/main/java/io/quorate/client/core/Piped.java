@@ -12,6 +12,7 @@ public final class Piped<O> {
     private final int bytes;
     private final long deadlineNanos;
     private final long lastSendNanos;
+    private boolean isIndependent;
     private boolean isSent;
     private boolean isCompleted;
     private boolean mayBeDone;
@@ -115,5 +116,17 @@ public final class Piped<O> {
     Outcome ifDropped() {
         boolean isWrite = kind == CallKind.WRITE || kind == CallKind.WRITE_ONCE;
         return isSent && isWrite ? Outcome.UNKNOWN : undone();
+    }
+
+    /**
+     * Says that the operation needs no order. If its key is locked, it fails, so that it does not
+     * hold up the others.
+     */
+    public void markAsIndependent() {
+        isIndependent = true;
+    }
+
+    boolean isIndependent() {
+        return isIndependent;
     }
 }

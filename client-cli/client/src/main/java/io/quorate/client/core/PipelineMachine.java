@@ -242,7 +242,11 @@ public final class PipelineMachine<O> {
                         why.remedy() == RetryAction.SIGN_IN
                                 ? failed.markUnauthenticated()
                                 : why.remedy() != RetryAction.NONE;
-                if (isRetried) yield retry(failed);
+                boolean leaves =
+                        why == Reason.KEY_LOCKED
+                                && failed.isIndependent()
+                                && failed.undone() == Outcome.NOT_DONE;
+                if (isRetried && !leaves) yield retry(failed);
                 yield List.of(fail(failed, failed.undone(), why, refusal.message()));
             }
         };

@@ -109,7 +109,14 @@ public enum Reason {
     /** The user, role, API key or grant does not exist. */
     ACCOUNT_NOT_FOUND(RetryAction.NONE),
     /** A user, role or API key with this name already exists, or users are already on. */
-    ACCOUNT_EXISTS(RetryAction.NONE);
+    ACCOUNT_EXISTS(RetryAction.NONE),
+    /** A transaction across groups has kept a key of the request locked. */
+    KEY_LOCKED(RetryAction.TIME),
+    /**
+     * A transaction was aborted, because a group did not vote in time, or others kept changing its
+     * keys. A new one may succeed.
+     */
+    TXN_ABORTED(RetryAction.NONE);
 
     private final RetryAction remedy;
 
@@ -126,6 +133,6 @@ public enum Reason {
         // Waiting neither takes a cancellation back, nor brings a write that the client has given
         // up.
         boolean isFinal = remedy == RetryAction.NONE || remedy == RetryAction.SIGN_IN;
-        return !isFinal && this != CANCELLED && this != SEQUENCE_SKIPPED;
+        return this == TXN_ABORTED || (!isFinal && this != CANCELLED && this != SEQUENCE_SKIPPED);
     }
 }

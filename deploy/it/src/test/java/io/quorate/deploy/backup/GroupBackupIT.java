@@ -1,22 +1,26 @@
 package io.quorate.deploy.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.client.Bytes;
 import io.quorate.client.KvClient;
 import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.GroupKeyspaces;
+import io.quorate.deploy.harness.InProcessKvctl;
 import io.quorate.deploy.harness.KvdProcess;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.ProgramResult;
+import io.quorate.deploy.operations.Eventually;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 
 /** Real processes: all groups outlive the loss of their cluster, and then of its majority. */
 class GroupBackupIT {
@@ -55,6 +59,32 @@ class GroupBackupIT {
             cluster.start(survivor);
             survivor.awaitReady();
             replaceEverywhere(survivor.clientAddress(), "restored ", "alone ");
+        }
+    }
+
+    @Test
+    @Timeout(240)
+    void aKeyspaceThatIsDeletedWhileItsSnapshotWaitsIsLeftOut() {
+        try (var cluster = LocalCluster.started("groups-deleted", 1);
+                var client = LongTimeoutClient.of(cluster.endpoints())) {
+            GroupKeyspaces.create(client, "deleted");
+            var noise = new byte[1 << 20];
+            new SplittableRandom(1).nextBytes(noise);
+            for (int i = 0; i < 3; i++) client.put(Bytes.utf8("k" + i), Bytes.wrap(noise));
+            Runnable delete =
+                    () -> {
+                        cluster.kvctl(0, "keyspace", "delete", "deleted");
+                        Eventually.holds(
+                                () ->
+                                        assertEquals(
+                                                1,
+                                                cluster.node("n1").metric("quorate_groups_held")));
+                    };
+
+            ProgramResult saved =
+                    InProcessKvctl.kvctl(cluster.endpoints(), delete, "snapshot", "save", "-")
+                            .expect(0);
+            assertFalse(saved.err().contains("group 2: revision"), saved::err);
         }
     }
 

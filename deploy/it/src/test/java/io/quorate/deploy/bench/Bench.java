@@ -40,6 +40,7 @@ import java.util.Locale;
             ManyGroups.class,
             IdleNodes.class,
             QuorumComparison.class,
+            TxnScenario.class,
             TurnClient.class
         })
 public final class Bench {

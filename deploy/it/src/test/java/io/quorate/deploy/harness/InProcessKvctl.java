@@ -29,21 +29,47 @@ public final class InProcessKvctl {
     /** Runs it with these variables, this standard input, and a writer for its standard error. */
     public static ProgramResult kvctl(
             Map<String, String> variables, String input, StringWriter err, String... arguments) {
+        return run(withDefaults(variables), input, new ByteArrayOutputStream(), err, arguments);
+    }
+
+    /** Runs it, and runs something else before its first output. */
+    public static ProgramResult kvctl(
+            String endpoints, Runnable beforeOutput, String... arguments) {
+        var out =
+                new ByteArrayOutputStream() {
+                    @Override
+                    public synchronized void write(byte[] bytes, int offset, int length) {
+                        if (size() == 0) beforeOutput.run();
+                        super.write(bytes, offset, length);
+                    }
+                };
+        return run(
+                withDefaults(Map.of("KVCTL_ENDPOINTS", endpoints)),
+                "",
+                out,
+                new StringWriter(),
+                arguments);
+    }
+
+    private static Map<String, String> withDefaults(Map<String, String> variables) {
         var environment = new HashMap<>(LongTimeoutClient.KVCTL_VARIABLES);
         environment.putAll(TestCertificates.kvctlVariables());
         environment.putAll(variables);
-        return run(environment, input, err, arguments);
+        return environment;
     }
 
     /** Runs it with no other variables than these. */
     static ProgramResult withExactly(Map<String, String> variables, String... arguments) {
-        return run(variables, "", new StringWriter(), arguments);
+        return run(variables, "", new ByteArrayOutputStream(), new StringWriter(), arguments);
     }
 
     private static ProgramResult run(
-            Map<String, String> environment, String input, StringWriter err, String... arguments) {
+            Map<String, String> environment,
+            String input,
+            ByteArrayOutputStream out,
+            StringWriter err,
+            String... arguments) {
         var in = new ByteArrayInputStream(input.getBytes(UTF_8));
-        var out = new ByteArrayOutputStream();
         var streams = new Streams(in, out, new PrintWriter(err), false, false, false, environment);
         long startNanos = System.nanoTime();
         int code = Kvctl.run(arguments, streams);

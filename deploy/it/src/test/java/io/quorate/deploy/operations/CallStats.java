@@ -24,6 +24,8 @@ final class CallStats {
 
     private final Map<KeyspaceKind, Integer> calls = new EnumMap<>(KeyspaceKind.class);
     private final List<Failure> failures = new ArrayList<>();
+    private final List<KvException> txnFailures = new ArrayList<>();
+    private int txns;
     private int excused;
 
     /** Makes a call, and passes its failure on. */
@@ -42,7 +44,28 @@ final class CallStats {
         }
     }
 
+    /** Transactions across groups belong to no single kind. */
+    void countTxn(Runnable call) {
+        synchronized (this) {
+            txns++;
+        }
+        try {
+            call.run();
+        } catch (KvException why) {
+            synchronized (this) {
+                txnFailures.add(why);
+            }
+            throw why;
+        }
+    }
+
+    synchronized List<KvException> txnFailures() {
+        return List.copyOf(txnFailures);
+    }
+
     synchronized void add(CallStats other) {
+        txns += other.txns;
+        txnFailures.addAll(other.txnFailures);
         other.calls.forEach((kind, count) -> calls.merge(kind, count, Integer::sum));
         failures.addAll(other.failures);
     }
@@ -68,13 +91,14 @@ final class CallStats {
     @Override
     public synchronized String toString() {
         return Arrays.stream(KeyspaceKind.values())
-                .map(
-                        kind ->
-                                "%s %d/%d"
-                                        .formatted(
-                                                kind.keyspace(),
-                                                failed(kind),
-                                                calls.getOrDefault(kind, 0)))
-                .collect(Collectors.joining(", "));
+                        .map(
+                                kind ->
+                                        "%s %d/%d"
+                                                .formatted(
+                                                        kind.keyspace(),
+                                                        failed(kind),
+                                                        calls.getOrDefault(kind, 0)))
+                        .collect(Collectors.joining(", "))
+                + ", transactions %d/%d".formatted(txnFailures.size(), txns);
     }
 }

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -47,6 +48,7 @@ final class ClientLoad implements AutoCloseable {
     private final ReadWriteLock turns = new ReentrantReadWriteLock(true);
 
     private final Map<KeyspaceKind, CheckedWorkload> workloads = new EnumMap<>(KeyspaceKind.class);
+    private Optional<TxnLoad> txns = Optional.empty();
     private CallStats stats = new CallStats();
     private volatile boolean isClosed;
 
@@ -62,6 +64,14 @@ final class ClientLoad implements AutoCloseable {
             workloads.put(kind, new CheckedWorkload(kind, KEYS));
         var random = new SplittableRandom(seed);
         for (int i = 0; i < CALLERS; i++) callers.add(new Caller(i, random.split()));
+    }
+
+    /** Adds transactions across groups, on new keys. The cluster must have their version. */
+    void beginTxns() {
+        try (var client = LongTimeoutClient.of(address)) {
+            var fresh = new TxnLoad(client);
+            paused(() -> txns = Optional.of(fresh));
+        }
     }
 
     /** Runs a task while no call is under way. */
@@ -99,17 +109,32 @@ final class ClientLoad implements AutoCloseable {
 
     /** Leaves a keyspace alone while a task runs. Afterwards it must have none of its keys. */
     void whileRecreated(KeyspaceKind kind, Runnable task) {
-        paused(() -> workloads.remove(kind));
+        boolean hadTxns = txns.isPresent();
+        paused(
+                () -> {
+                    workloads.remove(kind);
+                    txns = Optional.empty();
+                });
         task.run();
         paused(() -> workloads.put(kind, new CheckedWorkload(kind, KEYS)));
+        if (hadTxns) beginTxns();
     }
 
     /** Works on other keys while a task runs, and forgets them: a restore may lack these writes. */
     void onScratchKeys(Runnable task) {
         Map<KeyspaceKind, CheckedWorkload> lasting = new EnumMap<>(workloads);
         paused(() -> workloads.replaceAll((kind, _) -> new CheckedWorkload(kind, "scratch/")));
+        Optional<TxnLoad> lastingTxns = txns;
+        if (lastingTxns.isPresent()) beginTxns();
         task.run();
-        paused(() -> workloads.putAll(lasting));
+        try (var client = LongTimeoutClient.of(address)) {
+            txns.ifPresent(scratch -> scratch.auditSum(client));
+        }
+        paused(
+                () -> {
+                    workloads.putAll(lasting);
+                    txns = lastingTxns;
+                });
     }
 
     /** Waits until each keyspace has served each caller several times in a row. */
@@ -137,7 +162,11 @@ final class ClientLoad implements AutoCloseable {
     }
 
     void audit(KvClient client) {
-        paused(() -> workloads.values().forEach(workload -> workload.audit(client)));
+        paused(
+                () -> {
+                    workloads.values().forEach(workload -> workload.audit(client));
+                    txns.ifPresent(its -> its.audit(client));
+                });
     }
 
     /** Lets the calls end that were under way at a kill. Chance decides which kinds they are of. */
@@ -207,6 +236,8 @@ final class ClientLoad implements AutoCloseable {
             try {
                 CheckedWorkload workload = workloads.get(kind);
                 if (workload != null) workload.readAndWrite(client, number, random, stats);
+                if (kind == KeyspaceKind.GROUP_1)
+                    txns.ifPresent(its -> its.work(client, number, random, stats));
             } catch (KvException counted) {
                 cleanRounds.set(-1);
             } finally {

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.function.Supplier;
 
 /** Repeats assertions until they hold. */
-final class Eventually {
+public final class Eventually {
 
     /** Far more than anything here takes: it says that nothing moves, not that it is slow. */
     private static final Duration DEADLINE = Duration.ofSeconds(90);
@@ -15,7 +15,7 @@ final class Eventually {
 
     private Eventually() {}
 
-    static void holds(Runnable assertions) {
+    public static void holds(Runnable assertions) {
         get(
                 () -> {
                     assertions.run();

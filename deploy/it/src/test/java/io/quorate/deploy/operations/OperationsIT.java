@@ -2,6 +2,7 @@ package io.quorate.deploy.operations;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.client.KvException;
 import io.quorate.client.core.Reason;
 import io.quorate.deploy.chaos.SmallDisk;
 import io.quorate.deploy.harness.RequiredTools;
@@ -66,6 +67,7 @@ class OperationsIT {
             Operator.setUp(cluster);
             try (var load = new ClientLoad(cluster.network.address(), cluster.users::app, seed);
                     var checks = new StepChecks(cluster, load)) {
+                if (OperatedMember.isThisBuild()) load.beginTxns();
                 load.awaitService();
                 load.resetStats();
                 var operator = new Operator(cluster, load, checks, random);
@@ -97,6 +99,14 @@ class OperationsIT {
     }
 
     private static void assertTrueReasons(Procedure step, CallStats tally) {
+        for (KvException why : tally.txnFailures()) {
+            // A group that has no leader for three seconds does not vote in time.
+            boolean isTrue =
+                    ALWAYS_POSSIBLE.contains(why.reason())
+                            || why.reason() == Reason.TXN_ABORTED
+                            || step.reasons.contains(why.reason());
+            assertTrue(isTrue, () -> "a transaction failed for a cause that was not there. " + why);
+        }
         for (CallStats.Failure failure : tally.failures()) {
             Reason reason = failure.why().reason();
             assertTrue(

@@ -28,7 +28,7 @@ public record GroupContext(
             CallListener calls,
             Executor pool,
             CallMemory memory) {
-        var writes = new WriteSubmitter(mailbox, failures, calls);
+        var writes = new WriteSubmitter(mailbox::post, failures, calls);
         var reads =
                 new ViewReads(names, headers, failures, pool, memory.responses(), memory.reads());
         return new GroupContext(mailbox, names, writes, reads, headers, failures);

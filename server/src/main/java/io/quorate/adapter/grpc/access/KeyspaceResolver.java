@@ -2,6 +2,7 @@ package io.quorate.adapter.grpc.access;
 
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import io.quorate.adapter.grpc.auth.ReadGuard;
 import io.quorate.adapter.grpc.call.FailureCallback;
 import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.call.KeyspaceErrors;
@@ -10,6 +11,7 @@ import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.Keyspaces;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.mvcc.KeySpan;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReadCallback;
 import io.quorate.replica.api.ReplicaInput;
@@ -21,6 +23,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /**
@@ -171,7 +174,22 @@ public final class KeyspaceResolver {
             String name,
             FailureCallback caller,
             KeyspaceReader then) {
-        new NamedRead(request, name, caller, then).post();
+        new NamedRead(request, name, _ -> Optional.empty(), caller, then).post();
+    }
+
+    /** Reads keys in the same way. A linearizable read waits while they are locked. */
+    public void read(
+            ReadLevel level,
+            String name,
+            ReadGuard guard,
+            FailureCallback caller,
+            KeyspaceReader then) {
+        KeyspaceReader ifAdmitted =
+                (state, position, keyspace) -> {
+                    if (guard.admits(state, keyspace, caller))
+                        then.serve(state, position, keyspace);
+                };
+        new NamedRead(level::read, name, guard::keys, caller, ifAdmitted).post();
     }
 
     /** One read by name. If the name is unknown, it confirms the name and reads once more. */
@@ -179,6 +197,7 @@ public final class KeyspaceResolver {
 
         private final Function<ReadCallback, ReplicaInput.Request> request;
         private final String name;
+        private final IntFunction<Optional<KeySpan>> keys;
         private final FailureCallback caller;
         private final KeyspaceReader reader;
         private boolean isConfirmed;
@@ -186,8 +205,10 @@ public final class KeyspaceResolver {
         NamedRead(
                 Function<ReadCallback, ReplicaInput.Request> request,
                 String name,
+                IntFunction<Optional<KeySpan>> keys,
                 FailureCallback caller,
                 KeyspaceReader reader) {
+            this.keys = keys;
             this.request = request;
             this.name = name;
             this.caller = caller;
@@ -204,6 +225,11 @@ public final class KeyspaceResolver {
             if (keyspace.isPresent()) reader.serve(state, position, keyspace.get());
             else if (isConfirmed) caller.refused(notHere(name));
             else confirm(name, caller, _ -> retry());
+        }
+
+        @Override
+        public Optional<KeySpan> keys() {
+            return find(name).flatMap(keys::apply);
         }
 
         private void retry() {
@@ -223,13 +249,18 @@ public final class KeyspaceResolver {
     }
 
     /** Reads in a known keyspace. If it was deleted, the caller is notified. */
-    void readIn(ReadLevel level, int keyspace, FailureCallback caller, KeyspaceReader then) {
+    void readIn(
+            ReadLevel level,
+            int keyspace,
+            Optional<KeySpan> keys,
+            FailureCallback caller,
+            KeyspaceReader then) {
         BiConsumer<KeyValueMachine, ReplicaPosition> ifLive =
                 (state, position) -> {
                     if (state.keyspaces().isLive(keyspace)) then.serve(state, position, keyspace);
                     else caller.refused(KeyspaceErrors.deleted());
                 };
-        mailbox.accept(level.read(callback(caller::failed, ifLive)));
+        mailbox.accept(level.read(callback(keys, caller::failed, ifLive)));
     }
 
     /** Finds a keyspace in a state that is as current as the cluster's. */
@@ -241,11 +272,13 @@ public final class KeyspaceResolver {
         mailbox.accept(
                 new ReplicaInput.Read(
                         ReplicaInput.ReadLevel.LINEARIZABLE,
-                        callback(routeOrFail(name, caller), lookup)));
+                        callback(Optional.empty(), routeOrFail(name, caller), lookup)));
     }
 
     private static ReadCallback callback(
-            Consumer<Failure> otherwise, BiConsumer<KeyValueMachine, ReplicaPosition> then) {
+            Optional<KeySpan> keys,
+            Consumer<Failure> otherwise,
+            BiConsumer<KeyValueMachine, ReplicaPosition> then) {
         return new ReadCallback() {
             @Override
             public void serve(KeyValueMachine state, ReplicaPosition position) {
@@ -255,6 +288,11 @@ public final class KeyspaceResolver {
             @Override
             public void failed(Failure failure) {
                 otherwise.accept(failure);
+            }
+
+            @Override
+            public Optional<KeySpan> keys() {
+                return keys;
             }
         };
     }

@@ -94,15 +94,18 @@ public final class ViewReads {
             FailureCallback failureCallback,
             ViewReader then) {
         names.read(
-                level::read,
+                level,
                 keyspace,
+                guard,
                 failureCallback,
-                (state, position, id) -> {
-                    if (!guard.admits(state, id, failureCallback)) return;
-                    open(state, failureCallback)
-                            .ifPresent(
-                                    view -> then.read(level.header(headers, position), view, id));
-                });
+                (state, position, id) ->
+                        open(state, failureCallback)
+                                .ifPresent(
+                                        view ->
+                                                then.read(
+                                                        level.header(headers, position),
+                                                        view,
+                                                        id)));
     }
 
     /**
@@ -120,6 +123,7 @@ public final class ViewReads {
         names.readIn(
                 new ReadLevel.AtRevision(revision),
                 keyspace,
+                Optional.empty(),
                 failureCallback,
                 (state, _, _) -> {
                     open.incrementAndGet();
@@ -159,6 +163,7 @@ public final class ViewReads {
         names.readIn(
                 ReadLevel.LINEARIZABLE,
                 keyspace,
+                guard.keys(keyspace),
                 failureCallback,
                 (state, position, _) -> {
                     if (!guard.admits(state, keyspace, failureCallback)) return;

@@ -1,5 +1,7 @@
 package io.quorate.adapter.grpc.access;
 
+import io.grpc.Context;
+import io.grpc.Deadline;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.quorate.adapter.grpc.auth.Permit;
@@ -16,22 +18,24 @@ import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Rejection;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReplicaInput;
-import io.quorate.replica.api.ReplicaMailbox;
 import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.replica.api.WriteCallback;
 
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** Submits commands to the replica, and responds to calls with their outcomes. */
 public final class WriteSubmitter {
 
-    private final ReplicaMailbox mailbox;
+    private final Consumer<ReplicaInput.Write> mailbox;
     private final GrpcErrors failures;
     private final CallListener calls;
 
-    public WriteSubmitter(ReplicaMailbox mailbox, GrpcErrors failures, CallListener calls) {
+    public WriteSubmitter(
+            Consumer<ReplicaInput.Write> mailbox, GrpcErrors failures, CallListener calls) {
         this.mailbox = mailbox;
         this.failures = failures;
         this.calls = calls;
@@ -78,6 +82,7 @@ public final class WriteSubmitter {
             BooleanSupplier isWanted) {
         // A command takes memory until it is done, even if its client does not wait for it.
         Runnable releaseMemory = CallMeter.ofCall().retain();
+        Deadline deadline = Context.current().getDeadline();
         var callback =
                 new WriteCallback() {
                     @Override
@@ -101,7 +106,17 @@ public final class WriteSubmitter {
                     public boolean mayPropose() {
                         return isWanted.getAsBoolean();
                     }
+
+                    // A refusal in time tells the caller more than the end of its deadline.
+                    @Override
+                    public long lockWaitNanos() {
+                        return deadline == null
+                                ? LOCK_WAIT_NANOS
+                                : Math.min(
+                                        LOCK_WAIT_NANOS,
+                                        deadline.timeRemaining(TimeUnit.NANOSECONDS) / 2);
+                    }
                 };
-        mailbox.post(new ReplicaInput.Write(CommandCodec.encode(command), callback));
+        mailbox.accept(new ReplicaInput.Write(CommandCodec.encode(command), callback));
     }
 }

@@ -57,6 +57,7 @@ final class SubjectWriter {
                     "ids",
                     "peer_address",
                     "to",
+                    "parts",
                     "voters",
                     "force",
                     "accept_data_loss",

@@ -15,6 +15,7 @@ import io.quorate.core.command.Keys;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.mvcc.KeySpan;
 import io.quorate.v1.PipelineOperation;
 
 import java.util.Optional;
@@ -109,8 +110,18 @@ public final class Permit {
 
     /** The second judgement of a read of some keys, whose keyspace is yet to be found. */
     public ReadGuard reading(IntFunction<Keys> keys) {
-        return (state, keyspace) ->
-                judge(state, user -> Demands.covers(Right.READ, keys.apply(keyspace), user));
+        return new ReadGuard() {
+            @Override
+            public Access judge(KeyValueMachine state, int keyspace) {
+                return Permit.this.judge(
+                        state, user -> Demands.covers(Right.READ, keys.apply(keyspace), user));
+            }
+
+            @Override
+            public Optional<KeySpan> keys(int keyspace) {
+                return Optional.of(KeySpan.of(keys.apply(keyspace)));
+            }
+        };
     }
 
     /** The second judgement of a look at one's place in the queue of a lock. */

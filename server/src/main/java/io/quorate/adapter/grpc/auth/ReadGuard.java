@@ -4,11 +4,19 @@ import io.quorate.adapter.grpc.call.AccessErrors;
 import io.quorate.adapter.grpc.call.FailureCallback;
 import io.quorate.core.access.Access;
 import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.mvcc.KeySpan;
+
+import java.util.Optional;
 
 /** Judges a read in the state that serves it. */
 public interface ReadGuard {
 
     Access judge(KeyValueMachine state, int keyspace);
+
+    /** The keys that a linearizable read must find unlocked. */
+    default Optional<KeySpan> keys(int keyspace) {
+        return Optional.empty();
+    }
 
     /** Whether the read may be served. If not, this has told its caller why. */
     default boolean admits(KeyValueMachine state, int keyspace, FailureCallback caller) {

@@ -6,6 +6,7 @@ import io.quorate.adapter.grpc.call.Requests;
 import io.quorate.core.Bytes;
 import io.quorate.core.access.Privileges;
 import io.quorate.core.access.Right;
+import io.quorate.core.command.Demands;
 import io.quorate.core.engine.GroupId;
 import io.quorate.v1.CampaignRequest;
 import io.quorate.v1.Compare;
@@ -16,6 +17,8 @@ import io.quorate.v1.GetRequest;
 import io.quorate.v1.KeyRange;
 import io.quorate.v1.LeaderRequest;
 import io.quorate.v1.LockRequest;
+import io.quorate.v1.MultiTxnPart;
+import io.quorate.v1.MultiTxnRequest;
 import io.quorate.v1.PipelineOperation;
 import io.quorate.v1.PipelineRequest;
 import io.quorate.v1.ProclaimRequest;
@@ -84,6 +87,10 @@ record RequestDemands(Privileges user, KnownRights known, GroupId group) {
                     mayFence(txn.getContext())
                             && user.sees(keyspace(txn.getContext()))
                             && mayRun(keyspace(txn.getContext()), txn.getTxn());
+            case MultiTxnRequest txn ->
+                    seesAll(txn)
+                            && txn.getPartsList().stream()
+                                    .allMatch(part -> mayRun(keyspace(part), part.getTxn()));
             case PipelineRequest batch ->
                     batch.getOperationsList().stream()
                             .allMatch(operation -> areMet(request(operation)));
@@ -123,6 +130,8 @@ record RequestDemands(Privileges user, KnownRights known, GroupId group) {
      * still had the right, so it must not be answered "not done" here.
      */
     boolean isLeftToTheLog(Object request) {
+        if (request instanceof MultiTxnRequest txn)
+            return txn.getContext().getClientId() != 0 && known.hasLog(group) && seesAll(txn);
         RequestContext write =
                 switch (request) {
                     case PutRequest put -> put.getContext();
@@ -134,6 +143,11 @@ record RequestDemands(Privileges user, KnownRights known, GroupId group) {
                 && known.hasLog(group)
                 && user.sees(keyspace(write))
                 && (!write.hasFence() || user.sees(keyspace(write.getFence())));
+    }
+
+    private boolean seesAll(MultiTxnRequest txn) {
+        return Demands.isSignedIn(user)
+                && txn.getPartsList().stream().allMatch(part -> user.sees(keyspace(part)));
     }
 
     private boolean mayRun(int keyspace, Txn txn) {
@@ -207,6 +221,10 @@ record RequestDemands(Privileges user, KnownRights known, GroupId group) {
 
     private int keyspace(RequestContext context) {
         return known.keyspace(group, context.getKeyspace());
+    }
+
+    private int keyspace(MultiTxnPart part) {
+        return known.keyspace(group, part.getKeyspace());
     }
 
     private int keyspace(Fence fence) {

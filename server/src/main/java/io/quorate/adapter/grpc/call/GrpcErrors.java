@@ -74,9 +74,11 @@ public final class GrpcErrors {
             case Failure.Overloaded overloaded ->
                     status(
                             Code.RESOURCE_EXHAUSTED,
-                            "this member is overloaded (limit reached: "
-                                    + overloaded.queue()
-                                    + "); not done",
+                            overloaded.equals(Failure.Overloaded.BACKUP)
+                                    ? "transactions across groups pause for a backup; not done"
+                                    : "this member is overloaded (limit reached: "
+                                            + overloaded.queue()
+                                            + "); not done",
                             notDone(ErrorReason.OVERLOADED).setRetryAfterMs(RETRY_AFTER_MS));
             case Failure.OutOfOrder _ ->
                     status(
@@ -84,6 +86,7 @@ public final class GrpcErrors {
                             "an earlier operation, which has to take effect first, was not done;"
                                     + " not done",
                             notDone(ErrorReason.OVERLOADED).setRetryAfterMs(RETRY_AFTER_MS));
+            case Failure.KeyLocked _ -> keyLocked();
             case Failure.NoState _ ->
                     status(
                             Code.UNAVAILABLE,
@@ -219,6 +222,15 @@ public final class GrpcErrors {
                                     .setReason(ErrorReason.OUTCOME_UNKNOWN)
                                     .setOutcome(OperationOutcome.UNKNOWN));
         };
+    }
+
+    /** Its reason is one that all released clients repeat. */
+    static StatusRuntimeException keyLocked() {
+        return status(
+                Code.RESOURCE_EXHAUSTED,
+                "a transaction across groups has locked a key:"
+                        + " see 'kvctl transactions list'; not done",
+                notDone(ErrorReason.OVERLOADED).setRetryAfterMs(RETRY_AFTER_MS).setKeyLocked(true));
     }
 
     static StatusRuntimeException compacted(String gone, long floor) {

@@ -5,6 +5,7 @@ import io.grpc.StatusRuntimeException;
 import io.quorate.core.command.KeyspaceLimits;
 import io.quorate.core.command.Rejection;
 import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.engine.GroupId;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.KeyspaceRoute;
 import io.quorate.wire.GroupHeader;
@@ -77,6 +78,24 @@ public final class KeyspaceErrors {
     /** Why group 1 refuses a request for a keyspace that lives elsewhere. */
     public static StatusRuntimeException inOtherGroup(KeyspaceLocation home) {
         return inOtherGroup(home, KeyspaceRoute.newBuilder());
+    }
+
+    /** Why a group refuses a transaction that another has to coordinate. */
+    public static StatusRuntimeException coordinatedBy(GroupId group, String keyspace) {
+        return GrpcErrors.status(
+                Code.UNIMPLEMENTED,
+                "group "
+                        + group.value()
+                        + " coordinates this transaction: send the metadata '"
+                        + GroupHeader.KEY.name()
+                        + ": "
+                        + group.value()
+                        + "'; not done",
+                GrpcErrors.notDone(ErrorReason.UNSUPPORTED)
+                        .setRoute(
+                                KeyspaceRoute.newBuilder()
+                                        .setKeyspace(keyspace)
+                                        .setGroup(group.value())));
     }
 
     /** The same, if no majority has confirmed that the keyspace still lives there. */

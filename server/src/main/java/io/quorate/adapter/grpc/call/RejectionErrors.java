@@ -3,6 +3,7 @@ package io.quorate.adapter.grpc.call;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.quorate.core.command.Rejection;
+import io.quorate.core.engine.GroupId;
 import io.quorate.v1.ErrorDetail;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.OperationOutcome;
@@ -45,6 +46,15 @@ public final class RejectionErrors {
                             Code.FAILED_PRECONDITION,
                             stale(stale) + "; not done",
                             GrpcErrors.notDone(ErrorReason.FENCE_STALE));
+            case Rejection.KeyLocked _ -> GrpcErrors.keyLocked();
+            case Rejection.TxnTimedOut(GroupId group) ->
+                    GrpcErrors.status(
+                            Code.ABORTED,
+                            "the transaction was aborted, because group "
+                                    + group.value()
+                                    + " did not vote in time: it has no majority,"
+                                    + " or its keys stayed locked; not done",
+                            GrpcErrors.notDone(ErrorReason.TXN_ABORTED));
             case Rejection.LeaseExists lease ->
                     GrpcErrors.status(
                             Code.ALREADY_EXISTS,

@@ -14,6 +14,7 @@ import io.quorate.v1.ResponseHeader;
 import io.quorate.v1.SessionGuarantee;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -144,6 +145,29 @@ public final class ResponseHeaders {
     public ResponseHeader ofTxn(
             ReplicaPosition position, long revision, Optional<SessionTokenState> session) {
         return ofCommand(position, revision, session, SessionTokenState::afterBoth);
+    }
+
+    /**
+     * For a part of a transaction in any group. Only that group's leader is sure to know its term.
+     */
+    public ResponseHeader ofPart(GroupId its, Floor met) {
+        return ofEpoch(met.epoch())
+                .setGroup(onWire(its))
+                .setRevision(met.revision())
+                .setLevel(ConsistencyLevel.LINEARIZABLE)
+                .build();
+    }
+
+    /** For a transaction across groups, which has met a revision in each of some groups. */
+    public ResponseHeader ofMultiTxn(
+            ReplicaPosition position,
+            Map<GroupId, Floor> met,
+            Optional<SessionTokenState> session) {
+        var header =
+                of(position, met.getOrDefault(group, position.reached()).revision())
+                        .setLevel(ConsistencyLevel.LINEARIZABLE);
+        session.ifPresent(token -> header.setSessionToken(token.afterBoth(met)));
+        return header.build();
     }
 
     /** Makes a header. If the command has a session, {@code next} gives the session's new token. */

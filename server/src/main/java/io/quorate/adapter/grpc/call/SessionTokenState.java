@@ -15,6 +15,7 @@ import io.quorate.wire.TokenText;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
@@ -237,30 +238,43 @@ public final class SessionTokenState {
 
     /** The session's token after this read. */
     ByteString afterRead(Floor observed) {
-        return sealed(observed, Math.max(group.getRead(), observed.revision()), group.getWrite());
+        return sealed(
+                with(observed, Math.max(group.getRead(), observed.revision()), group.getWrite()));
     }
 
     /** The session's token after this write. */
     public ByteString afterWrite(Floor made) {
-        return sealed(made, group.getRead(), Math.max(group.getWrite(), made.revision()));
+        return sealed(with(made, group.getRead(), Math.max(group.getWrite(), made.revision())));
     }
 
     /** The session's token after a command that has read and written. */
     ByteString afterBoth(Floor met) {
+        return sealed(withBoth(met));
+    }
+
+    /** The same after a command in several groups. */
+    ByteString afterBoth(Map<GroupId, Floor> met) {
+        SessionFloors next = floors;
+        for (var each : met.entrySet())
+            next = new SessionTokenState(next, each.getKey()).withBoth(each.getValue());
+        return sealed(next);
+    }
+
+    private SessionFloors withBoth(Floor met) {
         long read = Math.max(group.getRead(), met.revision());
-        return sealed(met, read, Math.max(group.getWrite(), met.revision()));
+        return with(met, read, Math.max(group.getWrite(), met.revision()));
     }
 
     /** A result from an earlier epoch changes nothing. */
-    private ByteString sealed(Floor now, long read, long write) {
-        if (now.epoch() < floors.getEpoch()) return sealed(floors);
+    private SessionFloors with(Floor now, long read, long write) {
+        if (now.epoch() < floors.getEpoch()) return floors;
         var next = floors.toBuilder().setEpoch(now.epoch()).clearGroups();
         next.addGroups(
                 GroupFloor.newBuilder().setGroup(groupId.value()).setRead(read).setWrite(write));
         for (GroupFloor other : floors.getGroupsList()) {
             if (!isOfThisGroup(other)) next.addGroups(other);
         }
-        return sealed(next.build());
+        return next.build();
     }
 
     private static ByteString sealed(SessionFloors floors) {

@@ -306,7 +306,7 @@ final class EtcdCall {
             return detail.getOutcome() == OperationOutcome.NOT_DONE
                     && switch (detail.getReason()) {
                         case NOT_LEADER, NO_LEADER, NOT_CONFIRMED -> true;
-                        case OVERLOADED -> request instanceof RangeRequest;
+                        case OVERLOADED -> request instanceof RangeRequest || detail.getKeyLocked();
                         default -> false;
                     };
         }

@@ -159,7 +159,7 @@ final class KvRequests {
     }
 
     /** Wraps a valid change so that it takes effect once, if the request numbers it. */
-    private static Command numbered(Command.Write change, RequestContext context) {
+    static Command numbered(Command.Write change, RequestContext context) {
         boolean isNumbered = context.getClientId() != 0;
         if (!isNumbered && (context.getSequence() != 0 || context.getLowestUnanswered() != 0)) {
             throw GrpcErrors.invalid("sequence and lowest_unanswered need a client_id");

@@ -16,6 +16,8 @@ import io.quorate.v1.DeleteResponse;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.GetResponse;
 import io.quorate.v1.KvGrpc;
+import io.quorate.v1.MultiTxnRequest;
+import io.quorate.v1.MultiTxnResponse;
 import io.quorate.v1.PipelineRequest;
 import io.quorate.v1.PipelineResponse;
 import io.quorate.v1.PutRequest;
@@ -39,8 +41,14 @@ public final class KvService extends KvGrpc.KvImplBase {
     private final HistoricalGets historicalGets;
     private final RangeReads ranges;
     private final Pipelines pipelines;
+    private final MultiTxns multiTxns;
 
-    public KvService(GroupContext context, HistoricalGets historicalGets, Pipelines pipelines) {
+    public KvService(
+            GroupContext context,
+            HistoricalGets historicalGets,
+            Pipelines pipelines,
+            MultiTxns multiTxns) {
+        this.multiTxns = multiTxns;
         this.names = context.names();
         this.writes = context.writes();
         this.headers = context.headers();
@@ -79,6 +87,11 @@ public final class KvService extends KvGrpc.KvImplBase {
     }
 
     @Override
+    public void multiTxn(MultiTxnRequest request, StreamObserver<MultiTxnResponse> responses) {
+        multiTxns.run(Permit.ofCall(), request, responses);
+    }
+
+    @Override
     public void get(GetRequest request, StreamObserver<GetResponse> responses) {
         Responses.checked(responses, () -> get(requests.get(Permit.ofCall(), request), responses));
     }
@@ -88,15 +101,14 @@ public final class KvService extends KvGrpc.KvImplBase {
         switch (get.level()) {
             case ReadLevel.Current _, ReadLevel.Session _, ReadLevel.Bounded _ ->
                     names.read(
-                            get.level()::read,
+                            get.level(),
                             get.keyspace(),
+                            get.guard(),
                             caller,
-                            (state, position, keyspace) -> {
-                                if (get.guard().admits(state, keyspace, caller))
+                            (state, position, keyspace) ->
                                     Responses.send(
                                             responses,
-                                            get.read(state, keyspace, position, headers));
-                            });
+                                            get.read(state, keyspace, position, headers)));
             case ReadLevel.AtRevision at ->
                     historicalGets.begin(
                             get, at, caller, response -> Responses.send(responses, response));

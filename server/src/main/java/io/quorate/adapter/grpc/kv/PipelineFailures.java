@@ -31,6 +31,7 @@ public final class PipelineFailures {
             case Failure.NotLeader _,
                     Failure.Overloaded _,
                     Failure.OutOfOrder _,
+                    Failure.KeyLocked _,
                     Failure.NoState _,
                     Failure.NotConfirmed _,
                     Failure.NoSpace _,

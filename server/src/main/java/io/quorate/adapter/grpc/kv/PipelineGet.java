@@ -5,10 +5,13 @@ import io.quorate.adapter.grpc.call.AccessErrors;
 import io.quorate.adapter.grpc.call.KeyspaceErrors;
 import io.quorate.core.access.Access;
 import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.mvcc.KeySpan;
 import io.quorate.replica.api.ReadCallback;
 import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.v1.GetResponse;
 import io.quorate.v1.PipelineResult;
+
+import java.util.Optional;
 
 /**
  * A get on a stream. Its size is known only when it reads. If there is no memory for its response,
@@ -73,7 +76,20 @@ final class PipelineGet extends PipelineStep implements ReadCallback {
         stream().served(this, state, position);
     }
 
+    @Override
+    public Optional<KeySpan> keys() {
+        return stream().pipelines().names().find(request.keyspace()).flatMap(request.guard()::keys);
+    }
+
+    /** A linearizable get whose key was locked while it waited for earlier ones begins again. */
     void read(KeyValueMachine state, ReplicaPosition position) {
+        if (state.txns().hasLocks()
+                && request.level().equals(ReadLevel.LINEARIZABLE)
+                && keys().filter(state.txns()::blocksRead).isPresent()) {
+            isServed = false;
+            begin();
+            return;
+        }
         // The state includes everything that it had when the name was found. So a keyspace that is
         // missing now was deleted.
         stream()

@@ -39,6 +39,12 @@ final class PipelineWrite extends PipelineStep implements WriteCallback {
         return stream().mayBeDone(this);
     }
 
+    /** All writes of a stream take effect in order. */
+    @Override
+    public Object order() {
+        return stream();
+    }
+
     /** Until it is clear whether this write reaches the log, no later one may. */
     @Override
     public void leadershipEnded() {

@@ -101,7 +101,7 @@ final class WriteResponses {
      * Walks through the request beside its outcome, because a put's previous version does not
      * contain its key.
      */
-    private static TxnResult result(io.quorate.v1.Txn request, Outcome.Txn done) {
+    static TxnResult result(io.quorate.v1.Txn request, Outcome.Txn done) {
         boolean succeeded = done.branch() == Outcome.Branch.SUCCESS;
         var operations = branch(request, done);
         var result = TxnResult.newBuilder().setSucceeded(succeeded);
@@ -134,6 +134,9 @@ final class WriteResponses {
                         Outcome.Leased _,
                         Outcome.Compacted _,
                         Outcome.OfKeyspace _,
+                        Outcome.Begun _,
+                        Outcome.Committed _,
+                        Outcome.Unmet _,
                         Outcome.Refused _,
                         Outcome.Nothing _ ->
                         throw unexpected("transaction's operation", done.results().get(i));

@@ -22,6 +22,7 @@ import io.quorate.v1.LocksGrpc;
 import io.quorate.v1.PipelineOperation;
 import io.quorate.v1.PipelineRequest;
 import io.quorate.v1.RolesGrpc;
+import io.quorate.v1.TransactionsGrpc;
 import io.quorate.v1.UsersGrpc;
 import io.quorate.wire.RedirectHeader;
 
@@ -45,6 +46,8 @@ public final class LeaderForwarder implements ServerInterceptor {
                             KvGrpc.getPutMethod(),
                             KvGrpc.getDeleteMethod(),
                             KvGrpc.getTxnMethod(),
+                            KvGrpc.getMultiTxnMethod(),
+                            TransactionsGrpc.getPauseMethod(),
                             KvGrpc.getPipelineMethod(),
                             KeyspacesGrpc.getCreateMethod(),
                             KeyspacesGrpc.getCreateInNewGroupMethod(),

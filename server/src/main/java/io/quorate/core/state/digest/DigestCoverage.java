@@ -15,16 +15,16 @@ import java.util.Arrays;
  * Defines which rows the digest covers. It covers all of LATEST. In META it covers the rows that
  * entries alone determine and that later outcomes depend on: members, epoch, time of the log,
  * clients with their cached outcomes, leases with their attached keys, keyspaces, the directory,
- * users and roles, and the cluster's version. It does not cover history, because each node removes
- * old history at its own pace. Nor does it cover the applied index, which a report names beside the
- * digest.
+ * users and roles, transactions across groups, and the cluster's version. It does not cover
+ * history, because each node removes old history at its own pace. Nor does it cover the applied
+ * index, which a report names beside the digest.
  */
 public final class DigestCoverage {
 
     /** The row of {@link ColumnFamily#META} with the digest. */
     static final Bytes KEY = Bytes.utf8("d");
 
-    private static final String META_LETTERS = "mtecolksvgu";
+    private static final String META_LETTERS = "mtecolksvgux";
 
     private static final Bytes AFTER_ALL = afterAll();
 

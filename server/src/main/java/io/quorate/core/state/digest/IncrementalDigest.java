@@ -68,9 +68,14 @@ public final class IncrementalDigest implements StateTable {
         if (after.isPresent()) pending = pending.plus(of(row, after.get()));
     }
 
-    /** Counts removed versions of keys, given as the sum of their digests. */
-    public void removed(Digest versions) {
-        pending = pending.minus(versions);
+    /** Counts new rows, given as the sum of their digests. */
+    public void added(Digest rows) {
+        pending = pending.plus(rows);
+    }
+
+    /** Counts removed rows, given as the sum of their digests. */
+    public void removed(Digest rows) {
+        pending = pending.minus(rows);
     }
 
     /** What the live version of a key adds to the digest. */
@@ -84,7 +89,8 @@ public final class IncrementalDigest implements StateTable {
         if (after.isPresent()) pending = pending.plus(of(key, after.get()));
     }
 
-    private Digest of(Bytes key, Bytes value) {
+    /** What a row of META adds to the digest. */
+    public Digest of(Bytes key, Bytes value) {
         return hash.of(ColumnFamily.META, key, value, Bytes.EMPTY);
     }
 

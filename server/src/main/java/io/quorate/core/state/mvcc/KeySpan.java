@@ -1,6 +1,7 @@
 package io.quorate.core.state.mvcc;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Keys;
 import io.quorate.core.state.row.RowLayout;
 
 /**
@@ -14,7 +15,11 @@ public record KeySpan(Bytes from, Bytes to) {
 
     /** One key. */
     public static KeySpan ofKey(int keyspace, Bytes key) {
-        Bytes row = RowLayout.latest(keyspace, key);
+        return ofRow(RowLayout.latest(keyspace, key));
+    }
+
+    /** One key, given as its row in LATEST. */
+    public static KeySpan ofRow(Bytes row) {
         byte[] behind = new byte[row.size() + 1];
         System.arraycopy(row.array(), row.arrayOffset(), behind, 0, row.size());
         return new KeySpan(row, Bytes.wrap(behind));
@@ -28,6 +33,18 @@ public record KeySpan(Bytes from, Bytes to) {
      */
     public static KeySpan ofRange(int keyspace, Bytes start, Bytes endOrEmpty) {
         return new KeySpan(RowLayout.begin(keyspace, start), RowLayout.end(keyspace, endOrEmpty));
+    }
+
+    public static KeySpan of(Keys keys) {
+        return switch (keys) {
+            case Keys.One(int keyspace, Bytes key) -> ofKey(keyspace, key);
+            case Keys.Range(int keyspace, Bytes start, Bytes end) -> ofRange(keyspace, start, end);
+        };
+    }
+
+    /** Whether it ends where it begins, or before. */
+    public boolean isEmpty() {
+        return from.compareTo(to) >= 0;
     }
 
     /** The keyspace that it is in. */

@@ -44,6 +44,7 @@ import io.quorate.core.store.Varints;
  *   <li>{@code 'g'}: the directory, once a keyspace lives outside group 1 ({@code DirectoryTable})
  *   <li>{@code 'g' 'i'}: where the ids of a group other than 1 begin ({@code InitialState})
  *   <li>{@code 'u'}: the users and roles, or a group's copy of them ({@code AccountTable})
+ *   <li>{@code 'x'} and more: transactions across groups ({@code TxnTable})
  *   <li>{@code 'd'}: the digest ({@code DigestCoverage})
  *   <li>{@code 'v'}: the {@link ClusterVersion}, once it was raised
  *   <li>{@code 'f'}: the format of this layout
@@ -56,10 +57,10 @@ import io.quorate.core.store.Varints;
 public final class RowLayout {
 
     /**
-     * The format of the layout since {@link ClusterVersion} 5. A store of a higher one was written
+     * The format of the layout since {@link ClusterVersion} 6. A store of a higher one was written
      * by a newer release.
      */
-    public static final int FORMAT = 7;
+    public static final int FORMAT = 8;
 
     /** The format until the cluster's version is raised: older releases open it. */
     public static final int FORMAT_OF_VERSION_1 = 3;

@@ -165,18 +165,13 @@ public final class ClientTable implements StateTable {
                 : new Verdict.Execute();
     }
 
-    /** Whether this very change has taken effect before. The question changes nothing. */
-    public boolean wasDone(Command.Once once, Owner owner) {
+    /** The outcome that this very change had before. The question changes nothing. */
+    public Optional<Outcome> earlierOutcome(Command.Once once, Owner owner) {
         return find(once.client(), owner)
                 .flatMap(_ -> cachedOutcome(once.client(), once.sequence()))
                 .filter(cached -> owner.sees(cached.user()))
                 .filter(cached -> cached.fingerprint() == fingerprint(once.change()))
-                .map(cached -> OutcomeCodec.decode(cached.outcome()))
-                .filter(
-                        outcome ->
-                                !(outcome instanceof Outcome.Refused(Rejection why))
-                                        || why instanceof Rejection.ResponseNotCached)
-                .isPresent();
+                .map(cached -> OutcomeCodec.decode(cached.outcome()));
     }
 
     private static Verdict refused(Rejection objection) {
@@ -210,6 +205,20 @@ public final class ClientTable implements StateTable {
     }
 
     /**
+     * Gives a transaction across groups its final outcome, unless its client needs none any more.
+     */
+    public void replaceOutcome(long client, long sequence, Outcome outcome) {
+        Optional<ClientRows.CachedOutcome> begun = cachedOutcome(client, sequence);
+        if (begun.isEmpty()) return;
+        Bytes key = ClientRows.outcomeKey(client, sequence);
+        removeOutcome(key);
+        var ended =
+                new ClientRows.CachedOutcome(
+                        begun.get().fingerprint(), begun.get().user(), encodeForCache(outcome));
+        outcomes.put(key, Optional.of(ClientRows.encode(ended)));
+    }
+
+    /**
      * Removes the outcomes below a sequence number. No outcome is above the client's last number,
      * and {@link #deduplicate} keeps that number close to the lowest one. So the work depends on
      * the number of outcomes, and not on how far the client's numbers jump.
@@ -238,7 +247,7 @@ public final class ClientTable implements StateTable {
         Bytes encoded = OutcomeCodec.encode(outcome);
         return encoded.size() <= Limits.OUTCOME_BYTES_MAX
                 ? encoded
-                : OutcomeCodec.encode(new Outcome.Refused(new Rejection.ResponseNotCached()));
+                : OutcomeCodec.encode(OutcomeCodec.cacheable(outcome));
     }
 
     /** Distinguishes different changes that a client sends under the same sequence number. */

@@ -39,6 +39,11 @@ public final class ClusterVersionTable implements StateTable {
         return committed;
     }
 
+    /** The version after the earlier entries of this batch. */
+    public int now() {
+        return pending;
+    }
+
     public Outcome raise(Command.RaiseVersion raise) {
         InvariantViolation.require(
                 raise.version() <= ClusterVersion.NEWEST,

@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
@@ -213,8 +214,11 @@ public final class KeyspaceTable implements StateTable {
     /**
      * Checks whether the changed keyspaces have the quota for a command's changes; empty if all
      * have.
+     *
+     * @param reserved how much prepared transactions will add to a keyspace
      */
-    public Optional<Rejection> checkQuota(List<EntryChanges.Change> changes) {
+    public Optional<Rejection> checkQuota(
+            List<EntryChanges.Change> changes, IntFunction<Usage> reserved) {
         Map<Keyspace, Usage> growth = new LinkedHashMap<>();
         for (EntryChanges.Change change : changes) {
             Keyspace keyspace = find(RowLayout.keyspace(change.row())).orElseThrow();
@@ -223,7 +227,7 @@ public final class KeyspaceTable implements StateTable {
         }
         for (var each : growth.entrySet()) {
             Keyspace keyspace = each.getKey();
-            Usage before = keyspace.usage();
+            Usage before = keyspace.usage().plus(reserved.apply(keyspace.id()));
             if (keyspace.limits().isExceeded(before, before.plus(each.getValue()))) {
                 return Optional.of(new Rejection.KeyspaceFull(keyspace.name(), keyspace.limits()));
             }
@@ -252,7 +256,7 @@ public final class KeyspaceTable implements StateTable {
     }
 
     /** The amount by which a change alters the size. */
-    private static Usage growth(EntryChanges.Change change) {
+    public static Usage growth(EntryChanges.Change change) {
         if (change.left().isPresent() && change.live().isPresent()) {
             return new Usage(
                     0, change.left().get().valueBytes() - change.live().get().valueBytes());

@@ -9,7 +9,8 @@ import io.quorate.core.store.Varints;
 /**
  * A lease's time to live and deadline. When it ends, the attached keys are removed.
  *
- * @param ttlNanos the full time to live
+ * @param ttlNanos the full time to live; 0 if it has ended, and its keys wait for a lock until the
+ *     deadline
  * @param deadline the time of the log at which the lease ends; {@link #ENDED} if it has ended, but
  *     still has keys
  * @param user the number of its owner; 0, which is not stored, if it is everybody's
@@ -37,8 +38,12 @@ record LeaseRecord(long ttlNanos, long deadline, long user) {
         return new LeaseRecord(ttlNanos, ENDED, user);
     }
 
+    LeaseRecord endedUntil(long retryNanos) {
+        return new LeaseRecord(0, retryNanos, user);
+    }
+
     boolean isLive() {
-        return deadline != ENDED;
+        return deadline != ENDED && ttlNanos != 0;
     }
 
     Bytes encode() {

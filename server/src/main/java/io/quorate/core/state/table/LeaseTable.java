@@ -51,6 +51,12 @@ public final class LeaseTable implements StateTable {
      */
     private static final long GOLDEN_GAMMA = 0x9E3779B97F4A7C15L;
 
+    /**
+     * How long the keys of an ended lease stay if one is locked. Apply depends on it, so it must
+     * never change.
+     */
+    private static final long LOCKED_RETRY_NANOS = 250_000_000;
+
     /** More than the puts that one entry can hold. */
     private static final int TTL_LEASES_PER_ENTRY = 1 << 10;
 
@@ -225,6 +231,11 @@ public final class LeaseTable implements StateTable {
     /** Ends a lease. From here on no key can be attached to it, and its keys will be removed. */
     public void end(long id) {
         change(id, find(id).map(LeaseRecord::ended));
+    }
+
+    /** Ends a lease with a key that a transaction has locked. It is due again a moment later. */
+    public void postponeRemoval(long id, long now) {
+        change(id, find(id).map(lease -> lease.endedUntil(now + LOCKED_RETRY_NANOS)));
     }
 
     /**

@@ -47,7 +47,8 @@ public final class ServiceFixture {
             new ResponseBudget(BUDGET_BYTES, () -> unreadBytes, () -> nowNanos);
     public final ViewReads reads =
             new ViewReads(names, headers, failures, Runnable::run, responseBudget, new OpenReads());
-    public final WriteSubmitter writes = new WriteSubmitter(turns, failures, CallListener.NO_OP);
+    public final WriteSubmitter writes =
+            new WriteSubmitter(turns::post, failures, CallListener.NO_OP);
     public final GroupContext context =
             new GroupContext(turns, names, writes, reads, headers, failures);
 

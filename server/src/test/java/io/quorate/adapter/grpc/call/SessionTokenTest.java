@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnknownFieldSet;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -28,10 +29,13 @@ import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.CRC32C;
 
@@ -251,5 +255,27 @@ final class SessionTokenTest {
                         .isNew());
         for (String damaged : List.of("q1.!", "q3." + base64, "q1." + base64.substring(0, 12)))
             assertEquals(ErrorReason.INVALID, refused(ByteString.copyFromUtf8(damaged)));
+    }
+
+    @Test
+    void aTokenOfTheLargestSizeGrowsWithoutAnExceptionAfterACommit() {
+        var padding =
+                UnknownFieldSet.Field.newBuilder()
+                        .addLengthDelimited(
+                                ByteString.copyFrom(new byte[SessionTokenState.BYTES_MAX - 40]));
+        ByteString token =
+                sealed(
+                        floors(0, 1, 1)
+                                .setUnknownFields(
+                                        UnknownFieldSet.newBuilder()
+                                                .addField(99, padding.build())
+                                                .build()));
+        Map<GroupId, Floor> met = new TreeMap<>();
+        for (int group = 1; group <= 16; group++) met.put(new GroupId(group), new Floor(0, 7));
+
+        ByteString after = SessionTokenState.read(token, CLUSTER, GroupId.FIRST).afterBoth(met);
+        assertEquals(
+                Collections.nCopies(16, 7L),
+                content(after).getGroupsList().stream().map(GroupFloor::getWrite).toList());
     }
 }

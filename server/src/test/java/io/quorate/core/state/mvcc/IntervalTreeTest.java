@@ -1,10 +1,9 @@
-package io.quorate.replica.watch;
+package io.quorate.core.state.mvcc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
-import io.quorate.core.state.mvcc.KeySpan;
 
 import org.junit.jupiter.api.Test;
 

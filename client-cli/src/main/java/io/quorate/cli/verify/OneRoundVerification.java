@@ -12,17 +12,20 @@ import io.quorate.verify.Anomaly;
 import java.io.IOException;
 import java.util.Locale;
 
-/** {@code kvctl verify --model quorum}. */
-final class QuorumVerification {
+/** {@code kvctl verify} with a model that makes keyspaces of its own, and runs for one round. */
+final class OneRoundVerification {
 
-    private QuorumVerification() {}
+    private OneRoundVerification() {}
 
     /** Returns the exit code. */
     static int run(
             Subcommand command, KvClient client, WorkloadRun.Settings settings, Streams streams)
             throws IOException {
         String keyspace = String.join("-", settings.prefix().split("/"));
-        var run = new QuorumWorkloadRun(client, keyspace, settings);
+        OneRoundRun run =
+                settings.model() == Model.QUORUM
+                        ? new QuorumWorkloadRun(client, keyspace, settings)
+                        : new TxnWorkloadRun(client, keyspace, settings);
         command.interruption()
                 .onInterrupt(
                         run::stop, command.globals().timeout().plus(VerifyCommand.CHECK_TIMEOUT));
@@ -30,12 +33,11 @@ final class QuorumVerification {
         try (var _ = ProgressLine.show(streams, "verify", run::soFar)) {
             verdicts = new VerdictPrinter(run.run(), Anomaly::operations);
         } finally {
-            if (run.leftBehind().isPresent()) {
+            for (var left : run.leftBehind().entrySet())
                 streams.err()
                         .printf(
                                 "kvctl verify: %s; run 'kvctl keyspace delete %s'.%n",
-                                ErrorMessages.cause(run.leftBehind().get()), keyspace);
-            }
+                                ErrorMessages.cause(left.getValue()), left.getKey());
         }
         if (command.wantsJson()) {
             var json =

@@ -1,7 +1,6 @@
-package io.quorate.replica.watch;
+package io.quorate.core.state.mvcc;
 
 import io.quorate.core.Bytes;
-import io.quorate.core.state.mvcc.KeySpan;
 
 import java.util.function.Consumer;
 
@@ -11,7 +10,7 @@ import java.util.function.Consumer;
  * chapter 17). Adding and removing a span takes logarithmic time, and so does a search that finds
  * none. The shape follows from numbers that the owner gives, so it is the same in every run.
  */
-final class IntervalTree<T> {
+public final class IntervalTree<T> {
 
     private static final class Node<T> {
         final KeySpan span;
@@ -57,7 +56,7 @@ final class IntervalTree<T> {
      *
      * @param number a unique number, which {@link #remove} needs
      */
-    void add(KeySpan span, long number, T value) {
+    public void add(KeySpan span, long number, T value) {
         root = added(root, new Node<>(span, number, value));
     }
 
@@ -75,7 +74,7 @@ final class IntervalTree<T> {
     }
 
     /** Removes a span that was added. */
-    void remove(KeySpan span, long number) {
+    public void remove(KeySpan span, long number) {
         root = removed(root, span, number);
     }
 
@@ -121,7 +120,7 @@ final class IntervalTree<T> {
     }
 
     /** Finds the values of all spans that contain a key, which is given as its row in LATEST. */
-    void find(Bytes row, Consumer<T> found) {
+    public void find(Bytes row, Consumer<T> found) {
         find(root, row, found);
     }
 
@@ -135,8 +134,22 @@ final class IntervalTree<T> {
         find(at.right, row, found);
     }
 
+    /** Whether any span has a key in common with this one. */
+    public boolean overlaps(KeySpan span) {
+        Node<T> at = root;
+        while (at != null && !at.span.overlaps(span)) {
+            boolean reachesIt = at.left != null && at.left.furthest.compareTo(span.from()) > 0;
+            at = reachesIt ? at.left : at.right;
+        }
+        return at != null;
+    }
+
+    public boolean isEmpty() {
+        return root == null;
+    }
+
     /** How many nodes all searches have visited. */
-    long visited() {
+    public long visited() {
         return visited;
     }
 }

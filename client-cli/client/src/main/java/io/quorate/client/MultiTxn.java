@@ -1,0 +1,44 @@
+package io.quorate.client;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A transaction with a part for each of several keyspaces, which may be in different groups. If all
+ * compares of all parts hold, the cluster runs all operations. Otherwise it runs none.
+ *
+ * <p>The parts share the limits of one {@link Txn}, and may be in 16 groups. A part has no {@code
+ * otherwise}, no nested transaction, no put with a lease or a time to live, and no quorum keyspace.
+ */
+public record MultiTxn(List<Part> parts) {
+
+    /** Copies the list. */
+    public MultiTxn {
+        parts = List.copyOf(parts);
+    }
+
+    /** What the transaction does in one keyspace. */
+    public record Part(String keyspace, Txn txn) {
+
+        /** An empty name means {@code default}. */
+        public Part {
+            keyspace = nameOf(keyspace);
+        }
+    }
+
+    static String nameOf(String keyspace) {
+        return keyspace.isEmpty() ? "default" : keyspace;
+    }
+
+    /** A transaction with a first part. */
+    public static MultiTxn in(String keyspace, Txn txn) {
+        return new MultiTxn(List.of(new Part(keyspace, txn)));
+    }
+
+    /** The same with a part in one more keyspace. */
+    public MultiTxn and(String keyspace, Txn txn) {
+        List<Part> more = new ArrayList<>(parts);
+        more.add(new Part(keyspace, txn));
+        return new MultiTxn(more);
+    }
+}

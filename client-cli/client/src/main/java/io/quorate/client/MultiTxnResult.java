@@ -1,0 +1,98 @@
+package io.quorate.client;
+
+import io.quorate.client.core.Failure;
+import io.quorate.client.core.LeaderHint;
+import io.quorate.client.core.Outcome;
+import io.quorate.client.core.Reason;
+import io.quorate.v1.MultiTxnResponse;
+
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** A transaction across keyspaces has ended: all its parts are done, or a compare did not hold. */
+public final class MultiTxnResult implements CallResult {
+
+    /**
+     * A compare that did not hold.
+     *
+     * @param index its position among the compares of its part, from 0
+     */
+    public record FailedCompare(String keyspace, int index, Compare compare) {}
+
+    private final Header header;
+    private final Optional<FailedCompare> failed;
+    private final Map<String, Header> headers = new LinkedHashMap<>();
+    private final Map<String, TxnResult> parts = new LinkedHashMap<>();
+
+    MultiTxnResult(MultiTxn txn, MultiTxnResponse response) {
+        this.header = Wire.header(response.getHeader());
+        for (int i = 0; i < response.getPartsCount(); i++) {
+            String keyspace = txn.parts().get(i).keyspace();
+            TxnResult part = TxnWire.result(response.getParts(i));
+            headers.put(keyspace, part.header());
+            if (!response.getResultsNotKept()) parts.put(keyspace, part);
+        }
+        if (response.getSucceeded()) {
+            this.failed = Optional.empty();
+            return;
+        }
+        MultiTxn.Part part = txn.parts().get(response.getFailed().getPart());
+        int index = response.getFailed().getCompare();
+        headers.put(part.keyspace(), Wire.header(response.getFailed().getHeader()));
+        this.failed =
+                Optional.of(
+                        new FailedCompare(
+                                part.keyspace(), index, part.txn().compares().get(index)));
+    }
+
+    /** The header of the group that has coordinated the transaction. */
+    @Override
+    public Header header() {
+        return header;
+    }
+
+    /** Whether all compares held, so that all parts are done. */
+    public boolean succeeded() {
+        return failed.isEmpty();
+    }
+
+    /** A compare that did not hold. Later ones were not checked. */
+    public Optional<FailedCompare> failed() {
+        return failed;
+    }
+
+    /**
+     * By keyspace, in the order of the parts: its group, and the revision that the part made there,
+     * or found if it changed nothing. After a failed compare, only the keyspace of that compare.
+     */
+    public Map<String, Header> headers() {
+        return Collections.unmodifiableMap(headers);
+    }
+
+    /**
+     * The results of a part.
+     *
+     * @throws IllegalArgumentException if no part was done in this keyspace
+     * @throws DoneException if the client had to repeat the transaction, and its results had more
+     *     than the 64 KiB that the cluster keeps
+     */
+    public TxnResult in(String keyspace) {
+        String name = MultiTxn.nameOf(keyspace);
+        if (!succeeded() || !headers.containsKey(name))
+            throw new IllegalArgumentException("no part was done in keyspace '" + name + "'");
+        if (parts.containsKey(name)) return parts.get(name);
+        throw KvException.of(
+                new Failure(
+                        Outcome.DONE,
+                        Reason.ANSWER_NOT_KEPT,
+                        "the results were too large to keep",
+                        LeaderHint.NONE));
+    }
+
+    @Override
+    public String toString() {
+        return "MultiTxnResult[failed=" + failed + ", headers=" + headers + "]";
+    }
+}

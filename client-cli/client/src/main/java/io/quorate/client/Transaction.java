@@ -1,0 +1,155 @@
+package io.quorate.client;
+
+import io.quorate.client.core.Reason;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+
+/**
+ * What the function of {@link Kv#transact} reads and writes through. Reads go to the cluster, and
+ * writes wait here. When the function returns, one request checks that all keys that it has read
+ * are unchanged, and makes the writes. For one thread.
+ */
+public final class Transaction {
+
+    /** The longest pause between two runs. */
+    private static final long PAUSE_NANOS_MAX = 100_000_000;
+
+    /** The reads and writes in one keyspace. An empty write is a delete. */
+    private record Accesses(
+            Map<Bytes, Optional<KeyValue>> reads, Map<Bytes, Optional<Bytes>> writes) {
+
+        Txn txn() {
+            List<Compare> compares = new ArrayList<>();
+            reads.forEach(
+                    (key, found) ->
+                            compares.add(
+                                    Compare.unchangedSince(
+                                            key, found.map(KeyValue::modRevision).orElse(0L))));
+            List<Txn.Operation> operations = new ArrayList<>();
+            writes.forEach(
+                    (key, value) ->
+                            operations.add(
+                                    value.isPresent()
+                                            ? Txn.put(key, value.get())
+                                            : Txn.delete(Keys.of(key))));
+            return new Txn(compares, operations, List.of());
+        }
+    }
+
+    private final Function<String, Kv> stores;
+    private final Map<String, Accesses> all;
+    private final String keyspace;
+
+    private Transaction(Function<String, Kv> stores, Map<String, Accesses> all, String keyspace) {
+        this.stores = stores;
+        this.all = all;
+        this.keyspace = MultiTxn.nameOf(keyspace);
+    }
+
+    /** The same transaction in another keyspace, of any consensus group. */
+    public Transaction keyspace(String name) {
+        return new Transaction(stores, all, name);
+    }
+
+    private Accesses own() {
+        return all.computeIfAbsent(
+                keyspace, name -> new Accesses(new LinkedHashMap<>(), new LinkedHashMap<>()));
+    }
+
+    /** The value of a key: what this transaction has written, or else what it found first. */
+    public Optional<Bytes> get(Bytes key) {
+        if (own().writes().containsKey(key)) return own().writes().get(key);
+        return own().reads()
+                .computeIfAbsent(key, absent -> stores.apply(keyspace).get(key).kv())
+                .map(KeyValue::value);
+    }
+
+    /** Stores a value when the transaction commits. */
+    public void put(Bytes key, Bytes value) {
+        own().writes().put(key, Optional.of(value));
+    }
+
+    /** Removes a key when the transaction commits. */
+    public void delete(Bytes key) {
+        own().writes().put(key, Optional.empty());
+    }
+
+    /**
+     * Runs a function until its transaction commits.
+     *
+     * @param stores the client for each keyspace
+     */
+    static <T> T run(
+            Function<String, Kv> stores, RequestOptions options, Function<Transaction, T> body) {
+        long end = System.nanoTime() + options.timeoutNanos();
+        for (int runs = 1; ; runs++) {
+            long began = System.nanoTime();
+            var txn = new Transaction(stores, new LinkedHashMap<>(), options.keyspace());
+            T result;
+            try {
+                result = body.apply(txn);
+            } catch (RuntimeException thrown) {
+                if (thrown instanceof KvException || txn.hasReadOneState(thrown)) throw thrown;
+                pause(began, runs, end);
+                continue;
+            }
+            if (txn.commit()) return result;
+            pause(began, runs, end);
+        }
+    }
+
+    /**
+     * Otherwise the function may have thrown because it saw values that never were there together.
+     */
+    private boolean hasReadOneState(RuntimeException thrown) {
+        all.values().forEach(its -> its.writes().clear());
+        if (all.values().stream().mapToInt(its -> its.reads().size()).sum() < 2) return true;
+        try {
+            return commit();
+        } catch (KvException unchecked) {
+            thrown.addSuppressed(unchecked);
+            return true;
+        }
+    }
+
+    /** Returns false if another run may succeed. */
+    private boolean commit() {
+        List<MultiTxn.Part> parts = new ArrayList<>();
+        all.forEach(
+                (name, its) -> {
+                    if (!its.txn().equals(Txn.when()))
+                        parts.add(new MultiTxn.Part(name, its.txn()));
+                });
+        if (parts.isEmpty()) return true;
+        Kv first = stores.apply(parts.get(0).keyspace());
+        try {
+            return parts.size() == 1
+                    ? first.txn(parts.get(0).txn()).succeeded()
+                    : first.txn(new MultiTxn(parts)).succeeded();
+        } catch (NotDoneException why) {
+            if (why.reason() == Reason.TXN_ABORTED) return false;
+            throw why;
+        }
+    }
+
+    /** A random time that grows with the runs, so that rivals stop meeting. */
+    private static void pause(long beganNanos, int runs, long endNanos) {
+        long now = System.nanoTime();
+        if (now - endNanos >= 0)
+            throw KvException.notDone(
+                    Reason.TXN_ABORTED,
+                    "the transaction met conflicts or locks in " + runs + " runs");
+        long longest =
+                Math.min(PAUSE_NANOS_MAX, Math.max(1, now - beganNanos) << Math.min(runs - 1, 8));
+        LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(longest));
+        if (Thread.currentThread().isInterrupted())
+            throw KvException.notDone(Reason.CANCELLED, "the thread was interrupted");
+    }
+}

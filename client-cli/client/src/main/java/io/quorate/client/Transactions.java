@@ -1,0 +1,106 @@
+package io.quorate.client;
+
+import io.quorate.client.core.CallKind;
+import io.quorate.v1.ListTransactionsRequest;
+import io.quorate.v1.ListTransactionsResponse;
+import io.quorate.v1.OpenTransaction;
+import io.quorate.v1.PauseTransactionsRequest;
+import io.quorate.v1.TransactionsGrpc;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Lists and pauses transactions across groups. {@link Kv#txn(MultiTxn)} runs them. */
+public final class Transactions {
+
+    /** How far a transaction has come. */
+    public enum Stage {
+        /** The groups vote. */
+        PREPARING,
+        /** It is committed, and some groups have not done their parts yet. */
+        COMMITTING,
+        /** It is aborted, and some groups have not unlocked its keys yet. */
+        ABORTING
+    }
+
+    /**
+     * A transaction that is not complete.
+     *
+     * @param id the group of its coordinator, a hyphen, and a number
+     * @param groups those that have a part, ascending
+     * @param waitsFor the groups that have to take its next step
+     * @param age for how long the member has known it
+     */
+    public record Open(
+            String id, Stage stage, List<Integer> groups, List<Integer> waitsFor, Duration age) {}
+
+    /** The open transactions of all groups, as one member knows them. */
+    public record OpenList(Header header, List<Open> transactions) implements CallResult {}
+
+    /**
+     * A group's leader has taken a pause.
+     *
+     * @param open how many transactions the group has begun that are not complete
+     */
+    public record Paused(Header header, int open) implements CallResult {}
+
+    private final KvClient client;
+
+    Transactions(KvClient client) {
+        this.client = client;
+    }
+
+    /** Asks the first endpoint that answers. This works without a majority. */
+    public OpenList list() {
+        KvClient first = client.inGroup(Groups.FIRST);
+        return first.await(
+                () ->
+                        first.request(
+                                CallKind.LOCAL_READ,
+                                TransactionsGrpc.getListMethod(),
+                                ListTransactionsRequest.getDefaultInstance(),
+                                Transactions::all));
+    }
+
+    private static OpenList all(ListTransactionsResponse response) {
+        return new OpenList(
+                Wire.header(response.getHeader()),
+                response.getTransactionsList().stream().map(Transactions::open).toList());
+    }
+
+    private static Open open(OpenTransaction txn) {
+        Stage stage =
+                switch (txn.getStage()) {
+                    case TRANSACTION_STAGE_COMMITTING -> Stage.COMMITTING;
+                    case TRANSACTION_STAGE_ABORTING -> Stage.ABORTING;
+                    case TRANSACTION_STAGE_PREPARING, TRANSACTION_STAGE_UNSPECIFIED, UNRECOGNIZED ->
+                            Stage.PREPARING;
+                };
+        return new Open(
+                txn.getId(),
+                stage,
+                List.copyOf(txn.getGroupsList()),
+                List.copyOf(txn.getWaitsForList()),
+                Duration.ofMillis(txn.getAgeMs()));
+    }
+
+    /**
+     * Makes a group's leader refuse new transactions that it would coordinate. Their clients repeat
+     * them. A new leader knows of no pause.
+     *
+     * @param duration from now, in place of an earlier pause: at most 30 seconds. Zero ends a pause
+     */
+    public CompletableFuture<Paused> pauseAsync(int group, Duration duration) {
+        var request =
+                PauseTransactionsRequest.newBuilder().setDurationMs(duration.toMillis()).build();
+        KvClient inGroup = client.inGroup(group);
+        return inGroup.userFuture(
+                inGroup.request(
+                        CallKind.WRITE_ONCE,
+                        TransactionsGrpc.getPauseMethod(),
+                        request,
+                        response ->
+                                new Paused(Wire.header(response.getHeader()), response.getOpen())));
+    }
+}

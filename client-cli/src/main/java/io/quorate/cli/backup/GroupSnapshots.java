@@ -1,0 +1,123 @@
+package io.quorate.cli.backup;
+
+import io.quorate.client.BackupPart;
+import io.quorate.client.Groups;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The snapshots of a backup's consensus groups, which members hold until they are written.
+ * Thread-safe.
+ */
+final class GroupSnapshots implements AutoCloseable {
+
+    private static final long KEEP_ALIVE_SECONDS = 15;
+
+    /**
+     * Two groups of which one has transactions that the other lacks. Their checksums differ by so
+     * much.
+     */
+    record Tear(int group, int other, long difference) {}
+
+    private final Map<Integer, HeldSnapshot> held = new ConcurrentSkipListMap<>();
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().factory());
+
+    GroupSnapshots() {
+        var _ =
+                timer.scheduleWithFixedDelay(
+                        () ->
+                                held.values()
+                                        .forEach(
+                                                its -> {
+                                                    var _ = its.touch();
+                                                }),
+                        KEEP_ALIVE_SECONDS,
+                        KEEP_ALIVE_SECONDS,
+                        TimeUnit.SECONDS);
+    }
+
+    void add(int group, HeldSnapshot snapshot) {
+        held.put(group, snapshot);
+    }
+
+    /** The caller has to close it. Empty if the group has ended. */
+    Optional<HeldSnapshot> remove(int group) {
+        return Optional.ofNullable(held.remove(group));
+    }
+
+    /** That of group 1, which names the others. */
+    BackupPart first() {
+        return held.get(Groups.FIRST).part();
+    }
+
+    /** The other consensus groups, with their keyspaces. */
+    SortedMap<Integer, String> others() {
+        var others = new TreeMap<>(first().otherGroups());
+        others.keySet().removeAll(first().rings());
+        return others;
+    }
+
+    /** Why some may lack acknowledged writes. */
+    List<String> doubts() {
+        return held.values().stream().flatMap(its -> its.doubt().stream()).toList();
+    }
+
+    /** Whether any has a transaction that has written in several groups. */
+    boolean haveTxns() {
+        return held.values().stream().anyMatch(its -> !its.taken().txnChecksums().isEmpty());
+    }
+
+    /**
+     * A group that has ended is in no tear. One that group 1 does not know yet lacks everything.
+     */
+    Set<Tear> tears() {
+        int last = held.get(Groups.FIRST).taken().lastGroup();
+        Set<Tear> tears = new LinkedHashSet<>();
+        held.forEach(
+                (group, its) -> {
+                    for (int other : its.taken().txnChecksums().keySet()) {
+                        int low = Math.min(group, other);
+                        int high = Math.max(group, other);
+                        long difference = checksum(low, high) - checksum(high, low);
+                        if (difference != 0 && (held.containsKey(other) || other > last))
+                            tears.add(new Tear(low, high, difference));
+                    }
+                });
+        return tears;
+    }
+
+    private long checksum(int group, int other) {
+        return held.containsKey(group)
+                ? held.get(group).taken().txnChecksums().getOrDefault(other, 0L)
+                : 0;
+    }
+
+    /** Releases those of other groups than these and group 1. */
+    void retain(Set<Integer> groups) {
+        for (int group : List.copyOf(held.keySet())) {
+            if (group != Groups.FIRST && !groups.contains(group)) held.remove(group).close();
+        }
+    }
+
+    /** Releases all. */
+    void clear() {
+        held.keySet().forEach(group -> held.remove(group).close());
+    }
+
+    @Override
+    public void close() {
+        timer.shutdownNow();
+        clear();
+    }
+}

@@ -1,0 +1,74 @@
+package io.quorate.cli.txn;
+
+import io.quorate.cli.base.Subcommand;
+import io.quorate.cli.output.ExitCode;
+import io.quorate.cli.output.Json;
+import io.quorate.cli.output.Streams;
+import io.quorate.cli.output.Table;
+import io.quorate.client.KvClient;
+import io.quorate.client.Transactions;
+
+import picocli.CommandLine.Command;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+@Command(
+        name = "list",
+        description = "Shows the transactions that are not complete, and what they wait for.",
+        footer = {
+            "",
+            "This works without a majority, too. A transaction goes on by itself once the groups",
+            "that it waits for have a majority: see 'kvctl group list'.",
+            "",
+            "Examples:",
+            "  kvctl transactions list"
+        })
+final class TransactionsListCommand extends Subcommand {
+
+    @Override
+    protected int run(KvClient client, Streams streams) throws IOException {
+        List<Transactions.Open> open = client.transactions().list().transactions();
+        if (wantsJson()) {
+            for (Transactions.Open txn : open) streams.line(json(txn));
+        } else if (open.isEmpty()) {
+            streams.line("no transaction is open");
+        } else {
+            var table = new Table("ID", "STAGE", "AGE", "GROUPS", "WAITS FOR");
+            for (Transactions.Open txn : open)
+                table.row(
+                        Table.Tone.PLAIN,
+                        txn.id(),
+                        stage(txn),
+                        String.format(Locale.ROOT, "%.1fs", txn.age().toMillis() / 1e3),
+                        numbers(txn.groups()),
+                        numbers(txn.waitsFor()));
+            table.print(streams);
+        }
+        return ExitCode.DONE;
+    }
+
+    private static String json(Transactions.Open txn) {
+        var json =
+                new Json()
+                        .object()
+                        .field("id", txn.id())
+                        .field("stage", stage(txn))
+                        .field("age_ms", txn.age().toMillis())
+                        .list("groups");
+        txn.groups().forEach(json::value);
+        json.endList().list("waits_for");
+        txn.waitsFor().forEach(json::value);
+        return json.endList().end().toString();
+    }
+
+    private static String stage(Transactions.Open txn) {
+        return txn.stage().name().toLowerCase(Locale.ROOT);
+    }
+
+    private static String numbers(List<Integer> groups) {
+        return groups.stream().map(String::valueOf).collect(Collectors.joining(","));
+    }
+}

@@ -1,0 +1,208 @@
+package io.quorate.cli.verify;
+
+import io.quorate.client.Bytes;
+import io.quorate.client.Kv;
+import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
+import io.quorate.client.NotDoneException;
+import io.quorate.client.Transaction;
+import io.quorate.verify.Anomaly;
+import io.quorate.verify.HistoryRecorder;
+import io.quorate.verify.Invocation;
+import io.quorate.verify.Level;
+import io.quorate.verify.Outcome;
+import io.quorate.verify.Response;
+import io.quorate.verify.Verdict;
+import io.quorate.verify.cycle.ListAppend;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/**
+ * Transactions across keyspaces, and their checks. Clients transfer between {@link Accounts} and
+ * audit them. They also read lists and append to them, in transactions across keyspaces and alone.
+ * Thread-safe.
+ */
+public final class TxnWorkload {
+
+    private static final int STEPS_MAX = 4;
+
+    private final Accounts accounts;
+    private final String listPrefix;
+    private final ListNames lists;
+    private final HistoryRecorder recorder = new HistoryRecorder();
+    private final Queue<Anomaly> wrongSums = new ConcurrentLinkedQueue<>();
+    private final AtomicLong elements = new AtomicLong();
+    private final AtomicLong transfers = new AtomicLong();
+    private final AtomicLong audits = new AtomicLong();
+
+    /**
+     * @param keyspaces at least two consensus keyspaces
+     * @param prefix of all keys that it uses there
+     * @param keys how many accounts and lists each keyspace has
+     */
+    public TxnWorkload(List<String> keyspaces, String prefix, int keys) {
+        this.accounts = new Accounts(keyspaces, prefix + "a/", keys);
+        this.listPrefix = prefix;
+        this.lists = new ListNames(keys);
+    }
+
+    /** They have to be opened before the work begins. */
+    public Accounts accounts() {
+        return accounts;
+    }
+
+    /** How many transfers are known to be done. */
+    public long transfers() {
+        return transfers.get();
+    }
+
+    /**
+     * Does one operation.
+     *
+     * @param client the number of the caller, who does nothing else meanwhile
+     * @throws KvException if it was not done, or its outcome is unknown
+     */
+    public void work(KvClient store, int client, RandomGenerator random) {
+        switch (random.nextInt(10)) {
+            case 0 -> audit(store);
+            case 1, 2, 3 -> transfer(store, random);
+            case 4, 5, 6 -> readList(store, client, list(random, lists.current(place(random))));
+            default ->
+                    runSteps(
+                            store,
+                            client,
+                            Stream.generate(() -> step(random))
+                                    .limit(random.nextInt(1, STEPS_MAX + 1))
+                                    .toList());
+        }
+    }
+
+    /** Transfers between accounts in two or more keyspaces. */
+    public void transfer(Kv store, RandomGenerator random) {
+        accounts.transfer(store, random.nextInt(1, accounts.keyspaces().size()), random);
+        transfers.incrementAndGet();
+    }
+
+    private void audit(Kv store) {
+        long sum = accounts.audit(store);
+        audits.incrementAndGet();
+        if (sum != accounts.sum())
+            wrongSums.add(
+                    new Anomaly(
+                            "wrong sum",
+                            "a transaction found "
+                                    + sum
+                                    + " in all accounts, and not "
+                                    + accounts.sum(),
+                            List.of()));
+    }
+
+    private int place(RandomGenerator random) {
+        return random.nextInt(lists.atOnce());
+    }
+
+    /** In the history, the name of a list begins with its keyspace. */
+    private String list(RandomGenerator random, String name) {
+        return accounts.keyspaces().get(random.nextInt(accounts.keyspaces().size())) + ":" + name;
+    }
+
+    private static String keyspaceOf(String list) {
+        return list.substring(0, list.indexOf(':'));
+    }
+
+    private Bytes keyOf(String list) {
+        return Bytes.utf8(listPrefix + list.substring(list.indexOf(':') + 1));
+    }
+
+    private Invocation step(RandomGenerator random) {
+        return random.nextBoolean()
+                ? new Invocation.ReadList(
+                        list(random, lists.current(place(random))), Level.LINEARIZABLE)
+                : new Invocation.Append(
+                        list(random, lists.appending(place(random))),
+                        "e" + elements.incrementAndGet());
+    }
+
+    private void readList(KvClient store, int client, String list) {
+        recorded(
+                client,
+                new Invocation.ReadList(list, Level.LINEARIZABLE),
+                () ->
+                        new Response.Elements(
+                                ListTransactions.elements(
+                                        store.keyspace(keyspaceOf(list)).get(keyOf(list)).kv())));
+    }
+
+    private void runSteps(Kv store, int client, List<Invocation> steps) {
+        recorded(
+                client,
+                new Invocation.Transaction(steps),
+                () ->
+                        store.transact(
+                                txn ->
+                                        new Response.Each(
+                                                steps.stream()
+                                                        .map(step -> run(txn, step))
+                                                        .toList())));
+    }
+
+    private Response run(Transaction txn, Invocation step) {
+        String list = step.onlyKey().orElseThrow();
+        Transaction there = txn.keyspace(keyspaceOf(list));
+        Optional<String> found = there.get(keyOf(list)).map(OperationExecutor::text);
+        if (!(step instanceof Invocation.Append append))
+            return new Response.Elements(
+                    found.map(all -> List.of(all.split(","))).orElse(List.of()));
+        there.put(
+                keyOf(list), Bytes.utf8(found.map(all -> all + ",").orElse("") + append.element()));
+        return new Response.Stored();
+    }
+
+    private void recorded(int client, Invocation invocation, Supplier<Response> operation) {
+        int id = recorder.invoked(System.nanoTime(), client, invocation);
+        try {
+            Response response = operation.get();
+            recorder.completed(System.nanoTime(), id, new Outcome.Ok(response, 0));
+        } catch (KvException why) {
+            recorder.completed(
+                    System.nanoTime(),
+                    id,
+                    why instanceof NotDoneException ? new Outcome.Fail() : new Outcome.Unknown());
+            throw why;
+        }
+    }
+
+    /**
+     * Reads everything once more, when the clients have ended, and checks all that they have seen.
+     */
+    public List<Finding> check(KvClient store) {
+        Optional<String> weakness = Optional.empty();
+        try {
+            audit(store);
+            for (String keyspace : accounts.keyspaces())
+                lists.all().forEach(name -> readList(store, 0, keyspace + ":" + name));
+        } catch (KvException why) {
+            weakness = Optional.of("the last reads failed: " + why.getMessage());
+        }
+        if (transfers.get() == 0) weakness = Optional.of("no transfer was done");
+        List<Finding> findings =
+                new ArrayList<>(
+                        List.of(
+                                new Finding(
+                                        "sum of accounts",
+                                        Verdict.of(audits.get(), List.copyOf(wrongSums))),
+                                new Finding(
+                                        "list-append cycles",
+                                        ListAppend.check(recorder.history()))));
+        weakness.ifPresent(why -> findings.replaceAll(finding -> finding.weakened(why)));
+        return findings;
+    }
+}

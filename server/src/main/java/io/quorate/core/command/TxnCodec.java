@@ -1,0 +1,122 @@
+package io.quorate.core.command;
+
+import io.quorate.core.access.Caller;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.store.RowReader;
+import io.quorate.core.store.RowWriter;
+
+import java.util.List;
+import java.util.Optional;
+
+/** The encoding of the commands of transactions across groups, and of their parts in rows. */
+public final class TxnCodec {
+
+    static final int MULTI_TXN = 45;
+    static final int PREPARE = 46;
+    static final int DECIDE = 47;
+    static final int FINISH = 48;
+    static final int CLOSE = 49;
+    static final int RELEASE = 50;
+
+    private TxnCodec() {}
+
+    static int kind(Command.TxnStep step) {
+        return switch (step) {
+            case Command.Prepare _ -> PREPARE;
+            case Command.Decide _ -> DECIDE;
+            case Command.Finish _ -> FINISH;
+            case Command.Close _ -> CLOSE;
+            case Command.Release _ -> RELEASE;
+        };
+    }
+
+    static void write(RowWriter to, Command.TxnStep step) {
+        switch (step) {
+            case Command.Prepare prepare -> {
+                write(to, prepare.id());
+                write(to, prepare.caller());
+                write(to, prepare.part());
+                write(to, prepare.writers());
+            }
+            case Command.Decide(TxnId id, Decision decision) -> {
+                write(to, id);
+                write(to, decision);
+            }
+            case Command.Finish(TxnId id) -> write(to, id);
+            case Command.Close(TxnId id, Optional<Outcome> response) -> {
+                write(to, id);
+                to.optional(response, its -> OutcomeCodec.write(to, its));
+            }
+            case Command.Release(GroupId coordinator, OpenTxns txns) ->
+                    txns.write(to.varint(coordinator.value()));
+        }
+    }
+
+    static Command read(RowReader from, int kind) {
+        return switch (kind) {
+            case MULTI_TXN -> multiTxn(from);
+            case PREPARE -> new Command.Prepare(id(from), caller(from), part(from), groups(from));
+            case DECIDE -> new Command.Decide(id(from), decision(from));
+            case FINISH -> new Command.Finish(id(from));
+            case CLOSE -> new Command.Close(id(from), from.optional(() -> OutcomeCodec.read(from)));
+            case RELEASE -> new Command.Release(RouteCodec.group(from), OpenTxns.read(from));
+            default -> throw from.malformed("has the unknown kind " + kind);
+        };
+    }
+
+    public static void write(RowWriter to, Command.MultiTxn txn) {
+        to.list(txn.parts(), part -> write(to, part));
+    }
+
+    public static Command.MultiTxn multiTxn(RowReader from) {
+        return new Command.MultiTxn(from.list(Integer.MAX_VALUE, () -> part(from)));
+    }
+
+    public static void write(RowWriter to, TxnPart part) {
+        OperationCodec.write(to.varint(part.group().value()), part.txn());
+    }
+
+    public static TxnPart part(RowReader from) {
+        GroupId group = RouteCodec.group(from);
+        if (OperationCodec.readWrite(from, from.unsignedByte()) instanceof Command.Txn txn)
+            return new TxnPart(group, txn);
+        throw from.malformed("has a part that is no transaction");
+    }
+
+    public static void write(RowWriter to, TxnId id) {
+        to.varint(id.coordinator().value()).varint(id.number());
+    }
+
+    public static TxnId id(RowReader from) {
+        return new TxnId(RouteCodec.group(from), from.varint());
+    }
+
+    public static void write(RowWriter to, Caller caller) {
+        to.varint(caller.user()).varint(caller.generation());
+    }
+
+    public static Caller caller(RowReader from) {
+        return new Caller(from.varint(), from.varint());
+    }
+
+    public static void write(RowWriter to, List<GroupId> groups) {
+        to.list(groups, group -> to.varint(group.value()));
+    }
+
+    public static List<GroupId> groups(RowReader from) {
+        return from.list(Integer.MAX_VALUE, () -> RouteCodec.group(from));
+    }
+
+    public static void write(RowWriter to, Decision decision) {
+        Optional<Outcome> response =
+                decision instanceof Decision.Abort(Outcome its)
+                        ? Optional.of(its)
+                        : Optional.empty();
+        to.optional(response, its -> OutcomeCodec.write(to, its));
+    }
+
+    public static Decision decision(RowReader from) {
+        return from.<Decision>optional(() -> new Decision.Abort(OutcomeCodec.read(from)))
+                .orElse(Decision.COMMIT);
+    }
+}

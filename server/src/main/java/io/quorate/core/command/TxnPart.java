@@ -1,0 +1,24 @@
+package io.quorate.core.command;
+
+import io.quorate.core.engine.GroupId;
+
+import java.util.stream.Stream;
+
+/**
+ * What a transaction across groups does in one group.
+ *
+ * @param txn has no failure branch, no nested transaction, and no put with a lease or a time to
+ *     live
+ */
+public record TxnPart(GroupId group, Command.Txn txn) {
+
+    /** Whether it has a put or a delete. */
+    public boolean writes() {
+        return txn.success().stream().anyMatch(Command.Change.class::isInstance);
+    }
+
+    /** The keys of its compares and operations. */
+    public Stream<Keys> keys() {
+        return Demands.keys(txn);
+    }
+}

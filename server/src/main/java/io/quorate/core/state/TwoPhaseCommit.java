@@ -1,0 +1,145 @@
+package io.quorate.core.state;
+
+import io.quorate.core.access.Caller;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Decision;
+import io.quorate.core.command.OpenTxns;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.command.OutcomeCodec;
+import io.quorate.core.command.Rejection;
+import io.quorate.core.command.TxnId;
+import io.quorate.core.command.TxnPart;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.state.table.AccountTable;
+import io.quorate.core.state.table.ClientTable;
+import io.quorate.core.state.txn.PartState;
+import io.quorate.core.state.txn.Transaction;
+import io.quorate.core.state.txn.TxnTable;
+import io.quorate.core.store.StoreBatch;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Applies the entries of transactions across groups. {@code docs/internals/two-phase-commit.md} has
+ * the protocol.
+ *
+ * <p>A vote for yes cannot fail later: the rows that the part has read cannot change under its
+ * locks, and the space that it needs is reserved.
+ */
+final class TwoPhaseCommit {
+
+    private static final Outcome NOTHING = new Outcome.Nothing();
+
+    private final TxnTable txns;
+    private final CommandExecutor executor;
+    private final Authorizer authorizer;
+    private final AccountTable accounts;
+    private final ClientTable clients;
+
+    TwoPhaseCommit(
+            TxnTable txns,
+            CommandExecutor executor,
+            Authorizer authorizer,
+            AccountTable accounts,
+            ClientTable clients) {
+        this.txns = txns;
+        this.executor = executor;
+        this.authorizer = authorizer;
+        this.accounts = accounts;
+        this.clients = clients;
+    }
+
+    /**
+     * Begins a transaction whose first part is allowed and meets no lock. If that part fails, no
+     * other group learns of it.
+     */
+    Outcome begin(
+            Command.MultiTxn txn,
+            Caller caller,
+            Optional<Command.Once> numbered,
+            StoreBatch batch) {
+        TxnPart own = txn.parts().getFirst();
+        PartState vote = vote(own, txn.writersBeside(own));
+        if (vote instanceof PartState.Refused(Outcome response)) return response;
+        if (txn.parts().size() == 1) {
+            Outcome.Txn done = executor.commit(own, batch);
+            return new Outcome.Committed(List.of(done.revision()), done.results());
+        }
+        TxnId id = txns.open(txn, caller, accounts.now().version(), numbered);
+        txns.vote(id, vote);
+        return new Outcome.Begun(id);
+    }
+
+    Outcome apply(Command.TxnStep step, StoreBatch batch) {
+        switch (step) {
+            case Command.Prepare prepare -> {
+                return prepare(prepare);
+            }
+            case Command.Decide decide -> decide(decide, batch);
+            case Command.Finish(TxnId id) -> finish(id, batch);
+            case Command.Close close -> close(close);
+            case Command.Release(GroupId coordinator, OpenTxns open) ->
+                    txns.release(coordinator, open);
+        }
+        return NOTHING;
+    }
+
+    /** A lock in the way is no vote. The leader proposes the step again. */
+    private Outcome prepare(Command.Prepare prepare) {
+        if (txns.hasReleased(prepare.id()) || txns.part(prepare.id()).isPresent()) return NOTHING;
+        if (txns.blocks(prepare)) return CommandExecutor.KEY_LOCKED;
+        var request =
+                new Command.By(prepare.caller(), Command.Purpose.DIRECT, prepare.part().txn());
+        PartState vote =
+                authorizer.judge(request) instanceof Authorizer.Verdict.Refuse(Rejection why)
+                        ? new PartState.Refused(new Outcome.Refused(why))
+                        : vote(prepare.part(), prepare.writers());
+        if (vote.equals(new PartState.Refused(CommandExecutor.KEY_LOCKED)))
+            return CommandExecutor.KEY_LOCKED;
+        txns.vote(prepare.id(), vote);
+        return NOTHING;
+    }
+
+    private PartState vote(TxnPart part, List<GroupId> writers) {
+        Outcome outcome = executor.dryRun(part);
+        return outcome instanceof Outcome.Txn
+                ? new PartState.Prepared(
+                        part, writers, executor.growth(), OutcomeCodec.encode(outcome).size())
+                : new PartState.Refused(outcome);
+    }
+
+    private void decide(Command.Decide decide, StoreBatch batch) {
+        Optional<Transaction> txn = txns.coordinated(decide.id());
+        if (txn.isEmpty() || txn.get().decision().isPresent()) return;
+        txns.decide(txn.get(), decide.decision());
+        switch (decide.decision()) {
+            case Decision.Commit _ -> finish(decide.id(), batch);
+            case Decision.Abort _ -> txns.drop(decide.id());
+        }
+    }
+
+    private void finish(TxnId id, StoreBatch batch) {
+        Optional<PartState> part = txns.part(id);
+        if (part.isPresent() && part.get() instanceof PartState.Prepared prepared) {
+            Outcome.Txn done = executor.commit(prepared.part(), batch);
+            txns.finish(id, prepared.writers(), done.revision(), done.results());
+        } else if (!txns.hasReleased(id)
+                && part.filter(PartState.Finished.class::isInstance).isEmpty()) {
+            // A sole survivor has lost its vote, and the part with it. The coordinator must not
+            // wait for ever.
+            txns.finish(id, List.of(), PartState.Finished.LOST, List.of());
+        }
+    }
+
+    private void close(Command.Close close) {
+        Optional<Transaction> txn = txns.coordinated(close.id());
+        if (txn.isEmpty()) return;
+        close.response()
+                .ifPresent(
+                        response ->
+                                clients.replaceOutcome(
+                                        txn.get().client(), txn.get().sequence(), response));
+        txns.close(close.id());
+    }
+}

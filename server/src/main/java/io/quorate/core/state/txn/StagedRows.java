@@ -1,0 +1,133 @@
+package io.quorate.core.state.txn;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.command.Digest;
+import io.quorate.core.state.digest.IncrementalDigest;
+import io.quorate.core.state.row.BatchCost;
+import io.quorate.core.state.row.StateTable;
+import io.quorate.core.store.ColumnFamily;
+import io.quorate.core.store.Store;
+import io.quorate.core.store.StoreBatch;
+import io.quorate.core.store.StoreCursor;
+import io.quorate.core.store.StoreView;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+
+/**
+ * Rows of META, and what their owner keeps of them in memory. A change shows in memory at once, so
+ * the next entry of the batch sees it, and is undone if the store refuses the batch.
+ */
+final class StagedRows implements StateTable {
+
+    private final Store store;
+    private final IncrementalDigest digest;
+    private final BatchCost cost;
+
+    /** Of each row, so that a large one need not be read to be removed. */
+    private final Map<Bytes, Digest> digests = new LinkedHashMap<>();
+
+    private final Map<Bytes, Optional<Bytes>> changed = new LinkedHashMap<>();
+    private final List<Runnable> undo = new ArrayList<>();
+    private long version;
+
+    StagedRows(Store store, IncrementalDigest digest, BatchCost cost) {
+        this.store = store;
+        this.digest = digest;
+        this.cost = cost;
+    }
+
+    /** Reads the rows of a range from the store, before the first batch. */
+    void load(Bytes from, Bytes to, BiConsumer<Bytes, Bytes> each) {
+        try (StoreView view = store.view();
+                StoreCursor rows = view.cursor(ColumnFamily.META, from, to)) {
+            for (; rows.isValid(); rows.next()) {
+                Bytes key = Bytes.wrap(rows.key().toArray());
+                Bytes value = Bytes.wrap(rows.value().toArray());
+                digests.put(key, digest.of(key, value));
+                each.accept(key, value);
+            }
+        }
+        undo.clear();
+    }
+
+    /** A row as the last batch has left it. */
+    Optional<Bytes> stored(Bytes key) {
+        return store.get(ColumnFamily.META, key);
+    }
+
+    void put(Bytes key, Bytes value) {
+        delete(key);
+        Digest its = digest.of(key, value);
+        digest.added(its);
+        put(digests, key, its);
+        changed.put(key, Optional.of(value));
+        cost.countRow(value.size());
+    }
+
+    void delete(Bytes key) {
+        Digest its = digests.get(key);
+        if (its == null) return;
+        digest.removed(its);
+        remove(digests, key);
+        changed.put(key, Optional.empty());
+        cost.countRow(0);
+    }
+
+    /** Changes a map until the batch is refused. */
+    <K, V> void put(Map<K, V> map, K key, V value) {
+        restoreOnUndo(map, key, map.put(key, value));
+    }
+
+    /** Changes a map until the batch is refused. */
+    <K, V> void remove(Map<K, V> map, K key) {
+        restoreOnUndo(map, key, map.remove(key));
+    }
+
+    private <K, V> void restoreOnUndo(Map<K, V> map, K key, V before) {
+        onUndo(
+                () -> {
+                    if (before == null) map.remove(key);
+                    else map.put(key, before);
+                });
+    }
+
+    void onUndo(Runnable action) {
+        undo.add(action);
+    }
+
+    boolean isEmpty() {
+        return digests.isEmpty();
+    }
+
+    /** Counts the batches that have changed a row. */
+    long version() {
+        return version;
+    }
+
+    @Override
+    public void begin() {
+        while (!undo.isEmpty()) undo.removeLast().run();
+        changed.clear();
+    }
+
+    @Override
+    public void write(StoreBatch batch) {
+        changed.forEach(
+                (key, value) -> {
+                    if (value.isPresent()) batch.put(ColumnFamily.META, key, value.get());
+                    else batch.delete(ColumnFamily.META, key);
+                });
+    }
+
+    @Override
+    public void commit() {
+        if (!changed.isEmpty()) version++;
+        undo.clear();
+        changed.clear();
+    }
+}

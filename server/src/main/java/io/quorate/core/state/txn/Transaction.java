@@ -1,0 +1,52 @@
+package io.quorate.core.state.txn;
+
+import io.quorate.core.access.Caller;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Decision;
+import io.quorate.core.command.TxnId;
+import io.quorate.core.command.TxnPart;
+import io.quorate.core.engine.GroupId;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A transaction across groups, as its coordinator keeps it until it is closed.
+ *
+ * @param rightsVersion of the accounts that judged the coordinator's part. No part is judged by
+ *     older ones
+ * @param client the id of the client that has numbered it; 0 if none has
+ * @param bytes the size of its row
+ */
+public record Transaction(
+        TxnId id,
+        Command.MultiTxn txn,
+        Caller caller,
+        long rightsVersion,
+        long client,
+        long sequence,
+        int bytes,
+        Optional<Decision> decision) {
+
+    Transaction with(Decision made) {
+        return new Transaction(
+                id, txn, caller, rightsVersion, client, sequence, bytes, Optional.of(made));
+    }
+
+    public boolean isCommitted() {
+        return decision.isPresent() && decision.get() instanceof Decision.Commit;
+    }
+
+    public boolean isAborted() {
+        return decision.isPresent() && decision.get() instanceof Decision.Abort;
+    }
+
+    /** The parts of the other groups. */
+    public List<TxnPart> participants() {
+        return txn.parts().subList(1, txn.parts().size());
+    }
+
+    public boolean hasPartIn(GroupId group) {
+        return txn.parts().stream().anyMatch(part -> part.group().equals(group));
+    }
+}

@@ -1,0 +1,323 @@
+package io.quorate.core.state.txn;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.access.Caller;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Decision;
+import io.quorate.core.command.OpenTxns;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.command.TxnCodec;
+import io.quorate.core.command.TxnId;
+import io.quorate.core.command.Usage;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.state.digest.IncrementalDigest;
+import io.quorate.core.state.mvcc.KeySpan;
+import io.quorate.core.state.row.BatchCost;
+import io.quorate.core.state.row.StateTable;
+import io.quorate.core.state.table.InitialState;
+import io.quorate.core.store.RowReader;
+import io.quorate.core.store.Store;
+import io.quorate.core.store.StoreBatch;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The transactions across groups that one group coordinates or has a part of. The locks and the
+ * reservations follow from the prepared parts. Between two batches it shows the applied state.
+ */
+public final class TxnTable implements StateTable {
+
+    /** More transactions than a member can have missed before it became a sole survivor. */
+    private static final long NUMBERS_JUMP = 1L << 32;
+
+    /** The results of a part, and the size of their row. */
+    public record Results(List<Outcome> outcomes, int bytes) {}
+
+    private final StagedRows rows;
+    private final IncrementalDigest digest;
+    private final NavigableMap<Long, Transaction> coordinated = new TreeMap<>();
+    private final NavigableMap<TxnId, PartState> parts = new TreeMap<>();
+    private final Map<GroupId, OpenTxns> open = new TreeMap<>();
+    private final SortedMap<GroupId, Long> checksums = new TreeMap<>();
+    private final LockSet locks = new LockSet();
+    private final Map<TxnId, Runnable> unlocks = new TreeMap<>();
+    private final Map<Integer, Usage> reserved = new TreeMap<>();
+    private final boolean endsWithItsKeyspace;
+    private long lastNumber;
+
+    /** Creates the table of a store. The digest counts the rows that the table changes. */
+    public TxnTable(Store store, IncrementalDigest digest, BatchCost cost) {
+        this.endsWithItsKeyspace = InitialState.idBase(store) != 0;
+        this.digest = digest;
+        this.rows = new StagedRows(store, digest, cost);
+        rows.load(TxnRows.BEGIN, TxnRows.END, this::load);
+    }
+
+    private void load(Bytes key, Bytes row) {
+        var name = new RowReader(key.slice(1, key.size()), "the key of a transaction's row");
+        var from = new RowReader(row, "a transaction's row");
+        int kind = name.unsignedByte();
+        switch (kind) {
+            case TxnRows.LAST -> lastNumber = from.varint();
+            case TxnRows.TRANSACTION -> {
+                TxnId id = TxnCodec.id(name);
+                coordinated.put(
+                        id.number(),
+                        name.isAtEnd()
+                                ? TxnRows.transaction(id, row)
+                                : coordinated.get(id.number()).with(TxnCodec.decision(from)));
+            }
+            case TxnRows.PART -> hold(TxnCodec.id(name), TxnRows.part(from));
+            case TxnRows.OPEN -> open.put(new GroupId(name.intVarint()), OpenTxns.read(from));
+            case TxnRows.CHECKSUM -> checksums.put(new GroupId(name.intVarint()), from.fixedLong());
+            default -> throw name.malformed("is of the unknown kind " + kind);
+        }
+    }
+
+    /** Whether the group may ever have had a lock. */
+    public boolean wasUsed() {
+        return !rows.isEmpty();
+    }
+
+    /** Whether the group coordinates no transaction, and has no part of one. */
+    public boolean isIdle() {
+        return parts.isEmpty() && coordinated.isEmpty();
+    }
+
+    /** Grows with each batch that changes the table. */
+    public long version() {
+        return rows.version();
+    }
+
+    /**
+     * Whether a command has to wait. A group must not end while another may need its vote or its
+     * decision.
+     */
+    public boolean blocks(Footprint keys) {
+        return (keys.deletesKeyspace() && endsWithItsKeyspace && !isIdle())
+                || locks.conflictsWith(keys);
+    }
+
+    /** The same, and almost free while there are no transactions. */
+    public boolean blocks(Command command) {
+        return !isIdle() && blocks(Footprint.of(command));
+    }
+
+    /** Whether a linearizable read has to wait. */
+    public boolean blocksRead(KeySpan keys) {
+        return !keys.isEmpty() && locks.blocksRead(keys);
+    }
+
+    /** Whether a key, given as its row in LATEST, has a lock of either kind. */
+    public boolean isLocked(Bytes row) {
+        return hasLocks() && locks.blocksWrite(KeySpan.ofRow(row));
+    }
+
+    public boolean hasLocks() {
+        return !locks.isEmpty();
+    }
+
+    /** How much the prepared parts will add to a keyspace. */
+    public Usage reserved(int keyspace) {
+        return reserved.getOrDefault(keyspace, Usage.NONE);
+    }
+
+    /** The transactions that this group coordinates, the oldest first. */
+    public Collection<Transaction> coordinated() {
+        return coordinated.values();
+    }
+
+    public Optional<Transaction> coordinated(TxnId id) {
+        return Optional.ofNullable(coordinated.get(id.number()));
+    }
+
+    /** As coordinator: whether no participant needs to know a transaction any more. */
+    public boolean hasClosed(TxnId id) {
+        return id.number() <= lastNumber
+                && coordinated(id).map(Transaction::isAborted).orElse(true);
+    }
+
+    /** As coordinator: the transactions that a participant still needs to know. */
+    public OpenTxns openFor(GroupId participant) {
+        var numbers = new TreeSet<Long>();
+        for (Transaction txn : coordinated.values()) {
+            if (!txn.isAborted() && txn.hasPartIn(participant)) numbers.add(txn.id().number());
+        }
+        return new OpenTxns(lastNumber, numbers);
+    }
+
+    /**
+     * Begins to coordinate a transaction.
+     *
+     * @param numbered the command by which a client has numbered it, if one has
+     */
+    public TxnId open(
+            Command.MultiTxn txn,
+            Caller caller,
+            long rightsVersion,
+            Optional<Command.Once> numbered) {
+        setLastNumber(lastNumber + 1);
+        var id = new TxnId(txn.parts().getFirst().group(), lastNumber);
+        Bytes row =
+                TxnRows.transaction(
+                        txn,
+                        caller,
+                        rightsVersion,
+                        numbered.map(Command.Once::client).orElse(0L),
+                        numbered.map(Command.Once::sequence).orElse(0L));
+        rows.put(TxnRows.key(TxnRows.TRANSACTION, id), row);
+        rows.put(coordinated, id.number(), TxnRows.transaction(id, row));
+        return id;
+    }
+
+    /**
+     * Skips the numbers that a sole survivor may have lost with the end of its log. Participants
+     * then take those transactions for closed, and no new one is mistaken for one of them.
+     */
+    public void skipNumbers() {
+        setLastNumber(lastNumber + NUMBERS_JUMP);
+    }
+
+    private void setLastNumber(long number) {
+        long before = lastNumber;
+        rows.onUndo(() -> lastNumber = before);
+        lastNumber = number;
+        rows.put(TxnRows.LAST_KEY, TxnRows.row(to -> to.varint(number)));
+    }
+
+    public void decide(Transaction txn, Decision decision) {
+        rows.put(TxnRows.decisionKey(txn.id()), TxnRows.row(to -> TxnCodec.write(to, decision)));
+        rows.put(coordinated, txn.id().number(), txn.with(decision));
+    }
+
+    /** Removes a transaction that this group coordinates, and the group's own part. */
+    public void close(TxnId id) {
+        rows.delete(TxnRows.key(TxnRows.TRANSACTION, id));
+        rows.delete(TxnRows.decisionKey(id));
+        rows.remove(coordinated, id.number());
+        drop(id);
+    }
+
+    /** This group's parts, by their transactions. */
+    public SortedMap<TxnId, PartState> parts() {
+        return Collections.unmodifiableSortedMap(parts);
+    }
+
+    public Optional<PartState> part(TxnId id) {
+        return Optional.ofNullable(parts.get(id));
+    }
+
+    /** As participant: whether it has learned that a transaction is closed. */
+    public boolean hasReleased(TxnId id) {
+        return open.getOrDefault(id.coordinator(), OpenTxns.UNKNOWN).isClosed(id.number());
+    }
+
+    /** Records a vote. */
+    public void vote(TxnId id, PartState vote) {
+        set(id, vote, List.of());
+    }
+
+    /**
+     * Records that a part is done, and unlocks its keys.
+     *
+     * @param writers see {@link Command.MultiTxn#writersBeside}
+     */
+    public void finish(TxnId id, List<GroupId> writers, long revision, List<Outcome> results) {
+        set(id, new PartState.Finished(revision), results);
+        long hash = digest.of(TxnRows.key(TxnRows.PART, id), Bytes.EMPTY).low();
+        for (GroupId other : writers) {
+            long sum = checksums.getOrDefault(other, 0L) + hash;
+            rows.put(TxnRows.key(TxnRows.CHECKSUM, other), TxnRows.row(to -> to.fixedLong(sum)));
+            rows.put(checksums, other, sum);
+        }
+    }
+
+    /** Reads the results of a finished part from the store. Not to be called during a batch. */
+    public Results results(TxnId id) {
+        Bytes row = rows.stored(TxnRows.key(TxnRows.PART, id)).orElseThrow();
+        return new Results(TxnRows.results(row), row.size());
+    }
+
+    /**
+     * For each other group, the sum of the hashes of the finished transactions that write in both.
+     * Two states with equal sums for each other hold the same of these transactions.
+     */
+    public SortedMap<GroupId, Long> checksums() {
+        return Collections.unmodifiableSortedMap(checksums);
+    }
+
+    /**
+     * Removes the parts of a coordinator's closed transactions, and remembers that they are closed.
+     */
+    public void release(GroupId coordinator, OpenTxns news) {
+        OpenTxns known = open.getOrDefault(coordinator, OpenTxns.UNKNOWN).merge(news);
+        rows.put(TxnRows.key(TxnRows.OPEN, coordinator), TxnRows.row(known::write));
+        rows.put(open, coordinator, known);
+        var ofCoordinator =
+                parts.subMap(new TxnId(coordinator, 0), new TxnId(coordinator, Long.MAX_VALUE));
+        for (TxnId id : List.copyOf(ofCoordinator.keySet())) {
+            if (known.isClosed(id.number())) drop(id);
+        }
+    }
+
+    /** Removes a part, with its locks if it has any. */
+    public void drop(TxnId id) {
+        rows.delete(TxnRows.key(TxnRows.PART, id));
+        part(id).ifPresent(
+                        part -> {
+                            forget(id);
+                            rows.onUndo(() -> hold(id, part));
+                        });
+    }
+
+    /** The part is decoded from its row, so that it keeps no batch of the log in memory. */
+    private void set(TxnId id, PartState part, List<Outcome> results) {
+        drop(id);
+        Bytes row = TxnRows.part(part, results);
+        rows.put(TxnRows.key(TxnRows.PART, id), row);
+        hold(id, TxnRows.part(new RowReader(row, "a part")));
+        rows.onUndo(() -> forget(id));
+    }
+
+    private void hold(TxnId id, PartState part) {
+        parts.put(id, part);
+        if (!(part instanceof PartState.Prepared prepared)) return;
+        unlocks.put(id, locks.add(Footprint.of(prepared.part().txn())));
+        prepared.reserved().forEach(this::reserve);
+    }
+
+    private void forget(TxnId id) {
+        if (!(parts.remove(id) instanceof PartState.Prepared prepared)) return;
+        unlocks.remove(id).run();
+        prepared.reserved()
+                .forEach((keyspace, usage) -> reserve(keyspace, Usage.NONE.minus(usage)));
+    }
+
+    private void reserve(int keyspace, Usage more) {
+        reserved.merge(keyspace, more, Usage::plus);
+        reserved.remove(keyspace, Usage.NONE);
+    }
+
+    @Override
+    public void begin() {
+        rows.begin();
+    }
+
+    @Override
+    public void write(StoreBatch batch) {
+        rows.write(batch);
+    }
+
+    @Override
+    public void commit() {
+        rows.commit();
+    }
+}

@@ -1,0 +1,91 @@
+package io.quorate.replica.read;
+
+import io.quorate.core.Alarm;
+import io.quorate.core.Timed;
+import io.quorate.core.state.mvcc.KeySpan;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReadBarrier;
+import io.quorate.replica.api.ReadCallback;
+import io.quorate.replica.api.ReplicaObserver;
+
+import java.util.ArrayDeque;
+import java.util.Optional;
+
+/**
+ * The linearizable reads that wait for locks. A prepared transaction may be committed and show in
+ * another group already, so a read is served only from a state in which no such transaction writes
+ * one of its keys.
+ */
+final class LockedReads implements Timed {
+
+    /** Less than clients wait for a member, so that they learn the reason. */
+    static final long WAIT_NANOS_MAX = 750_000_000;
+
+    /** How long a read waits before it asks for a {@link ReadBarrier}, and before it asks again. */
+    static final long BARRIER_NANOS = 20_000_000;
+
+    /** The others ask when the oldest ones are served. */
+    private static final int BARRIERS_MAX = 16;
+
+    private record Waiting(ReadCallback read, KeySpan keys, long sinceNanos) {}
+
+    private final ReadQueue.StateAccess server;
+    private final ReplicaObserver observer;
+    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+    private long barrierNanos;
+
+    LockedReads(ReadQueue.StateAccess server, ReplicaObserver observer) {
+        this.server = server;
+        this.observer = observer;
+    }
+
+    int size() {
+        return waiting.size();
+    }
+
+    /** Serves a read whose index is applied, unless its keys are locked. */
+    void serve(long nowNanos, ReadCallback read) {
+        Optional<KeySpan> locked =
+                server.hasLocks() ? read.keys().filter(server::isLocked) : Optional.empty();
+        if (locked.isEmpty()) {
+            server.serve(read, server.position());
+            return;
+        }
+        if (waiting.isEmpty()) barrierNanos = nowNanos + BARRIER_NANOS;
+        waiting.add(new Waiting(read, locked.get(), nowNanos));
+    }
+
+    /** Serves the reads whose keys are free now. */
+    void retry() {
+        for (int left = waiting.size(); left > 0; left--) {
+            Waiting next = waiting.remove();
+            if (server.isLocked(next.keys())) waiting.add(next);
+            else server.serve(next.read(), server.position());
+        }
+    }
+
+    @Override
+    public void tick(long nowNanos) {
+        while (!waiting.isEmpty() && nowNanos - waiting.peek().sinceNanos() >= WAIT_NANOS_MAX) {
+            observer.readsFailed(new Failure.KeyLocked(), 1);
+            waiting.remove().read().failed(new Failure.KeyLocked());
+        }
+        if (waiting.isEmpty() || nowNanos - barrierNanos < 0) return;
+        barrierNanos = nowNanos + BARRIER_NANOS;
+        waiting.stream()
+                .map(Waiting::keys)
+                .distinct()
+                .limit(BARRIERS_MAX)
+                .map(ReadBarrier::new)
+                .forEach(server::sendToLeader);
+    }
+
+    @Override
+    public void arm(Alarm alarm) {
+        if (!waiting.isEmpty()) alarm.at(barrierNanos);
+    }
+
+    void refuseAll(Failure failure) {
+        while (!waiting.isEmpty()) waiting.remove().read().failed(failure);
+    }
+}

@@ -1,0 +1,222 @@
+package io.quorate.replica.txn;
+
+import io.quorate.core.Alarm;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.txn.Footprint;
+import io.quorate.core.state.txn.LockSet;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReadBarrier;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaObserver;
+import io.quorate.replica.api.WriteCallback;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Delays writes at the leader until their keys are free. Apply would refuse them, so this is no
+ * part of the safety argument.
+ *
+ * <p>A write that takes locks also waits behind earlier writes and read barriers that want its
+ * keys, so none of them starves. That makes no deadlock: each of those waits only for transactions
+ * that hold locks here, and these wait only for higher groups.
+ */
+public final class LockWaitQueue {
+
+    /** How many keys and ranges may wait in all. Each turn looks at them. */
+    static final int SPANS_MAX = 8_192;
+
+    /** How many keys of a lease its revoke waits for. */
+    private static final int LEASE_KEYS_MAX = 512;
+
+    /** A group ends only when all its transactions are removed, which takes several rounds. */
+    private static final long DELETE_KEYSPACE_WAIT_NANOS = 1_000_000_000;
+
+    /**
+     * @param write empty for a read barrier
+     */
+    private record Waiting(Optional<ReplicaInput.Write> write, Footprint keys, long untilNanos) {
+
+        int spans() {
+            return Math.max(1, keys.size());
+        }
+    }
+
+    private final KeyValueMachine state;
+    private final ReplicaObserver observer;
+
+    /** The locks that proposed entries will take. */
+    private final LockSet proposed = new LockSet();
+
+    private List<Waiting> waiting = new ArrayList<>();
+    private int spans;
+    private int requests;
+    private long seenVersion;
+    private boolean knewAllLocks;
+    private boolean hasChanged;
+
+    public LockWaitQueue(KeyValueMachine state, ReplicaObserver observer) {
+        this.state = state;
+        this.observer = observer;
+    }
+
+    /** The number of waiting writes. */
+    public int size() {
+        return requests;
+    }
+
+    public void add(long nowNanos, ReadBarrier barrier) {
+        var keys = Footprint.ofRead(barrier.keys());
+        boolean isThere =
+                waiting.stream().anyMatch(its -> its.write().isEmpty() && its.keys().equals(keys));
+        if (!isThere && spans < SPANS_MAX)
+            enqueue(new Waiting(Optional.empty(), keys, nowNanos + WriteCallback.LOCK_WAIT_NANOS));
+    }
+
+    private void enqueue(Waiting next) {
+        waiting.add(next);
+        spans += next.spans();
+        if (next.write().isPresent()) requests++;
+    }
+
+    /**
+     * The writes that may be proposed now, in their order.
+     *
+     * @param arrived those of this turn
+     * @param knowsAllLocks whether this leader has applied the entries of earlier leaders
+     */
+    public List<ReplicaInput.Write> admit(
+            long nowNanos, List<ReplicaInput.Write> arrived, boolean knowsAllLocks) {
+        boolean mayBeLocked = !knowsAllLocks && state.txns().wasUsed();
+        if (!mayBeLocked && isQuiet() && !anyTakesLocks(arrived)) return arrived;
+        var scan = new Scan(nowNanos, mayBeLocked);
+        takeAll().forEach(scan::consider);
+        for (ReplicaInput.Write write : arrived) {
+            Footprint keys = footprint(CommandCodec.decode(write.command()));
+            long waitNanos =
+                    keys.deletesKeyspace()
+                            ? DELETE_KEYSPACE_WAIT_NANOS
+                            : write.callback().lockWaitNanos();
+            scan.consider(new Waiting(Optional.of(write), keys, nowNanos + waitNanos));
+        }
+        seenVersion = state.txns().version();
+        knewAllLocks = knowsAllLocks;
+        hasChanged = false;
+        return scan.admitted;
+    }
+
+    private Footprint footprint(Command command) {
+        return command.withoutUser() instanceof Command.RevokeLease revoke
+                ? new Footprint(List.of(), state.keysOfLease(revoke.lease(), LEASE_KEYS_MAX), false)
+                : Footprint.of(command);
+    }
+
+    private boolean isQuiet() {
+        return waiting.isEmpty() && proposed.isEmpty() && state.txns().isIdle();
+    }
+
+    private static boolean anyTakesLocks(List<ReplicaInput.Write> writes) {
+        for (ReplicaInput.Write write : writes) {
+            if (CommandCodec.takesLocks(write.command())) return true;
+        }
+        return false;
+    }
+
+    private List<Waiting> takeAll() {
+        List<Waiting> all = waiting;
+        waiting = new ArrayList<>();
+        spans = 0;
+        requests = 0;
+        return all;
+    }
+
+    /**
+     * Ends all waits, because this node proposes nothing. Returns the writes, and then those of
+     * this turn.
+     */
+    public List<ReplicaInput.Write> drain(List<ReplicaInput.Write> arrived) {
+        if (waiting.isEmpty()) return arrived;
+        return Stream.concat(
+                        takeAll().stream().flatMap(its -> its.write().stream()), arrived.stream())
+                .toList();
+    }
+
+    /** Asks for a turn when a lock may be gone, or a wait ends. */
+    public void arm(Alarm alarm, boolean knowsAllLocks) {
+        if (waiting.isEmpty()) return;
+        if (hasChanged || seenVersion != state.txns().version() || knewAllLocks != knowsAllLocks)
+            alarm.atOnce();
+        for (Waiting each : waiting) alarm.at(each.untilNanos());
+    }
+
+    /** One pass over all that wait, the oldest first. */
+    private final class Scan {
+
+        private final long nowNanos;
+        private final boolean mayBeLocked;
+        private final List<ReplicaInput.Write> admitted = new ArrayList<>();
+        private final LockSet wanted = new LockSet();
+        private final Set<Object> waitingStreams = new LinkedHashSet<>();
+
+        Scan(long nowNanos, boolean mayBeLocked) {
+            this.nowNanos = nowNanos;
+            this.mayBeLocked = mayBeLocked;
+        }
+
+        void consider(Waiting next) {
+            boolean mayWait = nowNanos - next.untilNanos() < 0 && spans + next.spans() <= SPANS_MAX;
+            if (next.write().isEmpty()) {
+                if (mayWait && isLocked(next.keys())) keep(next);
+                return;
+            }
+            ReplicaInput.Write write = next.write().get();
+            boolean takesLocks = CommandCodec.takesLocks(write.command());
+            boolean isBlocked =
+                    isLocked(next.keys())
+                            || waitingStreams.contains(write.callback().order())
+                            || (takesLocks && wanted.conflictsWith(next.keys()));
+            if (!write.callback().mayPropose()) {
+                refuse(write, new Failure.OutOfOrder());
+            } else if (!isBlocked) {
+                admitted.add(takesLocks ? holding(next.keys(), write) : write);
+            } else if (mayWait) {
+                keep(next);
+                waitingStreams.add(write.callback().order());
+            } else {
+                refuse(write, new Failure.KeyLocked());
+            }
+        }
+
+        private boolean isLocked(Footprint keys) {
+            return (mayBeLocked && keys.size() > 0)
+                    || state.txns().blocks(keys)
+                    || proposed.conflictsWith(keys);
+        }
+
+        private void keep(Waiting next) {
+            enqueue(next);
+            wanted.add(next.keys());
+        }
+
+        private void refuse(ReplicaInput.Write write, Failure why) {
+            observer.failed(why, 1);
+            write.callback().failed(why);
+        }
+    }
+
+    /** The write, whose keys count as locked until it is applied or has failed. */
+    private ReplicaInput.Write holding(Footprint keys, ReplicaInput.Write write) {
+        Runnable unlock = proposed.add(keys);
+        return write.whenEnded(
+                () -> {
+                    unlock.run();
+                    hasChanged = true;
+                });
+    }
+}

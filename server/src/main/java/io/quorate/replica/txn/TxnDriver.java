@@ -1,0 +1,455 @@
+package io.quorate.replica.txn;
+
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.command.TxnId;
+import io.quorate.core.command.TxnPart;
+import io.quorate.core.engine.EngineView;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.txn.PartState;
+import io.quorate.core.state.txn.Transaction;
+import io.quorate.core.state.txn.TxnTable;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaPosition;
+import io.quorate.replica.api.WriteCallback;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Runs two-phase commit on one node. It proposes the steps of the {@link TxnPlanner} in the groups
+ * that the node leads, and responds to the callers whose transactions are complete. The loop owns
+ * it.
+ */
+public final class TxnDriver {
+
+    /**
+     * How long the groups have for their votes. It is less than clients wait, so they learn of the
+     * abort.
+     */
+    public static final long VOTE_NANOS_MAX = 3_000_000_000L;
+
+    /**
+     * How often complete transactions are removed, all in one batch, and failed steps are repeated.
+     */
+    private static final long TICK_NANOS = 50_000_000;
+
+    /** How long a caller waits for groups that do not finish. */
+    private static final long RESPONSE_NANOS_MAX = 30_000_000_000L;
+
+    /** How much memory the transactions of all groups may take before new ones are refused. */
+    private static final long OPEN_BYTES_MAX = 16 << 20;
+
+    /** No transaction counts less, so at most 2,048 are open. */
+    private static final long TXN_BYTES_MIN = 8 << 10;
+
+    /** A run reads no more results from the store once it has read so many bytes. */
+    private static final long RUN_BYTES_MAX = 16 << 20;
+
+    /** The node. */
+    public interface Host {
+
+        long nowNanos();
+
+        void post(GroupId group, ReplicaInput input);
+
+        /** See {@link GroupReplica#isStateTrusted}. */
+        boolean isStateTrusted(GroupId group);
+
+        boolean hasEnded(GroupId group);
+    }
+
+    private static final class Group {
+
+        final EngineView engine;
+        final KeyValueMachine state;
+
+        /** The steps that are in the log, or wait for it. */
+        final Set<StepName> proposed = new LinkedHashSet<>();
+
+        /** Those that have ended since the last tick. To repeat one at once would not help. */
+        final Set<StepName> ended = new LinkedHashSet<>();
+
+        /** The transactions that were complete at the last tick. */
+        Set<TxnId> complete = new TreeSet<>();
+
+        OptionalLong pausedUntilNanos = OptionalLong.empty();
+
+        long beginningBytes;
+        long seenVersion;
+
+        Group(EngineView engine, KeyValueMachine state) {
+            this.engine = engine;
+            this.state = state;
+        }
+    }
+
+    private record StepName(Class<?> kind, TxnId txn) {}
+
+    private record Caller(TxnId txn, WriteCallback callback, long untilNanos) {}
+
+    private final Host host;
+    private final SortedMap<GroupId, Group> groups = new TreeMap<>();
+    private final TxnPlanner planner = new TxnPlanner(new LocalStates());
+    private final ArrayDeque<Caller> callers = new ArrayDeque<>();
+    private final Map<TxnId, Long> firstSeenNanos = new TreeMap<>();
+    private long openBytes;
+    private long resultBytesMax;
+    private long tickedNanos;
+    private long committed;
+    private long aborted;
+    private boolean isDue;
+
+    public TxnDriver(Host host) {
+        this.host = host;
+    }
+
+    public void register(GroupId group, EngineView engine, KeyValueMachine state) {
+        groups.put(group, new Group(engine, state));
+    }
+
+    public void unregister(GroupId group) {
+        groups.remove(group);
+    }
+
+    /**
+     * Makes the write that begins a transaction. The caller has to post it to the coordinator.
+     *
+     * @param write a valid {@link Command.MultiTxn}, which may be numbered or a user's. It gets its
+     *     outcome when the transaction is complete
+     */
+    public ReplicaInput.Write begin(GroupId coordinator, ReplicaInput.Write write) {
+        Group group = groups.get(coordinator);
+        if (group == null) return write;
+        Optional<Failure> refusal = group.engine.leads() ? whyNotBegin(group) : Optional.empty();
+        return new ReplicaInput.Write(write.command(), new Beginning(group, write, refusal));
+    }
+
+    private Optional<Failure> whyNotBegin(Group group) {
+
+        if (group.pausedUntilNanos.stream().anyMatch(until -> host.nowNanos() - until < 0))
+            return Optional.of(Failure.Overloaded.BACKUP);
+        long bytes =
+                openBytes + groups.values().stream().mapToLong(its -> its.beginningBytes).sum();
+        return bytes >= OPEN_BYTES_MAX
+                ? Optional.of(new Failure.Overloaded("open transactions"))
+                : Optional.empty();
+    }
+
+    /**
+     * Lets a group begin no transactions on this node for some time, in place of an earlier pause.
+     *
+     * @return how many of those that it has begun are not complete. All that are not in its state
+     *     yet count as one
+     */
+    public int pause(GroupId coordinator, long nanos) {
+        Group group = groups.get(coordinator);
+        if (group == null) return 0;
+        group.pausedUntilNanos = OptionalLong.of(host.nowNanos() + nanos);
+        return (group.beginningBytes > 0 ? 1 : 0)
+                + (int)
+                        group.state.txns().coordinated().stream()
+                                .filter(txn -> !planner.isComplete(txn))
+                                .count();
+    }
+
+    /** Does what is due, and returns when more is. The loop calls this after each pass. */
+    public long run(long nowNanos) {
+        boolean isIdle = callers.isEmpty() && firstSeenNanos.isEmpty();
+        for (Group group : groups.values()) {
+            TxnTable txns = group.state.txns();
+            isIdle &= txns.isIdle();
+            isDue |= txns.version() != group.seenVersion;
+            group.seenVersion = txns.version();
+        }
+        if (isIdle) {
+            openBytes = 0;
+            return Long.MAX_VALUE;
+        }
+        boolean isTick = Math.abs(nowNanos - tickedNanos) >= TICK_NANOS;
+        if (isDue || isTick) runSteps(nowNanos, isTick);
+        return isDue ? nowNanos : tickedNanos + TICK_NANOS;
+    }
+
+    private void runSteps(long nowNanos, boolean isTick) {
+        if (isTick) tick(nowNanos);
+        resultBytesMax = planner.resultBytesRead() + RUN_BYTES_MAX;
+        boolean areAllAnswered = respond(nowNanos);
+        openBytes = 0;
+        groups.forEach(
+                (id, group) -> {
+                    if (!host.isStateTrusted(id)) return;
+                    for (Transaction txn : group.state.txns().coordinated()) advance(nowNanos, txn);
+                    if (!group.engine.leads()) return;
+                    if (isTick && areAllAnswered) close(group);
+                    planner.releases(
+                                    id,
+                                    group.state.txns(),
+                                    part -> isTick || part instanceof PartState.Prepared)
+                            .forEach(this::propose);
+                });
+    }
+
+    private void tick(long nowNanos) {
+        tickedNanos = nowNanos;
+        Set<TxnId> known = new TreeSet<>();
+        for (Group group : groups.values()) {
+            group.ended.clear();
+            known.addAll(group.state.txns().parts().keySet());
+            group.state.txns().coordinated().forEach(txn -> known.add(txn.id()));
+        }
+        firstSeenNanos.keySet().retainAll(known);
+        known.forEach(id -> firstSeenNanos.putIfAbsent(id, nowNanos));
+    }
+
+    /**
+     * Only the coordinator's leader judges the deadline, by its own clock. An abort is safe at any
+     * time.
+     */
+    private void advance(long nowNanos, Transaction txn) {
+        openBytes += Math.max(TXN_BYTES_MIN, txn.bytes());
+        boolean isOverdue =
+                groups.get(txn.id().coordinator()).engine.leads()
+                        && age(nowNanos, txn.id()) >= VOTE_NANOS_MAX;
+        planner.next(txn, isOverdue).forEach(this::propose);
+    }
+
+    private long age(long nowNanos, TxnId txn) {
+        return nowNanos - firstSeenNanos.getOrDefault(txn, nowNanos);
+    }
+
+    /**
+     * A transaction stays for one tick, so that an earlier leader can still respond to its caller.
+     */
+    private void close(Group group) {
+        Set<TxnId> earlier = group.complete;
+        group.complete = new TreeSet<>();
+        for (Transaction txn : group.state.txns().coordinated()) {
+            if (!planner.isComplete(txn)) continue;
+            group.complete.add(txn.id());
+            if (!earlier.contains(txn.id())
+                    || group.proposed.contains(new StepName(Command.Close.class, txn.id())))
+                continue;
+            if (txn.client() == 0 || hasTime()) propose(planner.close(txn));
+        }
+    }
+
+    private void propose(TxnPlanner.Step step) {
+        Group group = groups.get(step.group());
+        if (group == null || !group.engine.leads()) return;
+        var name = new StepName(step.command().getClass(), step.txn());
+        if (group.ended.contains(name) || !group.proposed.add(name)) return;
+        var write =
+                new ReplicaInput.Write(
+                        CommandCodec.encode(step.command()), new Proposal(group, name));
+        host.post(step.group(), new ReplicaInput.TxnStep(write));
+    }
+
+    /** Returns whether no complete transaction has a caller left. */
+    private boolean respond(long nowNanos) {
+        for (int left = callers.size(); left > 0; left--) {
+            Caller caller = callers.remove();
+            Optional<Transaction> txn = find(caller.txn());
+            if (txn.isEmpty() || nowNanos - caller.untilNanos() >= 0) {
+                caller.callback()
+                        .failed(
+                                new Failure.OutcomeUnknown(
+                                        "this member has not seen how transaction "
+                                                + caller.txn()
+                                                + " ends"));
+            } else if (planner.isComplete(txn.get()) && hasTime()) {
+                if (txn.get().isCommitted()) committed++;
+                else aborted++;
+                Group group = groups.get(caller.txn().coordinator());
+                caller.callback()
+                        .done(
+                                planner.response(txn.get()),
+                                ReplicaPosition.of(group.engine.round(), group.state));
+            } else {
+                callers.add(caller);
+            }
+        }
+        isDue = !hasTime();
+        return !isDue;
+    }
+
+    private boolean hasTime() {
+        return planner.resultBytesRead() < resultBytesMax;
+    }
+
+    private Optional<Transaction> find(TxnId id) {
+        return state(id.coordinator()).flatMap(state -> state.txns().coordinated(id));
+    }
+
+    private Optional<KeyValueMachine> state(GroupId id) {
+        return Optional.ofNullable(groups.get(id))
+                .filter(_ -> host.isStateTrusted(id))
+                .map(group -> group.state);
+    }
+
+    public TxnStats stats() {
+        return new TxnStats(open(), committed, aborted);
+    }
+
+    /** How many callers wait for their transactions. */
+    public int callers() {
+        return callers.size();
+    }
+
+    /** The transactions that are not complete or still have locks, by their ids. */
+    public List<TxnStatus> open() {
+        long nowNanos = host.nowNanos();
+        Map<TxnId, TxnStatus> open = new TreeMap<>();
+        Map<TxnId, List<GroupId>> locking = new TreeMap<>();
+        groups.forEach(
+                (id, group) -> {
+                    for (Transaction txn : group.state.txns().coordinated()) {
+                        if (!planner.isComplete(txn)) open.put(txn.id(), describe(nowNanos, txn));
+                    }
+                    group.state
+                            .txns()
+                            .parts()
+                            .forEach(
+                                    (txn, part) -> {
+                                        if (part instanceof PartState.Prepared)
+                                            locking.computeIfAbsent(txn, _ -> new ArrayList<>())
+                                                    .add(id);
+                                    });
+                });
+        locking.forEach((id, holders) -> open.putIfAbsent(id, describe(nowNanos, id, holders)));
+        return List.copyOf(open.values());
+    }
+
+    private TxnStatus describe(long nowNanos, Transaction txn) {
+        return new TxnStatus(
+                txn.id(),
+                txn.isCommitted() ? TxnStatus.Stage.COMMITTING : TxnStatus.Stage.PREPARING,
+                txn.txn().parts().stream().map(TxnPart::group).toList(),
+                planner.awaited(txn),
+                age(nowNanos, txn.id()));
+    }
+
+    /**
+     * Describes one by its locks alone. Its coordinator has aborted it, or is behind on this node.
+     */
+    private TxnStatus describe(long nowNanos, TxnId id, List<GroupId> holders) {
+        boolean isAborted =
+                host.hasEnded(id.coordinator())
+                        || state(id.coordinator())
+                                .filter(state -> state.txns().hasClosed(id))
+                                .isPresent();
+        return new TxnStatus(
+                id,
+                isAborted ? TxnStatus.Stage.ABORTING : TxnStatus.Stage.PREPARING,
+                Stream.concat(Stream.of(id.coordinator()), holders.stream()).distinct().toList(),
+                isAborted ? holders : List.of(id.coordinator()),
+                age(nowNanos, id));
+    }
+
+    private final class LocalStates implements TxnPlanner.States {
+
+        @Override
+        public Optional<KeyValueMachine> of(GroupId group) {
+            return state(group);
+        }
+
+        @Override
+        public boolean hasEnded(GroupId group) {
+            return !groups.containsKey(group) && host.hasEnded(group);
+        }
+    }
+
+    /** The first entry of a transaction, whose caller then waits for the others. */
+    private final class Beginning implements WriteCallback {
+
+        private final Group group;
+        private final WriteCallback caller;
+        private final Optional<Failure> refusal;
+        private final long bytes;
+
+        Beginning(Group group, ReplicaInput.Write write, Optional<Failure> refusal) {
+            this.group = group;
+            this.caller = write.callback();
+            this.refusal = refusal;
+            this.bytes = refusal.isPresent() ? 0 : Math.max(TXN_BYTES_MIN, write.command().size());
+            group.beginningBytes += bytes;
+        }
+
+        @Override
+        public void done(Outcome outcome, ReplicaPosition position) {
+            group.beginningBytes -= bytes;
+            isDue = true;
+            if (outcome instanceof Outcome.Begun(TxnId id))
+                callers.add(new Caller(id, caller, host.nowNanos() + RESPONSE_NANOS_MAX));
+            else caller.done(outcome, position);
+        }
+
+        @Override
+        public void failed(Failure failure) {
+            group.beginningBytes -= bytes;
+            caller.failed(refusal.orElse(failure));
+        }
+
+        @Override
+        public boolean mayPropose() {
+            return refusal.isEmpty() && caller.mayPropose();
+        }
+
+        @Override
+        public long lockWaitNanos() {
+            return caller.lockWaitNanos();
+        }
+    }
+
+    /** A proposed step. If it fails or changes nothing, a later run finds what is still to do. */
+    private final class Proposal implements WriteCallback {
+
+        private final Group group;
+        private final StepName name;
+
+        Proposal(Group group, StepName name) {
+            this.group = group;
+            this.name = name;
+        }
+
+        @Override
+        public void done(Outcome outcome, ReplicaPosition position) {
+            end();
+        }
+
+        @Override
+        public void failed(Failure failure) {
+            end();
+        }
+
+        private void end() {
+            group.proposed.remove(name);
+            group.ended.add(name);
+        }
+
+        /** A vote waits for its locks as long as it is wanted. */
+        @Override
+        public boolean mayPropose() {
+            return name.kind() != Command.Prepare.class
+                    || find(name.txn()).filter(txn -> txn.decision().isEmpty()).isPresent();
+        }
+
+        @Override
+        public long lockWaitNanos() {
+            return VOTE_NANOS_MAX;
+        }
+    }
+}

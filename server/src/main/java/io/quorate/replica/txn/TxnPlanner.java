@@ -1,0 +1,222 @@
+package io.quorate.replica.txn;
+
+import io.quorate.core.command.ClusterVersion;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Decision;
+import io.quorate.core.command.Keys;
+import io.quorate.core.command.Limits;
+import io.quorate.core.command.OpenTxns;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.command.OutcomeCodec;
+import io.quorate.core.command.Rejection;
+import io.quorate.core.command.TxnId;
+import io.quorate.core.command.TxnPart;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.txn.PartState;
+import io.quorate.core.state.txn.Transaction;
+import io.quorate.core.state.txn.TxnTable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The rules of two-phase commit: which entries follow from the applied states of a node's groups.
+ * It keeps no plan, so any leader continues where another has stopped.
+ */
+final class TxnPlanner {
+
+    /** The states that the rules read. */
+    interface States {
+
+        /** A group's state on this node; empty if the node has none that can be trusted. */
+        Optional<KeyValueMachine> of(GroupId group);
+
+        boolean hasEnded(GroupId group);
+    }
+
+    /** An entry for the log of a group, on behalf of a transaction. */
+    record Step(GroupId group, TxnId txn, Command.TxnStep command) {}
+
+    private static final Outcome NOT_KEPT = new Outcome.Refused(new Rejection.ResponseNotCached());
+
+    private final States states;
+    private long resultBytesRead;
+
+    TxnPlanner(States states) {
+        this.states = states;
+    }
+
+    private Optional<PartState> part(GroupId group, TxnId id) {
+        return states.of(group).flatMap(state -> state.txns().part(id));
+    }
+
+    /**
+     * The next entries of a transaction that its caller and its locks wait for.
+     *
+     * @param isOverdue whether its time for votes is over
+     */
+    List<Step> next(Transaction txn, boolean isOverdue) {
+        if (txn.decision().isEmpty()) return vote(txn, isOverdue).stream().toList();
+        if (txn.isAborted()) return List.of();
+        return txn.participants().stream()
+                .map(TxnPart::group)
+                .filter(group -> !hasFinished(group, txn.id()))
+                .map(group -> new Step(group, txn.id(), new Command.Finish(txn.id())))
+                .toList();
+    }
+
+    /** The groups vote one after the other, in ascending order, so their locks make no deadlock. */
+    private Optional<Step> vote(Transaction txn, boolean isOverdue) {
+        long resultBytes = 0;
+        for (TxnPart part : txn.txn().parts()) {
+            Optional<PartState> vote = part(part.group(), txn.id());
+            if (vote.isEmpty()) return awaitVote(txn, part, isOverdue);
+            switch (vote.get()) {
+                case PartState.Prepared yes -> resultBytes += yes.resultBytes();
+                case PartState.Refused(Outcome response) -> {
+                    return decide(txn, new Decision.Abort(response));
+                }
+                // This node's copy of the coordinator is behind, or a sole survivor has lost the
+                // decision.
+                case PartState.Finished _ -> {
+                    return decide(txn, Decision.COMMIT);
+                }
+            }
+        }
+        return resultBytes > Limits.ENTRY_BYTES_MAX
+                ? abort(txn, new Rejection.TooManyBytes(Limits.ENTRY_BYTES_MAX))
+                : decide(txn, Decision.COMMIT);
+    }
+
+    private Optional<Step> awaitVote(Transaction txn, TxnPart part, boolean isOverdue) {
+        if (states.hasEnded(part.group())) {
+            int keyspace = part.keys().findFirst().map(Keys::keyspace).orElse(0);
+            return abort(txn, new Rejection.UnknownKeyspace(keyspace));
+        }
+        if (isOverdue) return abort(txn, new Rejection.TxnTimedOut(part.group()));
+        var prepare =
+                new Command.Prepare(txn.id(), txn.caller(), part, txn.txn().writersBeside(part));
+        return states.of(part.group())
+                .filter(state -> mayVote(state, txn))
+                .map(_ -> new Step(part.group(), txn.id(), prepare));
+    }
+
+    /** A group gets the cluster's version and the newest rights a moment after group 1. */
+    private static boolean mayVote(KeyValueMachine participant, Transaction txn) {
+        return participant.clusterVersion() >= ClusterVersion.WITH_MULTI_TXNS
+                && participant.accounts().version() >= txn.rightsVersion()
+                && !participant.txns().hasReleased(txn.id());
+    }
+
+    private static Optional<Step> abort(Transaction txn, Rejection why) {
+        return decide(txn, new Decision.Abort(new Outcome.Refused(why)));
+    }
+
+    private static Optional<Step> decide(Transaction txn, Decision decision) {
+        return Optional.of(
+                new Step(txn.id().coordinator(), txn.id(), new Command.Decide(txn.id(), decision)));
+    }
+
+    /** A group releases a part, and ends, only after the coordinator has closed the transaction. */
+    private boolean hasFinished(GroupId group, TxnId id) {
+        return part(group, id).filter(PartState.Finished.class::isInstance).isPresent()
+                || states.of(group).filter(state -> state.txns().hasReleased(id)).isPresent()
+                || states.hasEnded(group);
+    }
+
+    /** Whether a transaction is aborted, or all groups have finished it. */
+    boolean isComplete(Transaction txn) {
+        return txn.isAborted()
+                || (txn.isCommitted()
+                        && txn.participants().stream()
+                                .allMatch(part -> hasFinished(part.group(), txn.id())));
+    }
+
+    /**
+     * The response to a complete transaction. It only says "done" if this node has missed the
+     * results of a part.
+     */
+    Outcome response(Transaction txn) {
+        if (txn.decision().orElseThrow() instanceof Decision.Abort(Outcome response))
+            return response;
+        List<Long> revisions = new ArrayList<>();
+        List<Outcome> results = new ArrayList<>();
+        for (TxnPart part : txn.txn().parts()) {
+            if (!(part(part.group(), txn.id()).orElse(null)
+                            instanceof PartState.Finished(long revision))
+                    || revision == PartState.Finished.LOST) return NOT_KEPT;
+            revisions.add(revision);
+            TxnTable.Results its = states.of(part.group()).orElseThrow().txns().results(txn.id());
+            results.addAll(its.outcomes());
+            resultBytesRead += its.bytes();
+        }
+        return new Outcome.Committed(revisions, results);
+    }
+
+    /** How many bytes all responses so far have read from the stores. */
+    long resultBytesRead() {
+        return resultBytesRead;
+    }
+
+    /** The entry that removes a complete transaction. */
+    Step close(Transaction txn) {
+        Optional<Outcome> response =
+                txn.client() == 0
+                        ? Optional.empty()
+                        : Optional.of(OutcomeCodec.cacheable(response(txn)));
+        return new Step(txn.id().coordinator(), txn.id(), new Command.Close(txn.id(), response));
+    }
+
+    /**
+     * The entries that remove a participant's parts of closed transactions, one for each
+     * coordinator. A participant never aborts by itself, however long it hears nothing.
+     *
+     * @param worthIt the parts for which an entry is made. It removes the others too
+     */
+    List<Step> releases(GroupId participant, TxnTable its, Predicate<PartState> worthIt) {
+        Map<GroupId, Step> steps = new TreeMap<>();
+        its.parts()
+                .forEach(
+                        (id, part) -> {
+                            GroupId coordinator = id.coordinator();
+                            if (coordinator.equals(participant)
+                                    || steps.containsKey(coordinator)
+                                    || !worthIt.test(part)) return;
+                            Optional<OpenTxns> open =
+                                    states.hasEnded(coordinator)
+                                            ? Optional.of(OpenTxns.NONE)
+                                            : states.of(coordinator)
+                                                    .map(KeyValueMachine::txns)
+                                                    .filter(txns -> txns.hasClosed(id))
+                                                    .map(txns -> txns.openFor(participant));
+                            open.ifPresent(
+                                    txns ->
+                                            steps.put(
+                                                    coordinator,
+                                                    new Step(
+                                                            participant,
+                                                            id,
+                                                            new Command.Release(
+                                                                    coordinator, txns))));
+                        });
+        return List.copyOf(steps.values());
+    }
+
+    /** The groups that a transaction waits for. */
+    List<GroupId> awaited(Transaction txn) {
+        Stream<GroupId> groups = txn.participants().stream().map(TxnPart::group);
+        if (txn.isAborted()) return List.of();
+        if (txn.isCommitted())
+            return groups.filter(group -> !hasFinished(group, txn.id())).toList();
+        return List.of(
+                groups.filter(group -> part(group, txn.id()).isEmpty())
+                        .findFirst()
+                        .orElse(txn.id().coordinator()));
+    }
+}

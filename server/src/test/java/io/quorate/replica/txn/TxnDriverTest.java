@@ -1,0 +1,301 @@
+package io.quorate.replica.txn;
+
+import static io.quorate.core.access.TestAccounts.ANN;
+import static io.quorate.core.access.TestAccounts.SET_UP;
+import static io.quorate.core.access.TestAccounts.by;
+import static io.quorate.core.access.TestAccounts.give;
+import static io.quorate.core.state.TxnGroups.exists;
+import static io.quorate.core.state.TxnGroups.refused;
+import static io.quorate.core.state.TxnGroups.txn;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorate.core.access.AccountChange;
+import io.quorate.core.access.Caller;
+import io.quorate.core.access.Grant;
+import io.quorate.core.access.Right;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Rejection;
+import io.quorate.core.command.TxnId;
+import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
+import io.quorate.core.state.TxnGroups;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaPosition;
+import io.quorate.replica.api.WriteCallback;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** The driver of a node that leads three groups. The test says which of their logs advance. */
+final class TxnDriverTest implements TxnDriver.Host {
+
+    private static final long MILLISECOND = 1_000_000;
+
+    private final TxnGroups groups = new TxnGroups(TxnGroups.Hardship.NONE);
+    private final TxnGroups.Group a = groups.a;
+    private final TxnGroups.Group b = groups.b;
+    private final TxnGroups.Group c = groups.c;
+    private final Map<GroupId, ArrayDeque<ReplicaInput.Write>> logs = new TreeMap<>();
+    private final Set<GroupId> stalled = new TreeSet<>();
+    private final Set<GroupId> untrusted = new TreeSet<>();
+    private final Set<GroupId> ended = new TreeSet<>();
+    private TxnDriver driver = driverLeading(groups.all());
+    private long now;
+
+    /** Has an outcome or a failure once the driver has responded. */
+    private static final class Response implements WriteCallback {
+        Optional<Record> result = Optional.empty();
+
+        @Override
+        public void done(Outcome outcome, ReplicaPosition position) {
+            result = Optional.of((Record) outcome);
+        }
+
+        @Override
+        public void failed(Failure failure) {
+            result = Optional.of((Record) failure);
+        }
+    }
+
+    private TxnDriver driverLeading(List<TxnGroups.Group> led) {
+        var made = new TxnDriver(this);
+        for (TxnGroups.Group group : groups.all()) {
+            var role = led.contains(group) ? EngineStatus.Role.LEADER : EngineStatus.Role.FOLLOWER;
+            made.register(
+                    group.id,
+                    new EngineStatus(
+                            role, 1, Optional.empty(), 1, 1, new TreeMap<>(), Members.NONE),
+                    group.state);
+            logs.put(group.id, new ArrayDeque<>());
+        }
+        return made;
+    }
+
+    @Override
+    public long nowNanos() {
+        return now;
+    }
+
+    @Override
+    public void post(GroupId group, ReplicaInput input) {
+        logs.get(group).add(((ReplicaInput.TxnStep) input).write());
+    }
+
+    @Override
+    public boolean isStateTrusted(GroupId group) {
+        return !untrusted.contains(group);
+    }
+
+    @Override
+    public boolean hasEnded(GroupId group) {
+        return ended.contains(group);
+    }
+
+    private Response begin(Command command) {
+        var response = new Response();
+        logs.get(a.id)
+                .add(
+                        driver.begin(
+                                a.id,
+                                new ReplicaInput.Write(CommandCodec.encode(command), response)));
+        return response;
+    }
+
+    /** The driver runs only after an entry, and when it has asked for it. */
+    private void run(long milliseconds) {
+        long wakeNanos = now;
+        for (long end = now + milliseconds * MILLISECOND; now < end; now += MILLISECOND) {
+            for (TxnGroups.Group group : groups.all()) {
+                if (stalled.contains(group.id) || logs.get(group.id).isEmpty()) continue;
+                ReplicaInput.Write next = logs.get(group.id).remove();
+                if (next.callback().mayPropose())
+                    next.callback()
+                            .done(
+                                    group.apply(CommandCodec.decode(next.command())),
+                                    ReplicaPosition.of(1, group.state));
+                else next.callback().failed(new Failure.OutOfOrder());
+                wakeNanos = now;
+            }
+            if (wakeNanos <= now) wakeNanos = driver.run(now);
+        }
+    }
+
+    private Command.MultiTxn inAll(String value) {
+        return txn(a.writes(value), b.writes(value), c.writes(value));
+    }
+
+    private void assertEndsWith(Optional<String> value) {
+        run(200);
+        for (TxnGroups.Group group : groups.all()) {
+            assertEquals(value, group.get("k"));
+            assertTrue(group.state.txns().isIdle());
+        }
+    }
+
+    private List<GroupId> waitsFor(TxnStatus.Stage stage) {
+        assertEquals(List.of(stage), driver.open().stream().map(TxnStatus::stage).toList());
+        return driver.open().getFirst().waitsFor();
+    }
+
+    @Test
+    void aTransactionCommitsInAllGroupsAndLeavesNothing() {
+        Response response = begin(inAll("1"));
+        run(10);
+        assertEquals(
+                3,
+                assertInstanceOf(Outcome.Committed.class, response.result.orElseThrow())
+                        .results()
+                        .size());
+        assertEndsWith(Optional.of("1"));
+        assertEquals(Long.MAX_VALUE, driver.run(now));
+    }
+
+    @Test
+    void oneNoAbortsAllParts() {
+        Response response = begin(txn(a.writes("1"), b.writes("1"), c.when(exists(c.key("k")))));
+        assertEndsWith(Optional.empty());
+        assertEquals(Optional.of(new Outcome.Unmet(c.id, 0, c.state.revision())), response.result);
+    }
+
+    @Test
+    void groupsVoteInAscendingOrderAndASilentOneEndsInAnAbort() {
+        stalled.add(b.id);
+        Response response = begin(inAll("1"));
+        run(2_900);
+        assertEquals(List.of(b.id), waitsFor(TxnStatus.Stage.PREPARING));
+        assertTrue(c.state.txns().isIdle());
+
+        run(300);
+        assertEquals(Optional.of(refused(new Rejection.TxnTimedOut(b.id))), response.result);
+        stalled.clear();
+        assertEndsWith(Optional.empty());
+    }
+
+    @Test
+    void aParticipantKeepsItsLocksHoweverLongItHearsNothing() {
+        begin(inAll("1"));
+        run(1);
+        stalled.add(a.id);
+        run(10);
+        driver = driverLeading(List.of(b, c));
+        run(60_000);
+        assertTrue(b.state.txns().hasLocks() && c.state.txns().hasLocks());
+
+        stalled.clear();
+        driver = driverLeading(groups.all());
+        assertEndsWith(Optional.of("1"));
+    }
+
+    @Test
+    void aNewLeaderContinuesAfterEveryStep() {
+        for (int steps = 1; steps < 8; steps++) {
+            begin(inAll("after " + steps));
+            run(steps);
+            driver = driverLeading(groups.all());
+            assertEndsWith(Optional.of("after " + steps));
+        }
+    }
+
+    @Test
+    void theCallerAndTheRecordWaitUntilAllGroupsHaveFinished() {
+        Response response = begin(inAll("1"));
+        while (!c.state.txns().hasLocks()) run(1);
+        stalled.add(b.id);
+        run(10_000);
+        assertEquals(Optional.empty(), response.result);
+        assertEquals(List.of(b.id), waitsFor(TxnStatus.Stage.COMMITTING));
+
+        run(21_000);
+        assertInstanceOf(Failure.OutcomeUnknown.class, response.result.orElseThrow());
+        stalled.clear();
+        assertEndsWith(Optional.of("1"));
+    }
+
+    @Test
+    void aGroupThatHasEndedVotesNo() {
+        driver.unregister(c.id);
+        ended.add(c.id);
+        Response response = begin(inAll("1"));
+        assertEndsWith(Optional.empty());
+        assertEquals(
+                Optional.of(refused(new Rejection.UnknownKeyspace(c.keyspace))), response.result);
+    }
+
+    @Test
+    void aParticipantForgetsThePartsOfACoordinatorThatHasEnded() {
+        var id = new TxnId(b.id, 1);
+        c.apply(new Command.Prepare(id, Caller.ANONYMOUS, c.writes("1"), List.of()));
+        run(200);
+        assertTrue(c.state.txns().hasLocks());
+
+        driver.unregister(b.id);
+        ended.add(b.id);
+        assertEndsWith(Optional.empty());
+    }
+
+    @Test
+    void noStepRestsOnAStateThatIsNotTrusted() {
+        begin(inAll("1"));
+        while (!b.state.txns().hasLocks()) run(1);
+        untrusted.add(b.id);
+        run(4_000);
+        untrusted.clear();
+        assertEndsWith(Optional.empty());
+    }
+
+    @Test
+    void aGroupVotesOnlyWithTheRightsThatTheCoordinatorHad() {
+        groups.change(SET_UP.toArray(AccountChange[]::new));
+        groups.change(give("ann", Grant.of(Right.WRITE)));
+        Response response = begin(by(ANN, txn(a.writes("1"), b.writes("1"))));
+        run(1_000);
+        assertEquals(List.of(b.id), waitsFor(TxnStatus.Stage.PREPARING));
+
+        groups.copyRights(b);
+        run(100);
+        assertInstanceOf(Outcome.Committed.class, response.result.orElseThrow());
+    }
+
+    @Test
+    void aPauseCountsWhatIsOpenRefusesNewOnesAndEndsByItself() {
+        begin(inAll("1"));
+        assertEquals(1, driver.pause(a.id, 1_000 * MILLISECOND));
+        run(2);
+        assertEquals(1, driver.pause(a.id, 1_000 * MILLISECOND));
+        Response paused = begin(inAll("2"));
+        assertEndsWith(Optional.of("1"));
+        assertEquals(Optional.of(Failure.Overloaded.BACKUP), paused.result);
+
+        run(1_000);
+        begin(inAll("3"));
+        assertEndsWith(Optional.of("3"));
+    }
+
+    @Test
+    void openTransactionsAreBoundedByTheirBytes() {
+        stalled.add(b.id);
+        String large = "x".repeat(1 << 20);
+        List<Response> responses = new ArrayList<>();
+        for (int i = 0; i < 17; i++) {
+            responses.add(begin(txn(a.part(a.put("k" + i, "1")), b.part(b.put("k" + i, large)))));
+            run(1);
+        }
+        assertEquals(16, driver.open().size());
+        assertInstanceOf(Failure.Overloaded.class, responses.getLast().result.orElseThrow());
+    }
+}
