@@ -40,7 +40,7 @@ class UpgradeIT {
     private static final int STOPPED_WELL = 0;
     private static final int CANNOT_START = 1;
     private static final int FIRST_VERSION = 1;
-    private static final int NEXT_VERSION = 5;
+    private static final int NEXT_VERSION = LocalCluster.NEWEST_VERSION;
     private static final Duration RAISED_DEADLINE = Duration.ofSeconds(60);
 
     @Test
