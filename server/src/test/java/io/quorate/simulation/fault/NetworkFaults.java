@@ -195,6 +195,7 @@ final class NetworkFaults {
     }
 
     void cutClientOff() {
+        if (cluster.clients().isEmpty()) return;
         SimulatedClient client = cluster.clients().get(random.nextInt(cluster.clients().size()));
         world.hit(Situation.CLIENT_CUT_OFF);
         long nanos = duration();
