@@ -125,12 +125,19 @@ public final class ReadRounds {
         }
     }
 
-    /** The leadership has ended, so no waiting read can be confirmed any more. */
+    /**
+     * The leader has stepped down, so no waiting read can be confirmed any more. The numbers go on:
+     * if it resumes its ballot, followers still echo the old ones.
+     */
     public void end() {
         for (Round round : rounds) respond(round.readers(), OptionalLong.empty());
         respond(arrived, OptionalLong.empty());
         rounds.clear();
         arrived.clear();
+    }
+
+    /** Begins the numbers again, for a leadership whose followers know none. */
+    public void renumber() {
         lastRound = 0;
     }
 

@@ -110,6 +110,7 @@ final class Reads {
     /** The leadership has ended. */
     void end() {
         rounds.end();
+        rounds.renumber();
     }
 
     void tick() {

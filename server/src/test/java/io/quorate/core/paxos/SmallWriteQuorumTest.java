@@ -93,6 +93,25 @@ class SmallWriteQuorumTest {
     }
 
     @Test
+    void echoesFromBeforeThePauseConfirmNoLaterRead() {
+        loseTwo();
+        leader.takes(new Input.Read(1));
+        house.until(() -> !leader.effectsOf(Effect.ServeRead.class).isEmpty());
+        leader.pause(400);
+        house.pass(1);
+        house.until(leader::leads);
+
+        house.cutOff(1, 4, 5);
+        leader.takes(new Input.Read(2));
+        for (int millis = 0; millis < 1_000; millis++) {
+            house.pass(1);
+            assertFalse(
+                    leader.effectsOf(Effect.ServeRead.class).stream()
+                            .anyMatch(read -> read.ticket() == 2));
+        }
+    }
+
+    @Test
     void itDoesNotGoOnWithAnAcceptorThatHasPromisedALaterBallot() {
         house.cutOff(1, 2, 3, 4, 5);
         house.until(() -> !leader.leads());
