@@ -37,21 +37,24 @@ final class LockWaitReplicaTest {
     private static final Optional<Failure> LOCKED = Optional.of(new Failure.KeyLocked());
     private static final Keys KEY = new Keys.One(Keyspaces.DEFAULT, Bytes.utf8("k"));
 
-    private final ReplicaCluster cluster =
-            new ReplicaCluster(
-                    3,
-                    ReplicaLimits.defaults(),
-                    (self, recovered) ->
-                            new RaftEngine(
-                                    RaftConfig.defaults(),
-                                    self,
-                                    recovered,
-                                    new SplittableRandom(self.hashCode())));
+    private final ReplicaCluster cluster = newCluster();
     private long lastNumber;
 
     LockWaitReplicaTest() {
         cluster.upgradeVersion();
         cluster.putUntilDone("k", "old");
+    }
+
+    private static ReplicaCluster newCluster() {
+        return new ReplicaCluster(
+                3,
+                ReplicaLimits.defaults(),
+                (self, recovered) ->
+                        new RaftEngine(
+                                RaftConfig.defaults(),
+                                self,
+                                recovered,
+                                new SplittableRandom(self.hashCode())));
     }
 
     private static Command.Put put(String key, String value) {
@@ -192,5 +195,14 @@ final class LockWaitReplicaTest {
         cluster.members().forEach(member -> member.post(new ReplicaInput.JournalSpace(false)));
         assertEquals(Optional.of(new Failure.NoSpace()), cluster.write(finish).failure());
         assertTrue(cluster.write(new Command.Release(COORDINATOR, OpenTxns.NONE)).isDone());
+    }
+
+    @Test
+    void aGroupWhoseVersionHasNotRisenLogsNoStep() {
+        ReplicaCluster older = newCluster();
+        older.putUntilDone("k", "old");
+        long last = older.leader().status().engine().lastIndex();
+        assertTrue(older.write(prepare(put("k", "txn"))).failure().isPresent());
+        assertEquals(last, older.leader().status().engine().lastIndex());
     }
 }

@@ -8,7 +8,9 @@ import io.quorate.client.Bytes;
 import io.quorate.client.Consistency;
 import io.quorate.client.KeyspaceLimits;
 import io.quorate.client.KvClient;
+import io.quorate.client.MultiTxn;
 import io.quorate.client.NotDoneException;
+import io.quorate.client.Txn;
 import io.quorate.client.core.Reason;
 import io.quorate.deploy.harness.DataAssertions;
 import io.quorate.deploy.harness.Distribution;
@@ -70,6 +72,11 @@ class UpgradeIT {
                 assertEquals(
                         Reason.UNSUPPORTED,
                         assertThrows(NotDoneException.class, () -> createGroup(client)).reason());
+                Txn put = Txn.when().then(Txn.put(Bytes.utf8("early"), Bytes.utf8("v")));
+                MultiTxn early = MultiTxn.in("default", put).and("orders", put);
+                assertEquals(
+                        Reason.UNSUPPORTED,
+                        assertThrows(NotDoneException.class, () -> client.txn(early)).reason());
                 restart(cluster, n3, Distribution.home());
                 for (KvdProcess node : cluster.nodes()) {
                     node.await(
