@@ -124,8 +124,8 @@ public final class Transaction {
         List<MultiTxn.Part> parts = new ArrayList<>();
         all.forEach(
                 (name, its) -> {
-                    if (!its.txn().equals(Txn.when()))
-                        parts.add(new MultiTxn.Part(name, its.txn()));
+                    Txn txn = its.txn();
+                    if (!txn.equals(Txn.when())) parts.add(new MultiTxn.Part(name, txn));
                 });
         if (parts.isEmpty()) return true;
         Kv first = stores.apply(parts.get(0).keyspace());

@@ -185,7 +185,7 @@ final class Backup {
         if (torn == Torn.REFUSE) throw new NotWhole();
     }
 
-    /** Takes all anew during a pause. Returns whether no transaction was open. */
+    /** Takes new snapshots of all groups during a pause. See {@link TxnPause#isDrained}. */
     private boolean takeAllAtOnce(GroupSnapshots snapshots, Duration pauseMax) throws IOException {
         SortedMap<Integer, String> known = snapshots.others();
         snapshots.clear();

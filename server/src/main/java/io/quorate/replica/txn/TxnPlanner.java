@@ -159,7 +159,7 @@ final class TxnPlanner {
         return new Outcome.Committed(revisions, results);
     }
 
-    /** How many bytes all responses so far have read from the stores. */
+    /** The total size of the results that {@link #response} has read from the stores. */
     long resultBytesRead() {
         return resultBytesRead;
     }
