@@ -37,6 +37,9 @@ public final class FakeCluster implements AutoCloseable {
     /** What each key was before its last change. */
     final Map<ByteString, KeyValue> superseded = new ConcurrentHashMap<>();
 
+    /** The last put or delete of each key, for a watch that begins in the past. */
+    final Map<ByteString, Event> lastChanges = new ConcurrentHashMap<>();
+
     /** Each is notified of every key that is stored or deleted. */
     final List<Consumer<Event>> watchers = new CopyOnWriteArrayList<>();
 
@@ -181,11 +184,17 @@ public final class FakeCluster implements AutoCloseable {
 
     /** Deletes a key, if there is one, as the change of the next revision. */
     synchronized boolean delete(ByteString key) {
-        if (map.remove(key) == null) return false;
-        long next = revision.incrementAndGet();
-        notifyWatchers(
-                Event.Type.DELETE, KeyValue.newBuilder().setKey(key).setModRevision(next).build());
+        if (!map.containsKey(key)) return false;
+        remove(key, revision.incrementAndGet());
         return true;
+    }
+
+    /** Removes a key, as the change of a revision. */
+    synchronized void remove(ByteString key, long revision) {
+        map.remove(key);
+        notifyWatchers(
+                Event.Type.DELETE,
+                KeyValue.newBuilder().setKey(key).setModRevision(revision).build());
     }
 
     /** Deletes a key, or those of a range that has an end, and counts them. */
@@ -200,6 +209,7 @@ public final class FakeCluster implements AutoCloseable {
 
     private void notifyWatchers(Event.Type type, KeyValue kv) {
         Event event = Event.newBuilder().setType(type).setKv(kv).build();
+        lastChanges.put(kv.getKey(), event);
         watchers.forEach(watcher -> watcher.accept(event));
     }
 

@@ -57,7 +57,7 @@ final class FakeTxn {
                                 ? within(operation.getDelete().getRange())
                                 : one(operation.getDelete().getKey());
                 changed |= !gone.isEmpty();
-                for (KeyValue kv : gone) cluster.map.remove(kv.getKey());
+                for (KeyValue kv : gone) cluster.remove(kv.getKey(), revision);
                 yield result.setDelete(TxnDeleteResult.newBuilder().setDeleted(gone.size()))
                         .build();
             }

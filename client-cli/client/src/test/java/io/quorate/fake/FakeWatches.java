@@ -6,18 +6,16 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.Event;
-import io.quorate.v1.KeyValue;
 import io.quorate.v1.OperationOutcome;
 import io.quorate.v1.WatchGrpc;
 import io.quorate.v1.WatchRequest;
 import io.quorate.v1.WatchResponse;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Watches of a {@link FakeMember}. Of the past they show each key's last put. */
+/** Watches of a {@link FakeMember}. Of the past they show each key's last change. */
 final class FakeWatches extends WatchGrpc.WatchImplBase {
 
     private final FakeMember member;
@@ -46,17 +44,17 @@ final class FakeWatches extends WatchGrpc.WatchImplBase {
             long from = request.getFromRevision();
             long now = cluster.revision.get();
             response.onNext(response(from == 0 ? now : from - 1).build());
-            if (from > 0) past(request).forEach(kv -> show(put(kv), response));
+            if (from > 0) past(request).forEach(event -> show(event, response));
             cluster.watchers.add(watcher);
         }
     }
 
-    private List<KeyValue> past(WatchRequest request) {
-        List<KeyValue> puts = new ArrayList<>(cluster.map.values());
-        puts.removeIf(kv -> kv.getModRevision() < request.getFromRevision());
-        puts.removeIf(kv -> !isWanted(request, kv.getKey()));
-        puts.sort(Comparator.comparingLong(KeyValue::getModRevision));
-        return puts;
+    private List<Event> past(WatchRequest request) {
+        return cluster.lastChanges.values().stream()
+                .filter(event -> event.getKv().getModRevision() >= request.getFromRevision())
+                .filter(event -> isWanted(request, event.getKv().getKey()))
+                .sorted(Comparator.comparingLong(event -> event.getKv().getModRevision()))
+                .toList();
     }
 
     private static boolean isWanted(WatchRequest request, ByteString key) {
@@ -65,10 +63,6 @@ final class FakeWatches extends WatchGrpc.WatchImplBase {
         ByteString end = request.getRange().getEnd();
         return order.compare(key, request.getRange().getStart()) >= 0
                 && (end.isEmpty() || order.compare(key, end) < 0);
-    }
-
-    private static Event put(KeyValue kv) {
-        return Event.newBuilder().setType(Event.Type.PUT).setKv(kv).build();
     }
 
     private void show(Event event, StreamObserver<WatchResponse> response) {
