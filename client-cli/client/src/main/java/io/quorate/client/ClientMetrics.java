@@ -17,4 +17,10 @@ public abstract sealed class ClientMetrics permits MicrometerMetrics, NoMetrics 
 
     /** A lease that the client renewed is lost, and with it the lock or leadership that it held. */
     abstract void leaseLost();
+
+    /** A cache has served a read from memory, or has passed it on. */
+    abstract void cacheRead(boolean isHit);
+
+    /** A cache begins to load all its keys. */
+    abstract void cacheLoaded();
 }

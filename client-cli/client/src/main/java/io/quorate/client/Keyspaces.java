@@ -22,6 +22,7 @@ import io.quorate.v1.Replication;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Manages keyspaces. Each keyspace has its own keys and limits; {@link KvClient#keyspace} works in
@@ -148,9 +149,21 @@ public final class Keyspaces {
 
     /** Describes one keyspace: its limits, and how much it holds. */
     public KeyspaceResult describe(String name) {
-        var method = KeyspacesGrpc.getDescribeMethod();
+        return client.await(() -> described(RoutingMode.BY_DIRECTORY, name));
+    }
+
+    /**
+     * Describes the client's own keyspace, without a call to group 1: the future completes on the
+     * event loop.
+     */
+    CompletableFuture<KeyspaceResult> describeOwn() {
+        return described(RoutingMode.GUESSED, MultiTxn.nameOf(client.options().keyspace()));
+    }
+
+    private CompletableFuture<KeyspaceResult> described(RoutingMode mode, String name) {
         var request = DescribeKeyspaceRequest.newBuilder().setName(name).build();
-        return about(name, CallKind.LINEARIZABLE_READ, method, request);
+        return ask(
+                mode, name, CallKind.LINEARIZABLE_READ, KeyspacesGrpc.getDescribeMethod(), request);
     }
 
     /** Changes the limits of a keyspace. An empty limit stays as it is. */
@@ -206,15 +219,16 @@ public final class Keyspaces {
 
     private <Q extends MessageLite> KeyspaceResult about(
             String name, CallKind kind, MethodDescriptor<Q, KeyspaceResponse> method, Q request) {
-        KvClient there = client.keyspace(name);
-        return client.await(
-                () ->
-                        there.request(
-                                RoutingMode.BY_DIRECTORY,
-                                kind,
-                                method,
-                                request,
-                                Keyspaces::result));
+        return client.await(() -> ask(RoutingMode.BY_DIRECTORY, name, kind, method, request));
+    }
+
+    private <Q extends MessageLite> CompletableFuture<KeyspaceResult> ask(
+            RoutingMode mode,
+            String name,
+            CallKind kind,
+            MethodDescriptor<Q, KeyspaceResponse> method,
+            Q request) {
+        return client.keyspace(name).request(mode, kind, method, request, Keyspaces::result);
     }
 
     private static KeyspaceResult result(KeyspaceResponse response) {

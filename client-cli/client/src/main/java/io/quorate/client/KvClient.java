@@ -337,6 +337,18 @@ public final class KvClient implements Kv, AutoCloseable {
     }
 
     /**
+     * Keeps the keys with a prefix in memory. Returns when the cluster has confirmed the keyspace,
+     * and loads them in the background. Close the cache after use.
+     *
+     * @param staleness a read shows every write that was acknowledged longer ago; at least 500 ms
+     * @param bytesMax how much memory the keys may take
+     * @throws KvException if the keyspace does not exist, is a quorum keyspace, or does not answer
+     */
+    public KvCache cache(Bytes prefix, Duration staleness, long bytesMax) {
+        return KvCache.of(this, prefix, staleness, bytesMax);
+    }
+
+    /**
      * Watches changes for reactive code. Each subscriber has a watch of its own, which begins when
      * it subscribes. The first update says that the watch has begun.
      *

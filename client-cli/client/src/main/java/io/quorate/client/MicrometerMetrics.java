@@ -23,6 +23,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  *   <li>{@code quorate.client.reconnects} counts connections that took the place of earlier ones.
  *   <li>{@code quorate.client.leases.lost} counts lost leases, and so also lost locks and
  *       leaderships.
+ *   <li>{@code quorate.client.cache.reads} counts the reads of caches, with the tag {@code result}:
+ *       {@code hit} or {@code miss}. {@code quorate.client.cache.loads} counts their loads.
  * </ul>
  */
 public final class MicrometerMetrics extends ClientMetrics {
@@ -35,6 +37,9 @@ public final class MicrometerMetrics extends ClientMetrics {
     private final Map<Kind, Timer> calls = new ConcurrentHashMap<>();
     private final Counter reconnects;
     private final Counter leasesLost;
+    private final Counter cacheHits;
+    private final Counter cacheMisses;
+    private final Counter cacheLoads;
     private final AtomicBoolean hasWarned = new AtomicBoolean();
 
     /** Counts in a registry. */
@@ -48,6 +53,19 @@ public final class MicrometerMetrics extends ClientMetrics {
                 Counter.builder("quorate.client.leases.lost")
                         .description("Leases that were lost, with their locks and leaderships")
                         .register(registry);
+        this.cacheHits = cacheReads("hit");
+        this.cacheMisses = cacheReads("miss");
+        this.cacheLoads =
+                Counter.builder("quorate.client.cache.loads")
+                        .description("Loads of all keys of a cache")
+                        .register(registry);
+    }
+
+    private Counter cacheReads(String result) {
+        return Counter.builder("quorate.client.cache.reads")
+                .description("Reads of caches")
+                .tag("result", result)
+                .register(registry);
     }
 
     @Override
@@ -101,5 +119,15 @@ public final class MicrometerMetrics extends ClientMetrics {
     @Override
     void leaseLost() {
         leasesLost.increment();
+    }
+
+    @Override
+    void cacheRead(boolean isHit) {
+        (isHit ? cacheHits : cacheMisses).increment();
+    }
+
+    @Override
+    void cacheLoaded() {
+        cacheLoads.increment();
     }
 }

@@ -16,4 +16,10 @@ final class NoMetrics extends ClientMetrics {
 
     @Override
     void leaseLost() {}
+
+    @Override
+    void cacheRead(boolean isHit) {}
+
+    @Override
+    void cacheLoaded() {}
 }

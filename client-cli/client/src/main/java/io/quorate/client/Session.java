@@ -6,9 +6,12 @@ import io.quorate.client.core.Guarantee;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -35,19 +38,27 @@ public final class Session implements Kv {
     private final AtomicReference<Floors> floors;
     private final KeyContextCache contexts;
 
+    /**
+     * The group in which the session last met each keyspace. One that is created again may move.
+     */
+    private final Map<String, Integer> groups;
+
     Session(KvClient client, Token token, Set<Guarantee> guarantees) {
         this(
                 client,
                 EnumSet.copyOf(guarantees),
                 new AtomicReference<>(token.floors()),
-                new KeyContextCache());
+                new KeyContextCache(),
+                new ConcurrentHashMap<>());
     }
 
     private Session(
             KvClient client,
             Set<Guarantee> guarantees,
             AtomicReference<Floors> floors,
-            KeyContextCache contexts) {
+            KeyContextCache contexts,
+            Map<String, Integer> groups) {
+        this.groups = groups;
         this.client = client;
         this.guarantees = guarantees;
         this.floors = floors;
@@ -81,7 +92,7 @@ public final class Session implements Kv {
      * @param other at least one
      */
     public Session with(Set<Guarantee> other) {
-        return new Session(client, EnumSet.copyOf(other), floors, contexts);
+        return new Session(client, EnumSet.copyOf(other), floors, contexts, groups);
     }
 
     /**
@@ -89,7 +100,7 @@ public final class Session implements Kv {
      * session has seen.
      */
     public Session keyspace(String name) {
-        return new Session(client.keyspace(name), guarantees, floors, contexts);
+        return new Session(client.keyspace(name), guarantees, floors, contexts, groups);
     }
 
     /** A client whose calls carry the session's current token. */
@@ -107,6 +118,41 @@ public final class Session implements Kv {
         else floors.updateAndGet(mine -> mine.afterRead(header.place()));
     }
 
+    private void met(String keyspace, Header header) {
+        groups.put(MultiTxn.nameOf(keyspace), header.group());
+    }
+
+    /** Records a read that went past this session. */
+    void hasRead(Header header) {
+        met(client.options().keyspace(), header);
+        readAt(header);
+    }
+
+    /** Whether a response is from another cluster than this session, or a restore lies between. */
+    boolean isForeignTo(Header header) {
+        Floors mine = floors.get();
+        return !mine.isNone()
+                && (mine.clusterId() != header.clusterId() || mine.epoch() != header.epoch());
+    }
+
+    /**
+     * The lowest revision at which a cached keyspace keeps this session's guarantees; empty if the
+     * session has met another one.
+     */
+    OptionalLong floorOf(Header cached) {
+        int group =
+                groups.getOrDefault(MultiTxn.nameOf(client.options().keyspace()), cached.group());
+        return isForeignTo(cached) || group != cached.group()
+                ? OptionalLong.empty()
+                : OptionalLong.of(floors.get().demand(group, guarantees));
+    }
+
+    /** Records a read from a cache. That allocates nothing unless it has shown a new revision. */
+    void hasReadCached(Header cached) {
+        Floors.Floor floor = floors.get().groups().get(cached.group());
+        if (floor == null || floor.read() < cached.revision()) readAt(cached);
+    }
+
     private void ranged(RangeResult range) {
         shown(range.header(), range.kvs());
     }
@@ -119,6 +165,11 @@ public final class Session implements Kv {
     private void wrote(CallResult response) {
         if (response.header().quorum().isPresent()) inRing(response.header());
         else wroteAt(response.header().place());
+    }
+
+    private void wroteWithoutResponse(Floors.Place made) {
+        groups.put(MultiTxn.nameOf(client.options().keyspace()), made.group());
+        wroteAt(made);
     }
 
     private void wroteAt(Floors.Place made) {
@@ -161,7 +212,13 @@ public final class Session implements Kv {
     private <T extends CallResult> CompletableFuture<T> noted(
             Consumer<T> note, BiFunction<CallFactory, Completion<T>, LoopTask> call) {
         Floors sent = floors.get();
-        Consumer<T> noted = note.andThen(response -> forgetEnded(sent, response.header()));
+        Consumer<T> noted =
+                response -> {
+                    if (!(response instanceof MultiTxnResult))
+                        met(client.options().keyspace(), response.header());
+                    note.accept(response);
+                    forgetEnded(sent, response.header());
+                };
         return CallFutures.start(future -> call.apply(now().calls, noting(noted, future)));
     }
 
@@ -189,7 +246,7 @@ public final class Session implements Kv {
             @Override
             public void failed(KvException why) {
                 if (why.ofRing().isPresent()) inRing(why.ofRing().get());
-                else why.receipt().ifPresent(Session.this::wroteAt);
+                else why.receipt().ifPresent(Session.this::wroteWithoutResponse);
                 then.failed(why);
             }
         };
@@ -348,6 +405,7 @@ public final class Session implements Kv {
 
     /** The same for each part of a transaction across keyspaces. */
     private void metAll(MultiTxnResult result) {
+        result.headers().forEach(this::met);
         for (Header part : result.headers().values()) {
             readAt(part);
             wroteAt(part.place());
@@ -376,7 +434,13 @@ public final class Session implements Kv {
     @Override
     public RangePages pages(RangeQuery query) {
         client.checkNotOnLoop();
-        return now().calls.pages(query, page -> shown(page.header(), page.kvs()));
+        return now().calls
+                .pages(
+                        query,
+                        page -> {
+                            met(client.options().keyspace(), page.header());
+                            shown(page.header(), page.kvs());
+                        });
     }
 
     @Override

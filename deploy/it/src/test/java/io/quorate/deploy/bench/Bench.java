@@ -41,6 +41,7 @@ import java.util.Locale;
             IdleNodes.class,
             QuorumComparison.class,
             TxnScenario.class,
+            CacheScenario.class,
             TurnClient.class
         })
 public final class Bench {

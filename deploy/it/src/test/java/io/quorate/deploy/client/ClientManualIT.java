@@ -1,29 +1,22 @@
 package io.quorate.deploy.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.client.Bytes;
-import io.quorate.client.CoalescedUpdate;
-import io.quorate.client.CoalescingWatch;
 import io.quorate.client.GetResult;
 import io.quorate.client.HeldLock;
-import io.quorate.client.KeyChange;
 import io.quorate.client.KeyValue;
+import io.quorate.client.KvCache;
 import io.quorate.client.KvClient;
-import io.quorate.client.KvException;
 import io.quorate.client.NotDoneException;
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.Pipeline;
 import io.quorate.client.PutResult;
 import io.quorate.client.RangeQuery;
-import io.quorate.client.RangeResult;
 import io.quorate.client.RequestOptions;
 import io.quorate.client.Session;
 import io.quorate.client.Token;
-import io.quorate.client.WatchQuery;
 import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.testkit.QuorateCluster;
@@ -42,11 +35,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The examples of docs/users/client.md compile, run on a cluster of the test kit, and are the ones
@@ -57,7 +47,6 @@ final class ClientManualIT {
 
     private static final Bytes PREFIX = Bytes.utf8("setting/");
     private static final Bytes COLOUR = Bytes.utf8("setting/colour");
-    private static final Bytes SIZE = Bytes.utf8("setting/size");
 
     @BeforeAll
     static void nameTheDistribution() {
@@ -121,27 +110,11 @@ final class ClientManualIT {
         throw new IllegalStateException("the lock is held");
     }
 
-    private static void follow(KvClient client, Bytes prefix, Map<Bytes, Bytes> cache) {
+    private static Optional<KeyValue> cached(KvClient client, Bytes prefix, Bytes colour) {
         // begin
-        RangeResult now = client.range(RangeQuery.prefix(prefix));
-        for (KeyValue kv : now.kvs()) cache.put(kv.key(), kv.value());
-        var later = WatchQuery.prefix(prefix).from(now.header().revision() + 1);
-        try (CoalescingWatch watch = client.watchCoalescing(later)) {
-            while (true) {
-                CoalescedUpdate next = watch.next();
-                if (next instanceof CoalescedUpdate.State state) {
-                    if (state.first()) cache.clear();
-                    for (KeyValue kv : state.kvs()) cache.put(kv.key(), kv.value());
-                } else if (next instanceof CoalescedUpdate.Changed changed) {
-                    for (KeyChange change : changed.update().changes()) {
-                        if (change instanceof KeyChange.Put put) {
-                            cache.put(put.key(), put.kv().value());
-                        } else {
-                            cache.remove(change.key());
-                        }
-                    }
-                }
-            }
+        try (KvCache cache = client.cache(prefix, Duration.ofSeconds(2), 64 << 20)) {
+            cache.session().put(colour, Bytes.utf8("red"));
+            return cache.get(colour).kv(); // from memory, once the change has arrived
         }
         // end
     }
@@ -226,24 +199,10 @@ final class ClientManualIT {
         }
 
         @Test
-        void theCacheFollowsTheKeys(QuorateCluster cluster) {
-            KvClient client = cluster.client();
-            client.put(COLOUR, Bytes.utf8("red"));
-            Map<Bytes, Bytes> cache = new ConcurrentHashMap<>();
-            var follower = LongTimeoutClient.of(String.join(",", cluster.endpoints()));
-            var ended = CompletableFuture.runAsync(() -> follow(follower, PREFIX, cache));
-            await(cache, Map.of(COLOUR, Bytes.utf8("red")));
-            client.put(SIZE, Bytes.utf8("large"));
-            await(cache, Map.of(COLOUR, Bytes.utf8("red"), SIZE, Bytes.utf8("large")));
-            client.delete(COLOUR);
-            await(cache, Map.of(SIZE, Bytes.utf8("large")));
-            follower.close();
-            var end = assertThrows(CompletionException.class, ended::join);
-            assertInstanceOf(KvException.class, end.getCause());
-        }
-
-        private static void await(Map<Bytes, Bytes> cache, Map<Bytes, Bytes> expected) {
-            while (!cache.equals(expected)) Thread.onSpinWait();
+        void theCacheShowsTheWrite(QuorateCluster cluster) {
+            assertEquals(
+                    Optional.of(Bytes.utf8("red")),
+                    cached(cluster.client(), PREFIX, COLOUR).map(KeyValue::value));
         }
 
         @Test

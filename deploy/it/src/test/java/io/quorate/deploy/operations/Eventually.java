@@ -24,7 +24,7 @@ public final class Eventually {
     }
 
     /** Throws the last failure if the deadline passes. A costly check is repeated less often. */
-    static <T> T get(Supplier<T> asserted) {
+    public static <T> T get(Supplier<T> asserted) {
         long end = System.nanoTime() + DEADLINE.toNanos();
         while (true) {
             long begun = System.nanoTime();

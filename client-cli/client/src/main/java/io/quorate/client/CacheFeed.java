@@ -1,0 +1,203 @@
+package io.quorate.client;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Keeps the keys of a cache current. It loads them, watches them, and renews their {@link
+ * CacheLease}. After any failure it begins again. Runs on the client's event loop.
+ */
+final class CacheFeed {
+
+    private static final int RENEWALS_PER_BOUND = 3;
+
+    /** The pause after a failed load doubles from here, because each load reads all keys. */
+    private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private static final long PAUSE_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
+
+    /** The least time that a load may take. */
+    private static final long LOAD_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** A keyspace whose revisions can be compared: none that was created again, or restored. */
+    private record Origin(long clusterId, long epoch, int group, long keyspace) {
+
+        static Origin of(KeyspaceResult described) {
+            Header header = described.header();
+            return new Origin(
+                    header.clusterId(),
+                    header.epoch(),
+                    described.keyspace().group(),
+                    described.keyspace().id());
+        }
+    }
+
+    private final KvClient client;
+    private final Bytes prefix;
+    private final Duration period;
+    private final long bytesMax;
+    private final CachedKeys keys;
+    private Optional<Copy> copy = Optional.empty();
+    private long pauseNanos = PAUSE_NANOS_MIN;
+    private long lastRenewal;
+    private boolean isClosed;
+
+    /**
+     * @param client reads linearizably
+     */
+    CacheFeed(KvClient client, Bytes prefix, Duration bound, long bytesMax, CachedKeys keys) {
+        this.client = client;
+        this.prefix = prefix;
+        this.period = bound.dividedBy(RENEWALS_PER_BOUND);
+        this.bytesMax = bytesMax;
+        this.keys = keys;
+    }
+
+    void renew() {
+        if (isClosed || client.isClosed()) return;
+        long number = ++lastRenewal;
+        var sent = CacheLease.Moment.now();
+        CallFutures.then(
+                client.keyspaces().describeOwn(),
+                (described, failure) ->
+                        client.core.execute(
+                                () -> {
+                                    if (number != lastRenewal) return;
+                                    if (failure == null) described(sent, described);
+                                    else
+                                        renewAfter(
+                                                Math.min(
+                                                        period.toNanos(),
+                                                        TimeUnit.SECONDS.toNanos(1)));
+                                }));
+    }
+
+    /** Replaces the renewal that is scheduled or under way. */
+    private void renewAfter(long nanos) {
+        long number = ++lastRenewal;
+        client.schedule(
+                nanos,
+                () -> {
+                    if (number == lastRenewal) renew();
+                });
+    }
+
+    private void described(CacheLease.Moment sent, KeyspaceResult described) {
+        renewAfter(period.toNanos() - (System.nanoTime() - sent.nanos()));
+        Origin origin = Origin.of(described);
+        if (copy.isEmpty()) {
+            copy = Optional.of(new Copy(origin));
+            copy.get().load();
+        } else if (!copy.get().origin.equals(origin)) {
+            restart("its keyspace is a new one");
+        } else if (keys.lagNanos() > client.options().timeoutNanos() + period.toNanos()) {
+            restart("its watch lags behind the cluster");
+        } else {
+            keys.renew(sent, described.header().revision());
+        }
+    }
+
+    private void restart(String why) {
+        drop();
+        if (client.isClosed()) return;
+        Log.warn(
+                "The cache of the prefix "
+                        + prefix
+                        + " loads again, and its reads go to the cluster meanwhile: "
+                        + why);
+        renewAfter(ThreadLocalRandom.current().nextLong(pauseNanos / 2, pauseNanos));
+        pauseNanos = Math.min(2 * pauseNanos, PAUSE_NANOS_MAX);
+    }
+
+    private void drop() {
+        Optional<Copy> ended = copy;
+        copy = Optional.empty();
+        keys.clear();
+        ended.ifPresent(its -> its.call.cancelFromOutside());
+    }
+
+    void close() {
+        isClosed = true;
+        lastRenewal++;
+        drop();
+    }
+
+    /** One load of the keys, and the watch that follows it. */
+    private final class Copy implements RangeCall.Sink, WatchCall.Sink {
+
+        private final Origin origin;
+        private final CacheLease.Moment sent = CacheLease.Moment.now();
+        private LoopTask call;
+        private Header loaded;
+
+        Copy(Origin origin) {
+            this.origin = origin;
+        }
+
+        void load() {
+            client.metrics().cacheLoaded();
+            KvClient patient =
+                    client.withTimeoutNanos(Math.max(LOAD_NANOS, client.options().timeoutNanos()));
+            call = patient.calls.pages(RangeQuery.prefix(prefix), this);
+            call.begin();
+        }
+
+        private boolean isCurrent() {
+            return copy.equals(Optional.of(this));
+        }
+
+        @Override
+        public void begun() {
+            if (isCurrent()) keys.clear();
+        }
+
+        @Override
+        public boolean page(RangePage page) {
+            if (!isCurrent()) return false;
+            keys.load(page, sent);
+            loaded = page.header();
+            checkSize();
+            return false;
+        }
+
+        private void checkSize() {
+            if (keys.bytes() <= bytesMax) return;
+            pauseNanos = PAUSE_NANOS_MAX;
+            restart("its keys take more than " + bytesMax + " bytes");
+        }
+
+        /** Until here, the range may begin again. */
+        @Override
+        public void ended() {
+            if (!isCurrent()) return;
+            var query = WatchQuery.prefix(prefix).withProgress(period);
+            call = WatchCall.after(loaded, client.core, client.options(), query, this);
+            call.begin();
+        }
+
+        @Override
+        public void failed(KvException why) {
+            if (isCurrent()) restart(why.getMessage());
+        }
+
+        @Override
+        public void updated(WatchUpdate update) {
+            if (!isCurrent()) return;
+            pauseNanos = PAUSE_NANOS_MIN;
+            keys.apply(update);
+            checkSize();
+        }
+
+        @Override
+        public boolean hasCapacity() {
+            return true;
+        }
+
+        @Override
+        public void ended(KvException why) {
+            failed(why);
+        }
+    }
+}

@@ -1,0 +1,167 @@
+package io.quorate.client;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Supplier;
+
+/**
+ * A copy of the keys with a prefix, at one revision. The event loop changes it, and any thread
+ * reads it.
+ */
+final class CachedKeys {
+
+    /** What the objects of a key take beside its bytes. */
+    private static final int KEY_OVERHEAD_BYTES = 200;
+
+    private final ReadWriteLock lock = new ReentrantReadWriteLock();
+    private final NavigableMap<Bytes, KeyValue> keys = new TreeMap<>();
+    private final Duration bound;
+
+    /** Empty until all keys are loaded, and when the copy has ended. */
+    private Optional<CacheLease> lease = Optional.empty();
+
+    private Header header;
+    private volatile long bytes;
+
+    CachedKeys(Duration bound) {
+        this.bound = bound;
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    private static long bytes(KeyValue kv) {
+        return kv == null ? 0 : (long) KEY_OVERHEAD_BYTES + kv.key().size() + kv.value().size();
+    }
+
+    private void put(KeyValue kv) {
+        long added = bytes(kv) - bytes(keys.put(kv.key(), kv));
+        bytes = bytes + added;
+    }
+
+    private void change(Runnable change) {
+        lock.writeLock().lock();
+        try {
+            change.run();
+        } finally {
+            lock.writeLock().unlock();
+        }
+    }
+
+    void clear() {
+        change(
+                () -> {
+                    lease = Optional.empty();
+                    keys.clear();
+                    bytes = 0;
+                });
+    }
+
+    /** Adds a page of a linearizable read. From its last one on, the copy serves. */
+    void load(RangePage page, CacheLease.Moment sent) {
+        change(
+                () -> {
+                    page.kvs().forEach(this::put);
+                    if (!page.last()) return;
+                    header = at(page.header(), page.header().node(), page.header().revision());
+                    lease = Optional.of(new CacheLease(bound, sent, header.revision()));
+                });
+    }
+
+    void apply(WatchUpdate update) {
+        change(
+                () -> {
+                    for (KeyChange change : update.changes()) {
+                        if (change instanceof KeyChange.Put put) put(put.kv());
+                        else bytes = bytes - bytes(keys.remove(change.key()));
+                    }
+                    header = at(header, update.node(), update.revision());
+                    lease.ifPresent(its -> its.reach(update.revision()));
+                });
+    }
+
+    private Header at(Header origin, String node, long revision) {
+        return new Header(
+                origin.clusterId(),
+                node,
+                origin.term(),
+                origin.epoch(),
+                revision,
+                Optional.of(Consistency.bounded(bound)),
+                origin.group(),
+                Optional.empty());
+    }
+
+    /** See {@link CacheLease#renew}. */
+    void renew(CacheLease.Moment sent, long revision) {
+        change(() -> lease.ifPresent(its -> its.renew(sent, revision)));
+    }
+
+    /** See {@link CacheLease#lagNanos}. On the event loop. */
+    long lagNanos() {
+        return lease.map(its -> its.lagNanos(CacheLease.Moment.now())).orElse(0L);
+    }
+
+    /** Empty without a valid lease. */
+    private <T> Optional<T> read(Supplier<T> read) {
+        lock.readLock().lock();
+        try {
+            return lease.isPresent() && lease.get().isValid(CacheLease.Moment.now())
+                    ? Optional.of(read.get())
+                    : Optional.empty();
+        } finally {
+            lock.readLock().unlock();
+        }
+    }
+
+    Optional<Header> header() {
+        return read(() -> header);
+    }
+
+    Optional<GetResult> get(Bytes key) {
+        return read(() -> new GetResult(header, Optional.ofNullable(keys.get(key))));
+    }
+
+    /**
+     * @param query in the order of keys, and without bounds on revisions
+     */
+    Optional<RangeResult> range(RangeQuery query) {
+        return read(
+                () -> {
+                    NavigableMap<Bytes, KeyValue> within =
+                            query.end().isEmpty()
+                                    ? keys.tailMap(query.start(), true)
+                                    : keys.subMap(query.start(), true, query.end(), false);
+                    if (query.order().direction() == RangeQuery.Direction.DESCENDING)
+                        within = within.descendingMap();
+                    Iterator<KeyValue> left = within.values().iterator();
+                    List<KeyValue> found = new ArrayList<>();
+                    while (left.hasNext() && (query.limit() == 0 || found.size() < query.limit()))
+                        found.add(
+                                query.content() == RangeQuery.Content.KEYS
+                                        ? withoutValue(left.next())
+                                        : left.next());
+                    return new RangeResult(
+                            header, Collections.unmodifiableList(found), left.hasNext());
+                });
+    }
+
+    private static KeyValue withoutValue(KeyValue kv) {
+        return new KeyValue(
+                kv.key(),
+                Bytes.EMPTY,
+                kv.createRevision(),
+                kv.modRevision(),
+                kv.version(),
+                kv.lease());
+    }
+}

@@ -1,0 +1,201 @@
+package io.quorate.client;
+
+import io.quorate.client.core.Reason;
+
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
+
+/**
+ * The keys with one prefix in this process's memory. A read shows one revision, with every write
+ * that was acknowledged longer ago than a bound. When the cache cannot promise that, it reads from
+ * the cluster. So it does for other keys, and while its keys do not fit.
+ *
+ * <p>Reads keep the guarantees of a session: of the cache's {@linkplain #session own}, or of
+ * {@linkplain #in another}. Thread-safe.
+ */
+public final class KvCache implements AutoCloseable {
+
+    /** The least bound on staleness. */
+    public static final Duration STALENESS_MIN = Duration.ofMillis(500);
+
+    /** The greatest bound on staleness. */
+    public static final Duration STALENESS_MAX = Duration.ofDays(1);
+
+    private static final Set<Reason> REVISION_IS_GONE =
+            EnumSet.of(
+                    Reason.COMPACTED,
+                    Reason.FUTURE_REVISION,
+                    Reason.KEYSPACE_NOT_FOUND,
+                    Reason.UNSUPPORTED);
+
+    /**
+     * What a cache has done so far.
+     *
+     * @param hits reads that it has served from memory
+     * @param misses reads that it has passed to the cluster
+     * @param bytes about how much memory its keys take
+     * @param isServing whether it has all its keys, and knows that they are fresh enough
+     */
+    public record Stats(long hits, long misses, long bytes, boolean isServing) {}
+
+    /** What a cache shares with its views for other sessions. */
+    private record Shared(
+            KvClient client,
+            Keys.Range prefix,
+            CachedKeys keys,
+            CacheFeed feed,
+            LongAdder hits,
+            LongAdder misses) {}
+
+    private final Shared shared;
+    private final Session session;
+    private final boolean isView;
+
+    private KvCache(Shared shared, Session session, boolean isView) {
+        this.shared = shared;
+        this.session = session;
+        this.isView = isView;
+    }
+
+    static KvCache of(KvClient client, Bytes prefix, Duration staleness, long bytesMax) {
+        if (staleness.compareTo(STALENESS_MIN) < 0 || staleness.compareTo(STALENESS_MAX) > 0)
+            throw KvException.invalid(
+                    "the staleness of a cache is 500 ms to 24 h, not " + staleness);
+        if (bytesMax < 1) throw KvException.invalid("a cache has at least 1 byte, not " + bytesMax);
+        if (prefix.size() > Limits.KEY_BYTES_MAX)
+            throw KvException.invalid("a prefix has at most " + Limits.KEY_BYTES_MAX + " bytes");
+        KvClient latest = client.with(client.options().withConsistency(Consistency.LINEARIZABLE));
+        if (latest.await(latest.keyspaces()::describeOwn).keyspace().ring().isPresent())
+            throw KvException.notDone(
+                    Reason.UNSUPPORTED, "a quorum keyspace has no watches, and so no cache");
+        var keys = new CachedKeys(staleness);
+        var feed = new CacheFeed(latest, prefix, staleness, bytesMax, keys);
+        client.core.execute(feed::renew);
+        var range = new Keys.Range(prefix, prefix.prefixEnd());
+        return new KvCache(
+                new Shared(latest, range, keys, feed, new LongAdder(), new LongAdder()),
+                client.session(),
+                false);
+    }
+
+    /** The session of this cache's reads. They find what is written through it at once. */
+    public Session session() {
+        return session;
+    }
+
+    /** The same cache for the reads of another session. Closing it does nothing. */
+    public KvCache in(Session other) {
+        return new KvCache(shared, other.keyspace(shared.client().options().keyspace()), true);
+    }
+
+    /**
+     * Reads one key.
+     *
+     * @throws KvException if the read went to the cluster, and failed
+     */
+    public GetResult get(Bytes key) {
+        boolean isCached =
+                !key.isEmpty()
+                        && key.size() <= Limits.KEY_BYTES_MAX
+                        && hasStart(key)
+                        && isBelowEnd(key);
+        return serve(isCached ? shared.keys().get(key) : Optional.empty(), store -> store.get(key));
+    }
+
+    /**
+     * Reads a range. One in another order than that of its keys, or with bounds on revisions, goes
+     * to the cluster.
+     *
+     * @throws KvException if the read went to the cluster, and failed
+     */
+    public RangeResult range(RangeQuery query) {
+        return serve(
+                isCached(query) ? shared.keys().range(query) : Optional.empty(),
+                store -> store.range(query));
+    }
+
+    private boolean hasStart(Bytes key) {
+        return key.compareTo(shared.prefix().start()) >= 0;
+    }
+
+    private boolean isBelowEnd(Bytes key) {
+        return shared.prefix().end().isEmpty() || key.compareTo(shared.prefix().end()) < 0;
+    }
+
+    private boolean isCached(RangeQuery query) {
+        Bytes end = query.end();
+        boolean isForward = end.isEmpty() || query.start().compareTo(end) < 0;
+        return isForward
+                && hasStart(query.start())
+                && (end.equals(shared.prefix().end()) || (!end.isEmpty() && isBelowEnd(end)))
+                && query.order().by() == RangeQuery.SortBy.KEY
+                && query.revisions().equals(RangeQuery.Revisions.ALL);
+    }
+
+    private <T extends CallResult> T serve(Optional<T> cached, Function<Kv, T> read) {
+        boolean isHit =
+                cached.isPresent()
+                        && !shared.client().isClosed()
+                        && session.floorOf(cached.get().header()).orElse(Long.MAX_VALUE)
+                                <= cached.get().header().revision();
+        (isHit ? shared.hits() : shared.misses()).increment();
+        shared.client().metrics().cacheRead(isHit);
+        if (isHit) {
+            session.hasReadCached(cached.get().header());
+            return cached.get();
+        }
+        T result =
+                shared.keys()
+                        .header()
+                        .flatMap(fresh -> readAtFloor(fresh, read))
+                        .orElseGet(() -> read.apply(shared.client()));
+        // A member says why a caller's session cannot go on. The cache's own begins anew.
+        if (isView && session.isForeignTo(result.header())) return read.apply(session);
+        session.hasRead(result.header());
+        return result;
+    }
+
+    /**
+     * Reads at the oldest revision that is fresh enough and keeps the session. A read of the newest
+     * would lift the session above the cache again, and so cause the next miss.
+     */
+    private <T extends CallResult> Optional<T> readAtFloor(Header fresh, Function<Kv, T> read) {
+        OptionalLong floor = session.floorOf(fresh);
+        if (floor.isEmpty() || fresh.revision() == 0) return Optional.empty();
+        var level = Consistency.atRevision(Math.max(floor.getAsLong(), fresh.revision()));
+        try {
+            T result =
+                    read.apply(
+                            shared.client().with(shared.client().options().withConsistency(level)));
+            Header header = result.header();
+            return header.group() == fresh.group()
+                            && header.epoch() == fresh.epoch()
+                            && header.clusterId() == fresh.clusterId()
+                    ? Optional.of(result)
+                    : Optional.empty();
+        } catch (KvException why) {
+            if (REVISION_IS_GONE.contains(why.reason())) return Optional.empty();
+            throw why;
+        }
+    }
+
+    /** The counts of all sessions. */
+    public Stats stats() {
+        return new Stats(
+                shared.hits().sum(),
+                shared.misses().sum(),
+                shared.keys().bytes(),
+                shared.keys().header().isPresent());
+    }
+
+    /** Frees the keys. Later reads go to the cluster. */
+    @Override
+    public void close() {
+        if (!isView) shared.client().core.execute(shared.feed()::close);
+    }
+}
