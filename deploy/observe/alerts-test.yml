@@ -992,6 +992,30 @@ tests:
         exp_samples:
           - labels: 'ALERTS{alertname="QuorateNoSpareMember", alertstate="firing", job="pods", namespace="a", severity="critical"}'
             value: 1
+  - name: QuorateClockIsOff is raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_clock_offset_seconds{job="quorate", instance="n1"}'
+        values: "-2+0x10"
+      - series: 'quorate_clock_error_seconds{job="quorate", instance="n1"}'
+        values: "1+0x10"
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="QuorateClockIsOff", alertstate="firing"}'
+        eval_time: 5m
+        exp_samples:
+          - labels: 'ALERTS{alertname="QuorateClockIsOff", alertstate="firing", instance="n1", job="quorate", severity="warning"}'
+            value: 1
+  - name: QuorateClockIsOff is not raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_clock_offset_seconds{job="quorate", instance="n1"}'
+        values: "2+0x10"
+      - series: 'quorate_clock_error_seconds{job="quorate", instance="n1"}'
+        values: "2+0x10"
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="QuorateClockIsOff", alertstate="firing"}'
+        eval_time: 5m
+        exp_samples: []
   - name: QuorateTransactionStuck is raised
     interval: 1m
     input_series:

@@ -122,6 +122,14 @@ groups:
           severity: warning
         annotations:
           summary: "A round trip from {{ $labels.instance }} to {{ $labels.peer }} takes {{ $value | humanizeDuration }}"
+      - alert: QuorateClockIsOff
+        expr: >-
+          abs(quorate_clock_offset_seconds) - quorate_clock_error_seconds > 0.5
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The clock of {{ $labels.instance }} is at least {{ $value | humanizeDuration }} off"
       - alert: QuorateMemberLags
         expr: >-
           quorate_peer_lag_seconds > 10

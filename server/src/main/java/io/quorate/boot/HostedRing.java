@@ -54,6 +54,7 @@ final class HostedRing implements HostedReplica {
                         states.work(),
                         change -> node.reconciler().rings().requestChange(id, change),
                         System::currentTimeMillis,
+                        node.peers().directory().clocks()::correctedMillis,
                         node.loop()::pausedNanos,
                         note -> LOG.info("{} ring={}", note, id.value()));
         this.replica =

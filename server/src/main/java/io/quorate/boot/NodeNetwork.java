@@ -72,6 +72,7 @@ record NodeNetwork(
                         gate.lostDiskGuard(),
                         MetricsWiring.peers(metrics),
                         movedTo(config));
+        metrics.watchClock(peers.directory().clocks()::ownOffset);
         var reconciler =
                 new GroupReconciler(
                         config.id(),

@@ -1,6 +1,8 @@
 package io.quorate.client;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What a member reports about itself and its cluster.
@@ -215,6 +217,13 @@ public record MemberStatus(
         UNKNOWN
     }
 
+    /**
+     * How far a member's wall clock is ahead of the common time, which is the median of all.
+     *
+     * @param error the true offset is at most so far from {@code offset}
+     */
+    public record ClockOffset(Duration offset, Duration error) {}
+
     /** Whether a member votes. */
     public enum Standing {
         VOTER,
@@ -234,6 +243,7 @@ public record MemberStatus(
      * @param next its part after that change; equal to {@code standing} if there is none
      * @param incarnation a random number that names its data directory; 0 until the two have been
      *     connected
+     * @param clock empty with fewer than three members, and until a majority's clocks were read
      */
     public record Peer(
             String id,
@@ -245,7 +255,34 @@ public record MemberStatus(
             Standing standing,
             Standing next,
             long incarnation,
-            Liveness liveness) {
+            Liveness liveness,
+            Optional<ClockOffset> clock) {
+
+        /** A member whose clock is unknown. */
+        public Peer(
+                String id,
+                String peerAddress,
+                String clientAddress,
+                boolean learner,
+                boolean connected,
+                long matchIndex,
+                Standing standing,
+                Standing next,
+                long incarnation,
+                Liveness liveness) {
+            this(
+                    id,
+                    peerAddress,
+                    clientAddress,
+                    learner,
+                    connected,
+                    matchIndex,
+                    standing,
+                    next,
+                    incarnation,
+                    liveness,
+                    Optional.empty());
+        }
 
         /** A member whose liveness is unknown. */
         public Peer(

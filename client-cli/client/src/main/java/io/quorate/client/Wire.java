@@ -2,6 +2,7 @@ package io.quorate.client;
 
 import io.quorate.client.core.Guarantee;
 import io.quorate.v1.ChangeResponse;
+import io.quorate.v1.ClockOffset;
 import io.quorate.v1.DeleteResponse;
 import io.quorate.v1.GetResponse;
 import io.quorate.v1.LeaseResponse;
@@ -16,6 +17,7 @@ import io.quorate.v1.StatusResponse;
 import io.quorate.v1.TransferLeadershipResponse;
 
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -182,7 +184,10 @@ final class Wire {
                             standing(member.getStanding()),
                             standing(member.getNext()),
                             member.getIncarnation(),
-                            liveness(member.getLiveness())));
+                            liveness(member.getLiveness()),
+                            member.hasClock()
+                                    ? Optional.of(clock(member.getClock()))
+                                    : Optional.empty()));
         }
         return new MemberStatus(
                 address,
@@ -241,5 +246,11 @@ final class Wire {
 
     static TransferResult transfer(TransferLeadershipResponse response) {
         return new TransferResult(header(response.getHeader()), response.getLeader());
+    }
+
+    private static MemberStatus.ClockOffset clock(ClockOffset clock) {
+        return new MemberStatus.ClockOffset(
+                Duration.of(clock.getOffsetMicros(), ChronoUnit.MICROS),
+                Duration.of(clock.getErrorMicros(), ChronoUnit.MICROS));
     }
 }

@@ -17,8 +17,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 
 @Command(
         name = "list",
@@ -33,22 +35,37 @@ import java.util.Locale;
             "has another one. LIVENESS is what the members' probes say: 'alive', 'suspect', 'dead'",
             "or 'unknown'.",
             "",
+            "The common time is the median of the members' clocks, and needs three of them.",
+            "The true OFFSET is at most ERROR away.",
+            "",
             "Examples:",
             "  kvctl member list",
             "  kvctl member list -o json"
         })
 final class MemberListCommand extends Subcommand {
 
+    /** The limit of the alert ClockIsOff. */
+    private static final Duration OFFSET_MAX = Duration.ofMillis(500);
+
     @Option(
             names = "--liveness",
             description = "Show the column LIVENESS even if the output is not a terminal.")
     private boolean showsLiveness;
+
+    @Option(
+            names = "--clocks",
+            description = "Show how far each member's clock is ahead of the common time.")
+    private boolean showsClocks;
 
     @Override
     protected int run(KvClient client, Streams streams) throws IOException {
         ClusterView view = ClusterView.fetch(client, globals().endpoints());
         if (wantsJson()) {
             streams.line(json(view));
+            return ExitCode.DONE;
+        }
+        if (showsClocks) {
+            clocks(view).print(streams);
             return ExitCode.DONE;
         }
         Table table = table(view);
@@ -89,6 +106,36 @@ final class MemberListCommand extends Subcommand {
                     liveness(peer));
         }
         return table;
+    }
+
+    private static Table clocks(ClusterView view) {
+        var table = new Table("ID", "OFFSET", "ERROR");
+        for (Peer peer : view.best().members()) {
+            boolean isOff =
+                    peer.clock()
+                            .filter(
+                                    clock ->
+                                            clock.offset()
+                                                            .abs()
+                                                            .minus(clock.error())
+                                                            .compareTo(OFFSET_MAX)
+                                                    > 0)
+                            .isPresent();
+            table.row(
+                    isOff ? Table.Tone.BAD : Table.Tone.PLAIN,
+                    peer.id(),
+                    peer.clock().map(clock -> seconds("%+.4fs", clock.offset())).orElse("?"),
+                    peer.clock().map(clock -> seconds("%.4fs", clock.error())).orElse("?"));
+        }
+        return table;
+    }
+
+    private static String seconds(String format, Duration time) {
+        return String.format(Locale.ROOT, format, micros(time) / 1e6);
+    }
+
+    private static long micros(Duration time) {
+        return TimeUnit.MICROSECONDS.convert(time);
     }
 
     private static String counts(Peer peer) {
@@ -136,7 +183,7 @@ final class MemberListCommand extends Subcommand {
                                 : "new voters catch up.");
     }
 
-    private static String json(ClusterView view) {
+    private String json(ClusterView view) {
         MemberStatus best = view.best();
         var json =
                 new Json()
@@ -158,8 +205,14 @@ final class MemberListCommand extends Subcommand {
             json.field("incarnation", incarnation(peer))
                     .field("client_address", peer.clientAddress())
                     .field("peer_address", peer.peerAddress())
-                    .field("liveness", liveness(peer))
-                    .end();
+                    .field("liveness", liveness(peer));
+            peer.clock()
+                    .filter(_ -> showsClocks)
+                    .ifPresent(
+                            clock ->
+                                    json.field("clock_offset_micros", micros(clock.offset()))
+                                            .field("clock_error_micros", micros(clock.error())));
+            json.end();
         }
         json.endList().list("removed");
         for (String id : best.removedIds()) json.value(id);

@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.quorate.adapter.grpc.call.ResponseHeaders;
 import io.quorate.adapter.grpc.peer.GrpcPeers;
 import io.quorate.adapter.grpc.peer.LocalNodeInfo;
+import io.quorate.adapter.grpc.peer.PeerClocks;
 import io.quorate.adapter.grpc.peer.PeerDirectory;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
@@ -136,6 +137,14 @@ final class StatusBuilder {
                     .setIncarnation(member.incarnation().orElse(directory.incarnation(id)))
                     .setClusterVersionMax(directory.clusterVersion(id));
         }
+        PeerClocks clocks = directory.clocks();
+        (id.equals(self.node()) ? clocks.ownOffset() : clocks.offset(id))
+                .ifPresent(
+                        offset ->
+                                description
+                                        .getClockBuilder()
+                                        .setOffsetMicros(offset.middle())
+                                        .setErrorMicros(offset.error()));
         return description.build();
     }
 

@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
  * {@link System#nanoTime} (CLOCK_MONOTONIC) stands still in that time. A leader that wakes up would
  * then serve reads under a lease that ended long ago. For one thread.
  */
-final class BootTimeClock implements LongSupplier {
+public final class BootTimeClock implements LongSupplier {
 
     /** See clock_gettime(2). */
     private static final int CLOCK_BOOTTIME = 7;
@@ -40,7 +40,7 @@ final class BootTimeClock implements LongSupplier {
     private BootTimeClock() {}
 
     /** The clock of this machine, or {@link System#nanoTime} if it has none. */
-    static LongSupplier ofThisMachine() {
+    public static LongSupplier ofThisMachine() {
         boolean isKnown =
                 System.getProperty("os.name").toLowerCase(Locale.ROOT).equals("linux")
                         && ValueLayout.ADDRESS.byteSize() == Long.BYTES;

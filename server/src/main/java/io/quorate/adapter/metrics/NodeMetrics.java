@@ -12,6 +12,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.quorate.adapter.tls.NodeTls;
 import io.quorate.adapter.tls.Port;
 import io.quorate.core.NodeId;
+import io.quorate.core.clock.Estimate;
 import io.quorate.core.engine.GroupId;
 import io.quorate.replica.api.ReplicaStatus;
 
@@ -123,6 +124,11 @@ public final class NodeMetrics implements AutoCloseable {
      */
     public void watchTls(NodeTls tls, Collection<Port> exposed) {
         TlsMetrics.bindTo(meters, tls, exposed);
+    }
+
+    /** Reports the offset of this node's wall clock. */
+    public void watchClock(Supplier<Optional<Estimate>> offset) {
+        ClockMetrics.bindTo(meters, offset);
     }
 
     /** Connects the warning that history fills the disk. */

@@ -71,7 +71,7 @@ public final class ClusterConsole implements Console {
     @Override
     public CompletionStage<String> clusterState(Optional<Visitor> visitor) {
         InternalClient caller = clientOf(visitor);
-        return queryStatus(new Peer(self.name(), "", "", true), caller.status())
+        return queryStatus(new Peer(self.name(), "", "", true, Double.NaN), caller.status())
                 .thenCompose(own -> others(caller, own).thenApply(others -> json(own, others)));
     }
 
@@ -181,6 +181,9 @@ public final class ClusterConsole implements Console {
     }
 
     private static void status(JsonText json, Member status) {
+        status.peers().stream()
+                .filter(peer -> peer.id().equals(status.id()))
+                .forEach(own -> json.field("clockMillis", own.clockMillis()));
         json.field("role", status.role())
                 .field("leader", status.leader())
                 .field("term", status.term())

@@ -57,7 +57,9 @@ final class LocalWriter {
     private Optional<Written> apply(RingMessage.Coordinate write, Dot dot) {
         Row before = merger.row(write.key());
         long stamp =
-                LastWriterWins.appliesTo(ctx.ring()) ? stamps.stamp(ctx.wallMillis(), before) : 0;
+                LastWriterWins.appliesTo(ctx.ring())
+                        ? stamps.stamp(ctx.correctedMillis(), before)
+                        : 0;
         Row own =
                 Row.of(
                         new Sibling(dot, stamp, write.value()),

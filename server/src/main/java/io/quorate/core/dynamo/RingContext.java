@@ -53,6 +53,7 @@ final class RingContext {
     private long lastId;
     private long reservedBytes;
     private long wallMillis;
+    private long correctedMillis;
     private long waitedNanos;
     private int clusterVersion = ClusterVersion.WITH_GROUPS;
     private boolean hasSpace = true;
@@ -146,6 +147,7 @@ final class RingContext {
 
     void update(RingInput.TurnBegins turn) {
         wallMillis = Math.max(0, turn.wallMillis());
+        correctedMillis = Math.max(0, turn.correctedMillis());
         waitedNanos = turn.waitedNanos();
     }
 
@@ -171,6 +173,11 @@ final class RingContext {
 
     long wallMillis() {
         return wallMillis;
+    }
+
+    /** The time for what other replicas compare with theirs. It may go back. */
+    long correctedMillis() {
+        return correctedMillis;
     }
 
     /** Counts memory that open requests take, or give back if the number is negative. */

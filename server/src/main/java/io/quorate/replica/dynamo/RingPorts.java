@@ -15,6 +15,7 @@ import java.util.function.LongSupplier;
  * @param directory proposes a change to the directory. It may fail silently: the replica asks again
  *     each second until it is told a ring that has the change
  * @param wallMillis the time since 1970
+ * @param correctedMillis the same, or the members' common time if this clock is surely wrong
  * @param pausedNanos how long what arrives now may have waited, because the process was paused
  * @param log takes rare lines for the operator's log
  */
@@ -24,5 +25,6 @@ public record RingPorts(
         Flusher flusher,
         Consumer<RingChange> directory,
         LongSupplier wallMillis,
+        LongSupplier correctedMillis,
         LongSupplier pausedNanos,
         Consumer<String> log) {}

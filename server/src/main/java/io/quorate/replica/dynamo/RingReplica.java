@@ -113,8 +113,9 @@ public final class RingReplica implements GroupReplica {
         if (machine.isEmpty()) recover();
         // In this order, no write gets a time from after a pause that goes unnoticed.
         long wallMillis = ports.wallMillis().getAsLong();
+        long correctedMillis = ports.correctedMillis().getAsLong();
         long waitedNanos = ports.pausedNanos().getAsLong() + inbox.waitedNanos(now);
-        step(new RingInput.TurnBegins(wallMillis, waitedNanos));
+        step(new RingInput.TurnBegins(wallMillis, correctedMillis, waitedNanos));
         for (int left = inputs.size(); left > 0; left--) handle(inputs.remove());
         if (isStopping) return;
         inbox.drain(this::step);

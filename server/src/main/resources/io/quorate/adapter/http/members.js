@@ -40,6 +40,11 @@ function behind(row, member, commit) {
   made.append(bar, document.createTextNode(words));
 }
 
+function offset(millis) {
+  if (typeof millis !== "number") return "?";
+  return (millis < 0 ? "-" : "+") + milliseconds(Math.abs(millis));
+}
+
 function memberRow(member, commit, node) {
   const row = rowOf(member.id, member.up ? "" : "down");
   if (member.id === node) row.firstChild.append(" ", element("small", "", "this node"));
@@ -53,7 +58,7 @@ function memberRow(member, commit, node) {
   cell(row, member.liveness, "liveness " + member.liveness);
   if (!member.up) {
     const why = cell(row, member.why);
-    why.colSpan = 10;
+    why.colSpan = 11;
     return row;
   }
   cell(row, whole(member.term), "n");
@@ -69,6 +74,7 @@ function memberRow(member, commit, node) {
   // Under load the members answer at different entries, where equal states have different digests.
   digest.append(code, " ", element("small", "", `at ${whole(member.applied)}`));
   cell(row, milliseconds(member.answerMillis), "n");
+  cell(row, offset(member.clockMillis), "n");
   cell(row, member.buildCommit ? `${member.version} (${member.buildCommit})` : member.version);
   return row;
 }

@@ -71,6 +71,7 @@ final class SimulatedRingReplica implements GroupReplica, Outbox {
                         states,
                         change -> rings.requestChange(ring.id(), change),
                         node::wallMillis,
+                        node::wallMillis,
                         host::pausedNanos,
                         note -> world.event("notes", host.index(), note.hashCode(), note));
         long seed = world.randomness().of("ring", host.index() * 1_000 + host.life()).nextLong();

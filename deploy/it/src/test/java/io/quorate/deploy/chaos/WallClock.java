@@ -120,7 +120,7 @@ final class WallClock {
     }
 
     /** Whole at every moment, since it may be read at any. */
-    private void set(String offset) {
+    void set(String offset) {
         try {
             Path next = directory.resolve("next");
             Files.writeString(next, offset + "\n");

@@ -128,8 +128,17 @@ public final class InternalClient implements AutoCloseable {
             List<String> problems,
             List<Peer> peers) {}
 
-    /** A member's description of another member or of itself. */
-    public record Peer(String id, String clientAddress, String standing, boolean isConnected) {}
+    /**
+     * A member's description of another member or of itself.
+     *
+     * @param clockMillis how far its clock is ahead; NaN if that is unknown
+     */
+    public record Peer(
+            String id,
+            String clientAddress,
+            String standing,
+            boolean isConnected,
+            double clockMillis) {}
 
     /** The status of this node. */
     public CompletionStage<Member> status() {
@@ -187,7 +196,8 @@ public final class InternalClient implements AutoCloseable {
                 of.getId(),
                 of.getClientAddress(),
                 word(of.getStanding().name().replace("STANDING_", "")),
-                of.getConnected());
+                of.getConnected(),
+                of.hasClock() ? of.getClock().getOffsetMicros() / 1e3 : Double.NaN);
     }
 
     private static String word(String constant) {

@@ -138,6 +138,7 @@ public final class GrpcPeers implements Outbox {
         members = now;
         var others = new ArrayList<>(now.ids());
         otherMembers = others.remove(self.node()) ? others : List.of();
+        directory.clocks().setPeers(otherMembers);
         lostDiskGuard.members(now);
         for (Member member : now.members()) {
             if (!member.id().equals(self.node())) link(member.id(), member.address());

@@ -88,7 +88,7 @@ final class Handshake {
     }
 
     PeerWelcome pong(NodeId to, long ping) {
-        var pong = PeerWelcome.newBuilder().setPong(ping);
+        var pong = PeerWelcome.newBuilder().setPong(ping).setWallMicros(PeerClocks.wallMicros());
         if (isRemoved(to)) {
             for (Member member : status.get().members().members())
                 pong.putMembers(member.id().name(), member.address());

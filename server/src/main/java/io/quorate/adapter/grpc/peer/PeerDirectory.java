@@ -13,6 +13,7 @@ public final class PeerDirectory {
     private final long clusterId;
     private final PeerListener listener;
     private final ProbeLinks probes = new ProbeLinks();
+    private final PeerClocks clocks = new PeerClocks();
     private final Map<NodeId, String> clientAddresses = new TreeMap<>();
     private final Map<NodeId, Long> incarnations = new TreeMap<>();
     private final Map<NodeId, Integer> clusterVersions = new TreeMap<>();
@@ -40,6 +41,10 @@ public final class PeerDirectory {
 
     public ProbeLinks probes() {
         return probes;
+    }
+
+    public PeerClocks clocks() {
+        return clocks;
     }
 
     PeerListener listener() {

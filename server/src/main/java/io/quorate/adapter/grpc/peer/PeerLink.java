@@ -50,7 +50,7 @@ final class PeerLink {
     /** How long to wait before reopening a broken link: less than an election takes. */
     private static final long RECONNECT_MILLIS = 100;
 
-    /** How often to measure the round trip to the peer. */
+    /** How often to measure the round trip to the peer, and to read its clock. */
     private static final long PING_NANOS = 1_000_000_000;
 
     /** How many bytes may wait for a slow connection: several windows of appended entries. */
@@ -335,7 +335,7 @@ final class PeerLink {
             onLoop(
                     () -> {
                         if (welcome.getPong() == 0) welcomed(welcome);
-                        else ponged(welcome.getPong());
+                        else ponged(welcome);
                         if (welcome.getMembersCount() > 0)
                             onRemoved.accept(welcome.getMembersMap());
                     });
@@ -384,14 +384,16 @@ final class PeerLink {
                     this::ping, Alarm.nextMultiple(now, PING_NANOS) - now, TimeUnit.NANOSECONDS);
             if (isPinging || !requests.isReady()) return;
             isPinging = true;
-            pingedNanos = now;
+            pingedNanos = directory.clocks().nowNanos();
             requests.onNext(PeerFrame.newBuilder().setPing(++lastPing).build());
         }
 
-        private void ponged(long pong) {
-            if (!isPinging || pong != lastPing) return;
+        private void ponged(PeerWelcome pong) {
+            if (!isPinging || pong.getPong() != lastPing) return;
             isPinging = false;
-            directory.listener().roundTripTook(peer, System.nanoTime() - pingedNanos);
+            PeerClocks clocks = directory.clocks();
+            directory.listener().roundTripTook(peer, clocks.nowNanos() - pingedNanos);
+            if (pong.hasWallMicros()) clocks.add(peer, pingedNanos, pong.getWallMicros());
         }
 
         @Override

@@ -66,6 +66,7 @@ final class RingProcess implements JournalPort, Outbox {
                         _ -> within(20, this::flushStore),
                         cluster::propose,
                         node::wallMillis,
+                        node::wallMillis,
                         () -> pausedSinceNanos < 0 ? 0 : time.nanos() - pausedSinceNanos,
                         note -> time.trace(() -> node + " " + note));
         RecoveredState recovered = node.disk.recovered(time.random.nextInt(FETCHED_MAX));

@@ -1,0 +1,49 @@
+package io.quorate.adapter.grpc.peer;
+
+import io.quorate.adapter.loop.BootTimeClock;
+import io.quorate.core.NodeId;
+import io.quorate.core.clock.ClockOffsets;
+import io.quorate.core.clock.Estimate;
+
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+
+/** The {@link ClockOffsets} of this node, by the clocks of its machine. Thread-safe. */
+public final class PeerClocks {
+
+    private final ClockOffsets offsets = new ClockOffsets();
+    private final LongSupplier sinceBoot = BootTimeClock.ofThisMachine();
+
+    static long wallMicros() {
+        Instant now = Instant.now();
+        return now.getEpochSecond() * 1_000_000 + now.getNano() / 1_000;
+    }
+
+    /** The time to pass to {@link #add} for a ping that leaves now. */
+    synchronized long nowNanos() {
+        return sinceBoot.getAsLong();
+    }
+
+    synchronized void setPeers(Collection<NodeId> others) {
+        offsets.setPeers(others);
+    }
+
+    synchronized void add(NodeId peer, long sentNanos, long wallMicros) {
+        offsets.add(peer, sentNanos, nowNanos(), wallMicros);
+    }
+
+    public synchronized Optional<Estimate> ownOffset() {
+        return offsets.ownOffset(nowNanos(), wallMicros());
+    }
+
+    public synchronized Optional<Estimate> offset(NodeId peer) {
+        return offsets.offset(peer, nowNanos(), wallMicros());
+    }
+
+    /** See {@link ClockOffsets#correctedMicros}. */
+    public synchronized long correctedMillis() {
+        return offsets.correctedMicros(nowNanos(), wallMicros()) / 1_000;
+    }
+}

@@ -1,0 +1,120 @@
+package io.quorate.core.clock;
+
+import io.quorate.core.NodeId;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * What one member knows of the others' wall clocks. It reads each in Cristian's way, and trusts the
+ * best of the last samples, as NTP does. The common time is the median, as in the Berkeley
+ * algorithm, so a minority of wrong clocks cannot move it beyond the right ones.
+ *
+ * <p>Samples go on by this member's monotonic clock. So a jump of its own wall clock shows at once,
+ * also in a partition.
+ */
+public final class ClockOffsets {
+
+    /** A member whose clock is surely further off uses the common time. */
+    public static final long TOLERANCE_MICROS = 250_000;
+
+    private static final int SAMPLES_MAX = 8;
+
+    /** One of two clocks cannot be told to be the wrong one. */
+    private static final int CLOCKS_MIN = 3;
+
+    /**
+     * Two clocks drift apart by at most one microsecond in so many: twice what NTP may slew one.
+     */
+    static final long MICROS_PER_DRIFT = 1_000;
+
+    /** About the year 11,000. No sum of such times overflows. */
+    private static final long WALL_MICROS_MAX = 1L << 58;
+
+    /** A peer has read its clock at some moment between two readings of the monotonic one. */
+    private record Sample(long sentNanos, long receivedNanos, long wallMicros) {
+
+        /** The peer's time now. The 2 stands for what each division and each clock round off. */
+        Estimate at(long nowNanos) {
+            long longest = (nowNanos - sentNanos) / 1_000;
+            long drift = longest / MICROS_PER_DRIFT + 2;
+            return new Estimate(
+                    wallMicros + (nowNanos - receivedNanos) / 1_000 - drift,
+                    wallMicros + longest + drift);
+        }
+    }
+
+    private final Map<NodeId, ArrayDeque<Sample>> peers = new TreeMap<>();
+
+    /** Sets the other members. Only their clocks count. */
+    public void setPeers(Collection<NodeId> others) {
+        peers.keySet().retainAll(others);
+        others.forEach(peer -> peers.computeIfAbsent(peer, _ -> new ArrayDeque<>()));
+    }
+
+    /**
+     * Adds a reading of a peer's clock. One that contradicts earlier ones replaces them, because
+     * that clock was set.
+     */
+    public void add(NodeId peer, long sentNanos, long receivedNanos, long wallMicros) {
+        ArrayDeque<Sample> samples = peers.get(peer);
+        if (samples == null) return;
+        var next =
+                new Sample(
+                        sentNanos,
+                        receivedNanos,
+                        Math.clamp(wallMicros, -WALL_MICROS_MAX, WALL_MICROS_MAX));
+        samples.removeIf(earlier -> !earlier.at(receivedNanos).overlaps(next.at(receivedNanos)));
+        if (samples.size() == SAMPLES_MAX) samples.remove();
+        samples.add(next);
+    }
+
+    private Optional<Estimate> time(NodeId peer, long nowNanos) {
+        return Stream.ofNullable(peers.get(peer))
+                .flatMap(ArrayDeque::stream)
+                .map(sample -> sample.at(nowNanos))
+                .min(Comparator.comparingLong(Estimate::error));
+    }
+
+    /**
+     * The median of all members' clocks, whatever the unread ones show. Empty unless it has read a
+     * majority.
+     */
+    private Optional<Estimate> commonTime(long nowNanos, long wallMicros) {
+        List<Estimate> clocks = new ArrayList<>(List.of(Estimate.exactly(wallMicros)));
+        peers.keySet().forEach(peer -> time(peer, nowNanos).ifPresent(clocks::add));
+        int members = peers.size() + 1;
+        if (members < CLOCKS_MIN || 2 * clocks.size() <= members) return Optional.empty();
+        long[] lows = clocks.stream().mapToLong(Estimate::low).sorted().toArray();
+        long[] highs = clocks.stream().mapToLong(Estimate::high).sorted().toArray();
+        int unread = members - clocks.size();
+        return Optional.of(new Estimate(lows[(members - 1) / 2 - unread], highs[members / 2]));
+    }
+
+    /** How far this member's clock is ahead of the common time; empty while that is unknown. */
+    public Optional<Estimate> ownOffset(long nowNanos, long wallMicros) {
+        return commonTime(nowNanos, wallMicros).map(Estimate.exactly(wallMicros)::minus);
+    }
+
+    /** The same for a peer. */
+    public Optional<Estimate> offset(NodeId peer, long nowNanos, long wallMicros) {
+        return time(peer, nowNanos)
+                .flatMap(its -> commonTime(nowNanos, wallMicros).map(its::minus));
+    }
+
+    /** This member's time, or the common one if its own is surely wrong. */
+    public long correctedMicros(long nowNanos, long wallMicros) {
+        return wallMicros
+                - ownOffset(nowNanos, wallMicros)
+                        .filter(offset -> offset.surelyExceeds(TOLERANCE_MICROS))
+                        .map(Estimate::middle)
+                        .orElse(0L);
+    }
+}

@@ -1,0 +1,31 @@
+package io.quorate.core.clock;
+
+/** A time or an offset that is known to lie between two bounds, in microseconds. */
+public record Estimate(long low, long high) {
+
+    public static Estimate exactly(long micros) {
+        return new Estimate(micros, micros);
+    }
+
+    public long middle() {
+        return low + (high - low) / 2;
+    }
+
+    /** How far the truth may be from the middle. */
+    public long error() {
+        return high - middle();
+    }
+
+    /** Whether it is more than a limit above or below 0, wherever the truth lies. */
+    public boolean surelyExceeds(long micros) {
+        return low > micros || high < -micros;
+    }
+
+    Estimate minus(Estimate other) {
+        return new Estimate(low - other.high, high - other.low);
+    }
+
+    boolean overlaps(Estimate other) {
+        return low <= other.high && other.low <= high;
+    }
+}
