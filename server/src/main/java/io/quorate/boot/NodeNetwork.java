@@ -11,6 +11,7 @@ import io.quorate.adapter.grpc.memory.CallMemory;
 import io.quorate.adapter.grpc.peer.GrpcPeers;
 import io.quorate.adapter.grpc.peer.LocalNodeInfo;
 import io.quorate.adapter.http.OriginPolicy;
+import io.quorate.adapter.loop.BootTimeClock;
 import io.quorate.adapter.loop.NodeLoop;
 import io.quorate.adapter.metrics.NodeMetrics;
 import io.quorate.adapter.tls.NodeTls;
@@ -72,6 +73,7 @@ record NodeNetwork(
                         gate.lostDiskGuard(),
                         MetricsWiring.peers(metrics),
                         movedTo(config));
+        peers.directory().clocks().countTimeBy(BootTimeClock.ofThisMachine());
         metrics.watchClock(peers.directory().clocks()::ownOffset);
         var reconciler =
                 new GroupReconciler(

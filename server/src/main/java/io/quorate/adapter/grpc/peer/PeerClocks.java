@@ -1,6 +1,5 @@
 package io.quorate.adapter.grpc.peer;
 
-import io.quorate.adapter.loop.BootTimeClock;
 import io.quorate.core.NodeId;
 import io.quorate.core.clock.ClockOffsets;
 import io.quorate.core.clock.Estimate;
@@ -14,7 +13,14 @@ import java.util.function.LongSupplier;
 public final class PeerClocks {
 
     private final ClockOffsets offsets = new ClockOffsets();
-    private final LongSupplier sinceBoot = BootTimeClock.ofThisMachine();
+    private LongSupplier sinceBoot = System::nanoTime;
+
+    /**
+     * Sets a monotonic clock that goes on while the machine is suspended. Before the first ping.
+     */
+    public synchronized void countTimeBy(LongSupplier nanos) {
+        sinceBoot = nanos;
+    }
 
     static long wallMicros() {
         Instant now = Instant.now();
