@@ -60,7 +60,7 @@ public final class SnapshotSender {
         }
     }
 
-    private record ChunkRead(NodeId to, SnapshotMessage.ChunkRequest request) {}
+    private record ChunkRead(NodeId to, SnapshotMessage.ChunkRequest request, long begunNanos) {}
 
     private record Current(Bytes id, Manifest manifest) {}
 
@@ -82,6 +82,7 @@ public final class SnapshotSender {
 
     private long takenFromIndex;
     private long lastUsedNanos;
+    private long lastNanos;
     private long lastTicket;
     private long lastBytes;
     private Optional<NodeId> lastServed = Optional.empty();
@@ -181,7 +182,12 @@ public final class SnapshotSender {
         owner.event(new SnapshotEvent.SendingBegan(to, index, manifest.bytes()));
     }
 
+    /**
+     * A sender whose disk hangs falls silent. Its offers would keep a receiver from other senders.
+     */
     private void offer(long nowNanos, NodeId to, Transfer transfer, Manifest manifest) {
+        if (chunkReads.values().stream()
+                .anyMatch(read -> nowNanos - read.begunNanos >= limits.stallNanos())) return;
         transfer.offeredNanos = nowNanos;
         owner.send(to, new SnapshotMessage.Offer(manifest));
     }
@@ -201,6 +207,7 @@ public final class SnapshotSender {
         if (transfer.requests.contains(request)) return;
         if (transfer.requests.size() >= 2 * limits.windowChunks()) transfer.requests.poll();
         transfer.requests.add(request);
+        lastNanos = nowNanos;
         serve();
     }
 
@@ -281,7 +288,7 @@ public final class SnapshotSender {
             lastServed = next;
             SnapshotMessage.ChunkRequest request = transfers.get(next.get()).requests.remove();
             rate.spend(request.length());
-            chunkReads.put(++lastTicket, new ChunkRead(next.get(), request));
+            chunkReads.put(++lastTicket, new ChunkRead(next.get(), request, lastNanos));
             snapshots.read(
                     lastTicket,
                     request.snapshot(),
@@ -319,6 +326,7 @@ public final class SnapshotSender {
             if (current.isPresent() && isOld) release();
             return;
         }
+        lastNanos = nowNanos;
         rate.refill(nowNanos);
         serve();
         if (current.isEmpty()) return;

@@ -48,6 +48,7 @@ final class SnapshotSenderTest {
     private final SnapshotSender sending =
             new SnapshotSender(new Reads(), new Network(), SLOW, SLOW.newRate());
     private long nowNanos;
+    private int offers;
 
     /** A receiver that has its chunk asks for the next; one that waits asks again. */
     @Test
@@ -65,6 +66,22 @@ final class SnapshotSenderTest {
         assertEquals(
                 List.of("n1", "n2", "n3", "n1", "n2", "n3"),
                 served.stream().limit(6).map(NodeId::name).toList());
+    }
+
+    @Test
+    void aSenderWhoseDiskHangsOffersNothingUntilItsReadReturns() {
+        var receiver = new NodeId("n1");
+        sending.begin(nowNanos, receiver);
+        sending.taken(nowNanos, Optional.of(MANIFEST));
+        nowNanos += 2_000 * MILLISECOND;
+        sending.tick(nowNanos);
+        sending.receive(nowNanos, receiver, want(receiver));
+        nowNanos += SLOW.stallNanos();
+        sending.begin(nowNanos, new NodeId("n2"));
+        assertEquals(1, offers);
+        respondReads();
+        sending.begin(nowNanos, new NodeId("n3"));
+        assertEquals(2, offers);
     }
 
     /** A chunk that is requested again before it could be sent is sent once. */
@@ -154,6 +171,7 @@ final class SnapshotSenderTest {
         @Override
         public void send(NodeId to, SnapshotMessage message) {
             if (message instanceof SnapshotMessage.Chunk) served.add(to);
+            if (message instanceof SnapshotMessage.Offer) offers++;
         }
 
         @Override
