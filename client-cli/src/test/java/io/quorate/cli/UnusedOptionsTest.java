@@ -45,6 +45,9 @@ final class UnusedOptionsTest {
         example("delete", "k", "--prefix k");
         example("resolve", "k v");
         example("incr", "k");
+        example("sadd", "k v");
+        example("srem", "k v");
+        example("smembers", "k");
         example("range", "a b", "--count a b");
         example("watch", "k");
         example("session", "show TOKEN", "merge TOKEN TOKEN");
@@ -60,6 +63,8 @@ final class UnusedOptionsTest {
         example("keyspace describe", "x");
         example("keyspace list", "");
         example("keyspace recover", "x");
+        example("keyspace repair", "x");
+        example("keyspace rebalance", "");
         example("transactions list", "");
         example("group list", "");
         example("group describe", "2");

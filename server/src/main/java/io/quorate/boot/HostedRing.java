@@ -53,8 +53,7 @@ final class HostedRing implements HostedReplica {
                         node.peers().of(id),
                         states.work(),
                         change -> node.reconciler().rings().requestChange(id, change),
-                        System::currentTimeMillis,
-                        node.peers().directory().clocks()::correctedMillis,
+                        node.peers().directory().clocks()::read,
                         node.loop()::pausedNanos,
                         note -> LOG.info("{} ring={}", note, id.value()));
         this.replica =
@@ -78,7 +77,12 @@ final class HostedRing implements HostedReplica {
                         replica::ring,
                         replica::status,
                         node.peers()::up,
-                        node.peers()::isRemoved);
+                        node.peers()::isRemoved,
+                        () ->
+                                node.reconciler()
+                                        .rings()
+                                        .limitsOf(id)
+                                        .orElse(location.keyspace().limits()));
     }
 
     ServedRing served() {
@@ -126,7 +130,7 @@ final class HostedRing implements HostedReplica {
 
     @Override
     public boolean hasSyncedMembers(Members cluster) {
-        return replica.ring().matchesVoters(cluster.voters());
+        return replica.ring().hasFollowed(cluster.voters());
     }
 
     @Override

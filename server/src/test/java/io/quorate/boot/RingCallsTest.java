@@ -69,7 +69,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
@@ -397,12 +396,10 @@ final class RingCallsTest {
     @Test
     void operationsThatNeedATotalOrderAreRefused() {
         Duration hour = Duration.ofHours(1);
-        var limited =
-                new KeyspaceLimits(OptionalLong.of(1), OptionalLong.empty(), OptionalLong.empty());
+
         assertRefused(
                 Reason.UNSUPPORTED,
                 () -> carts.txn(Txn.when().then(Txn.put(KEY, A))),
-                () -> carts.put(KEY, A, hour),
                 () -> carts.put(KEY, A, 7),
                 () -> carts.delete(Keys.prefix(KEY)),
                 () -> carts.leases().grant(hour),
@@ -414,9 +411,7 @@ final class RingCallsTest {
                                 .put(KEY, A),
                 () -> at(Consistency.LINEARIZABLE).get(KEY),
                 () -> at(Consistency.bounded(hour)).get(KEY),
-                () -> at(Consistency.atRevision(1)).range(ALL),
-                () -> client.keyspaces().alter("carts", limited),
-                () -> client.keyspaces().createQuorum("limited", limited, QuorumSettings.DEFAULT));
+                () -> at(Consistency.atRevision(1)).range(ALL));
         try (var pipeline = carts.pipeline()) {
             var why = assertThrows(CompletionException.class, pipeline.put(KEY, A)::join);
             assertEquals(Reason.UNSUPPORTED, ((NotDoneException) why.getCause()).reason());
@@ -444,8 +439,6 @@ final class RingCallsTest {
     void kvctlSaysWhatToUseInstead() {
         for (String line :
                 List.of(
-                        "export",
-                        "incr k",
                         "lock k true",
                         "elect k v",
                         "compact 1",

@@ -1,5 +1,7 @@
 package io.quorate.client;
 
+import io.quorate.client.core.CacheLease;
+
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
@@ -58,7 +60,7 @@ final class CacheFeed {
     void renew() {
         if (isClosed || client.isClosed()) return;
         long number = ++lastRenewal;
-        var sent = CacheLease.Moment.now();
+        var sent = CachedKeys.now();
         CallFutures.then(
                 client.keyspaces().describeOwn(),
                 (described, failure) ->
@@ -128,7 +130,7 @@ final class CacheFeed {
     private final class Copy implements RangeCall.Sink, WatchCall.Sink {
 
         private final Origin origin;
-        private final CacheLease.Moment sent = CacheLease.Moment.now();
+        private final CacheLease.Moment sent = CachedKeys.now();
         private LoopTask call;
         private Header loaded;
 

@@ -5,11 +5,13 @@ import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor;
 import io.quorate.client.core.CallKind;
 import io.quorate.client.core.Endpoint;
+import io.quorate.client.core.Reason;
 import io.quorate.client.core.Routing;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.MultiTxnRequest;
 import io.quorate.v1.RangeRequest;
 import io.quorate.v1.RequestContext;
+import io.quorate.v1.UpdateRequest;
 
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -76,6 +78,24 @@ final class CallFactory {
 
     LoopTask delete(Keys keys, Completion<? super DeleteResult> completion) {
         return write(KvMethod.DELETE, context -> Requests.delete(context, keys), completion);
+    }
+
+    LoopTask update(Bytes key, Update update, Completion<? super UpdateResult> completion) {
+        if (registrations.isPresent())
+            throw KvException.notDone(
+                    Reason.UNSUPPORTED, "counters and sets take no exactly-once writes");
+        UpdateRequest request = Requests.update(key, update);
+        Completion<? super UpdateResult> counting = counting(KvMethod.UPDATE.method(), completion);
+        Function<GroupLeg, LoopTask> maker =
+                leg ->
+                        RingCall.of(
+                                leg,
+                                CallKind.WRITE,
+                                KvMethod.UPDATE,
+                                options,
+                                context -> request.toBuilder().setContext(context).build(),
+                                leg.ending(counting));
+        return routed(RoutingMode.GUESSED, Optional.empty(), maker, counting);
     }
 
     LoopTask txn(Txn txn, Completion<? super TxnResult> completion) {

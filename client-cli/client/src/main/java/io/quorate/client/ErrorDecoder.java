@@ -181,6 +181,7 @@ final class ErrorDecoder {
             case KEYSPACE_FULL -> Reason.KEYSPACE_FULL;
             case TOO_FEW_REPLICAS -> Reason.TOO_FEW_REPLICAS;
             case SIBLINGS_FULL -> Reason.SIBLINGS_FULL;
+            case OVERFLOW -> Reason.OVERFLOW;
             case WRONG_CLUSTER -> Reason.WRONG_CLUSTER;
             case UNAUTHENTICATED -> Reason.UNAUTHENTICATED;
             case PERMISSION_DENIED -> Reason.PERMISSION_DENIED;

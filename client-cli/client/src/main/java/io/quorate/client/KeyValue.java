@@ -7,6 +7,25 @@ package io.quorate.client;
  * @param modRevision the revision of its last change
  * @param version how many times it was written since it was created, from 1
  * @param lease the lease that it is attached to; 0: none
+ * @param ttlMillis in a quorum keyspace: how long the value had left when it was read; 0: no end
  */
 public record KeyValue(
-        Bytes key, Bytes value, long createRevision, long modRevision, long version, long lease) {}
+        Bytes key,
+        Bytes value,
+        long createRevision,
+        long modRevision,
+        long version,
+        long lease,
+        long ttlMillis) {
+
+    /** A key of a consensus keyspace, or one that does not expire. */
+    public KeyValue(
+            Bytes key,
+            Bytes value,
+            long createRevision,
+            long modRevision,
+            long version,
+            long lease) {
+        this(key, value, createRevision, modRevision, version, lease, 0);
+    }
+}

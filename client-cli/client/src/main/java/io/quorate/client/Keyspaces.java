@@ -6,6 +6,7 @@ import io.grpc.MethodDescriptor;
 import io.quorate.client.core.CallKind;
 import io.quorate.client.core.Failure;
 import io.quorate.client.core.Outcome;
+import io.quorate.client.core.Reason;
 import io.quorate.v1.AlterKeyspaceRequest;
 import io.quorate.v1.CreateKeyspaceInNewGroupRequest;
 import io.quorate.v1.CreateKeyspaceRequest;
@@ -18,11 +19,13 @@ import io.quorate.v1.ListKeyspacesRequest;
 import io.quorate.v1.ListKeyspacesResponse;
 import io.quorate.v1.RecoverKeyspaceRequest;
 import io.quorate.v1.RecoverKeyspaceResponse;
+import io.quorate.v1.RepairKeyspaceRequest;
 import io.quorate.v1.Replication;
 
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Manages keyspaces. Each keyspace has its own keys and limits; {@link KvClient#keyspace} works in
@@ -71,7 +74,6 @@ public final class Keyspaces {
      * Creates a keyspace without a leader, which takes a write wherever W of its replicas are
      * within reach.
      *
-     * @param limits only that on the size of a value
      * @throws DoneException if the keyspace exists, but no member served it in time
      */
     public KeyspaceResult createQuorum(
@@ -82,7 +84,17 @@ public final class Keyspaces {
                         .setReplication(Replication.QUORUM)
                         .setQuorum(QuorumWire.settings(settings))
                         .build();
-        return onceServed(created(KeyspacesGrpc.getCreateMethod(), request), deadline);
+        KeyspaceResult made = created(KeyspacesGrpc.getCreateMethod(), request);
+        // An older release ignores the data type.
+        if (made.keyspace()
+                .ring()
+                .filter(ring -> ring.conflict() != settings.conflict())
+                .isPresent()) {
+            delete(name);
+            throw KvException.notDone(
+                    Reason.UNSUPPORTED, "this cluster's release has no counters or sets");
+        }
+        return onceServed(made, deadline);
     }
 
     private KeyspaceResult onceServed(KeyspaceResult made, long deadline) {
@@ -168,7 +180,20 @@ public final class Keyspaces {
 
     /** Changes the limits of a keyspace. An empty limit stays as it is. */
     public KeyspaceResult alter(String name, KeyspaceLimits limits) {
-        var request = AlterKeyspaceRequest.newBuilder().setName(name);
+        return alter(name, limits, RingAlteration.NONE);
+    }
+
+    /**
+     * The same, and begins to change the ring of a quorum keyspace, which goes on serving. The
+     * change is complete when {@link #describe} shows a ring of at least this result's version, and
+     * without a target.
+     */
+    public KeyspaceResult alter(String name, KeyspaceLimits limits, RingAlteration ring) {
+        var request =
+                AlterKeyspaceRequest.newBuilder().setName(name).addAllReplicas(ring.replicas());
+        ring.copies().ifPresent(request::setCopies);
+        ring.r().ifPresent(request::setR);
+        ring.w().ifPresent(request::setW);
         limits.keysMax().ifPresent(request::setKeysMax);
         limits.bytesMax().ifPresent(request::setBytesMax);
         limits.valueBytesMax().ifPresent(request::setValueBytesMax);
@@ -186,6 +211,29 @@ public final class Keyspaces {
         KeyspaceResult deleted = about(name, CallKind.WRITE, method, request);
         client.execute(() -> client.core.routes().deleted(name));
         return deleted;
+    }
+
+    /**
+     * Runs anti-entropy in a quorum keyspace now. Returns when its replicas agree, or else when the
+     * timeout is nearly over. They go on by themselves then.
+     */
+    public RepairResult repair(String name) {
+        long end =
+                System.nanoTime() + client.options().timeoutNanos() - TimeUnit.SECONDS.toNanos(1);
+        var request = RepairKeyspaceRequest.newBuilder().setName(name).build();
+        while (true) {
+            RepairResult result =
+                    client.await(
+                            () ->
+                                    client.keyspace(name)
+                                            .request(
+                                                    RoutingMode.BY_DIRECTORY,
+                                                    CallKind.LINEARIZABLE_READ,
+                                                    KeyspacesGrpc.getRepairMethod(),
+                                                    request,
+                                                    QuorumWire::repaired));
+            if (result.agree() || System.nanoTime() - end >= 0) return result;
+        }
     }
 
     /** Says what {@link #recoverWithDataLoss} would do, and changes nothing. */

@@ -1,5 +1,7 @@
 package io.quorate.client;
 
+import io.quorate.client.core.Reason;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -59,7 +61,74 @@ public sealed interface Kv permits KvClient, Session {
     CompletableFuture<PutResult> putAsync(Bytes key, Bytes value, KeyContext seen);
 
     /**
-     * Reads all values of a key. Only in a quorum keyspace can there be more than one.
+     * The same for a value that expires.
+     *
+     * @param ttl 1 second to 30 days
+     * @throws KvException if the operation failed or its outcome is unknown
+     */
+    PutResult put(Bytes key, Bytes value, KeyContext seen, Duration ttl);
+
+    /** The same for a value that expires. */
+    CompletableFuture<PutResult> putAsync(Bytes key, Bytes value, KeyContext seen, Duration ttl);
+
+    /**
+     * Changes a counter or a set in a quorum keyspace. The client never repeats one whose outcome
+     * is unknown.
+     *
+     * @throws KvException if the operation failed or its outcome is unknown
+     */
+    UpdateResult update(Bytes key, Update update);
+
+    /** Changes a counter or a set in a quorum keyspace. */
+    CompletableFuture<UpdateResult> updateAsync(Bytes key, Update update);
+
+    /**
+     * Adds to a counter, and returns its sum as far as the replicas that answered know it.
+     *
+     * @throws KvException if the operation failed or its outcome is unknown. Another attempt may
+     *     then count twice
+     */
+    default long increment(Bytes key, long amount) {
+        return update(key, new Update.Increment(amount)).sum();
+    }
+
+    /**
+     * Reads a counter; 0 if it does not exist. {@link #get} has it in decimal.
+     *
+     * @throws KvException if the read failed, or the value is no number of 64 bits
+     */
+    default long counter(Bytes key) {
+        String sum = get(key).kv().map(kv -> kv.value().text().orElse("")).orElse("0");
+        try {
+            return Long.parseLong(sum);
+        } catch (NumberFormatException other) {
+            throw sum.matches("-?[0-9]+")
+                    ? KvException.notDone(Reason.OVERFLOW, "the counter does not fit into 64 bits")
+                    : KvException.invalid("the value is no counter");
+        }
+    }
+
+    /**
+     * Adds an element to a set. {@link #siblings} reads the elements.
+     *
+     * @throws KvException if the operation failed or its outcome is unknown
+     */
+    default UpdateResult addElement(Bytes key, Bytes element) {
+        return update(key, new Update.Add(element, Duration.ZERO));
+    }
+
+    /**
+     * Removes an element from a set.
+     *
+     * @throws KvException if the operation failed or its outcome is unknown
+     */
+    default UpdateResult removeElement(Bytes key, Bytes element) {
+        return update(key, new Update.Remove(element));
+    }
+
+    /**
+     * Reads all values of a key, or the elements of a set. Only in a quorum keyspace can there be
+     * more than one.
      *
      * @throws KvException if the read failed
      */

@@ -123,6 +123,27 @@ public final class KvClient implements Kv, AutoCloseable {
     }
 
     @Override
+    public PutResult put(Bytes key, Bytes value, KeyContext seen, Duration ttl) {
+        return await(future -> calls.replacing(seen).put(key, value, KeyExpiry.of(ttl), future));
+    }
+
+    @Override
+    public CompletableFuture<PutResult> putAsync(
+            Bytes key, Bytes value, KeyContext seen, Duration ttl) {
+        return async(future -> calls.replacing(seen).put(key, value, KeyExpiry.of(ttl), future));
+    }
+
+    @Override
+    public UpdateResult update(Bytes key, Update update) {
+        return await(future -> calls.update(key, update, future));
+    }
+
+    @Override
+    public CompletableFuture<UpdateResult> updateAsync(Bytes key, Update update) {
+        return async(future -> calls.update(key, update, future));
+    }
+
+    @Override
     public PutResult resolve(Bytes key, Function<List<Bytes>, Bytes> merge) {
         return SiblingResolver.resolve(this, key, merge, options.timeoutNanos());
     }

@@ -14,6 +14,8 @@ import io.quorate.v1.PutResponse;
 import io.quorate.v1.RequestContext;
 import io.quorate.v1.TxnRequest;
 import io.quorate.v1.TxnResponse;
+import io.quorate.v1.UpdateRequest;
+import io.quorate.v1.UpdateResponse;
 
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -89,6 +91,16 @@ record KvMethod<Q, R, T extends CallResult>(
                     GET.resultCase,
                     GET.response,
                     QuorumWire::siblings,
+                    RingCall::of);
+
+    /** No batch takes it. */
+    static final KvMethod<UpdateRequest, UpdateResponse, UpdateResult> UPDATE =
+            new KvMethod<>(
+                    KvGrpc.getUpdateMethod(),
+                    (operation, update) -> operation,
+                    PipelineResult.ResultCase.RESULT_NOT_SET,
+                    result -> UpdateResponse.getDefaultInstance(),
+                    QuorumWire::update,
                     RingCall::of);
 
     PipelineOperation operation(Q request) {

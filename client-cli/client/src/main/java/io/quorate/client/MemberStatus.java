@@ -244,6 +244,7 @@ public record MemberStatus(
      * @param incarnation a random number that names its data directory; 0 until the two have been
      *     connected
      * @param clock empty with fewer than three members, and until a majority's clocks were read
+     * @param zone empty if it has none
      */
     public record Peer(
             String id,
@@ -256,9 +257,10 @@ public record MemberStatus(
             Standing next,
             long incarnation,
             Liveness liveness,
-            Optional<ClockOffset> clock) {
+            Optional<ClockOffset> clock,
+            String zone) {
 
-        /** A member whose clock is unknown. */
+        /** A member whose clock and zone are unknown. */
         public Peer(
                 String id,
                 String peerAddress,
@@ -281,7 +283,8 @@ public record MemberStatus(
                     next,
                     incarnation,
                     liveness,
-                    Optional.empty());
+                    Optional.empty(),
+                    "");
         }
 
         /** A member whose liveness is unknown. */

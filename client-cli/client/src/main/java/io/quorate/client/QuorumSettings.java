@@ -3,7 +3,7 @@ package io.quorate.client;
 import java.util.OptionalInt;
 
 /**
- * What the creator of a quorum keyspace chooses. It cannot be changed later.
+ * What the creator of a quorum keyspace chooses. {@link RingAlteration} changes the numbers later.
  *
  * @param copies the number of replicas, 1 to 5; empty: 3, or all voting members if they are fewer
  * @param r how many replicas answer a read that names no number; empty: a majority
@@ -24,7 +24,11 @@ public record QuorumSettings(OptionalInt copies, OptionalInt r, OptionalInt w, C
         /** All their values. */
         SIBLINGS,
         /** The one with the latest time. The others are lost, although they were acknowledged. */
-        LAST_WRITER_WINS
+        LAST_WRITER_WINS,
+        /** Each key is a counter, and all increments add up. See {@link Kv#increment}. */
+        COUNTER,
+        /** Each key is a set. An addition wins over a removal. See {@link Kv#addElement}. */
+        SET
     }
 
     /** These numbers, and siblings. */

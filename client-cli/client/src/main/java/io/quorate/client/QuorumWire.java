@@ -2,11 +2,15 @@ package io.quorate.client;
 
 import com.google.protobuf.ByteString;
 
+import io.quorate.v1.DataType;
 import io.quorate.v1.GetResponse;
 import io.quorate.v1.ReadRepair;
+import io.quorate.v1.RepairKeyspaceResponse;
 import io.quorate.v1.RingDescription;
+import io.quorate.v1.UpdateResponse;
 
 import java.util.List;
+import java.util.Optional;
 
 /** Translates the messages of quorum keyspaces. */
 final class QuorumWire {
@@ -18,8 +22,35 @@ final class QuorumWire {
         settings.copies().ifPresent(message::setCopies);
         settings.r().ifPresent(message::setR);
         settings.w().ifPresent(message::setW);
-        boolean lastWriterWins = settings.conflict() == QuorumSettings.Conflict.LAST_WRITER_WINS;
-        return message.setLastWriterWins(lastWriterWins).build();
+        return switch (settings.conflict()) {
+            case SIBLINGS -> message.build();
+            case LAST_WRITER_WINS -> message.setLastWriterWins(true).build();
+            case COUNTER -> message.setDataType(DataType.DATA_TYPE_COUNTER).build();
+            case SET -> message.setDataType(DataType.DATA_TYPE_SET).build();
+        };
+    }
+
+    private static QuorumSettings.Conflict conflict(io.quorate.v1.QuorumSettings settings) {
+        return switch (settings.getDataType()) {
+            case DATA_TYPE_COUNTER -> QuorumSettings.Conflict.COUNTER;
+            case DATA_TYPE_SET -> QuorumSettings.Conflict.SET;
+            case DATA_TYPE_UNSPECIFIED, UNRECOGNIZED ->
+                    settings.getLastWriterWins()
+                            ? QuorumSettings.Conflict.LAST_WRITER_WINS
+                            : QuorumSettings.Conflict.SIBLINGS;
+        };
+    }
+
+    static UpdateResult update(UpdateResponse response) {
+        return new UpdateResult(Wire.header(response.getHeader()), response.getSum());
+    }
+
+    static RepairResult repaired(RepairKeyspaceResponse response) {
+        return new RepairResult(
+                Wire.header(response.getHeader()),
+                List.copyOf(response.getReplicasList()),
+                List.copyOf(response.getBehindList()),
+                List.copyOf(response.getSilentList()));
     }
 
     static io.quorate.v1.QuorumOptions options(QuorumOptions options) {
@@ -37,14 +68,21 @@ final class QuorumWire {
                 settings.getCopies(),
                 settings.getR(),
                 settings.getW(),
-                settings.getLastWriterWins()
-                        ? QuorumSettings.Conflict.LAST_WRITER_WINS
-                        : QuorumSettings.Conflict.SIBLINGS,
+                conflict(settings),
                 List.copyOf(ring.getReplicasList()),
                 List.copyOf(ring.getJoiningList()),
                 List.copyOf(ring.getLeavingList()),
                 ring.getConflicts(),
-                List.copyOf(ring.getAwaitedList()));
+                List.copyOf(ring.getAwaitedList()),
+                ring.getVersion(),
+                ring.hasTarget()
+                        ? Optional.of(
+                                new Ring.Target(
+                                        ring.getTarget().getCopies(),
+                                        ring.getTarget().getR(),
+                                        ring.getTarget().getW(),
+                                        List.copyOf(ring.getTargetReplicasList())))
+                        : Optional.empty());
     }
 
     static QuorumReceipt receipt(io.quorate.v1.QuorumReceipt receipt) {

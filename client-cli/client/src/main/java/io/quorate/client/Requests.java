@@ -1,5 +1,6 @@
 package io.quorate.client;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 
 import io.quorate.v1.DeleteRequest;
@@ -12,6 +13,7 @@ import io.quorate.v1.RangeRequest;
 import io.quorate.v1.RangeSort;
 import io.quorate.v1.RequestContext;
 import io.quorate.v1.TxnRequest;
+import io.quorate.v1.UpdateRequest;
 
 import java.util.concurrent.TimeUnit;
 
@@ -22,17 +24,35 @@ final class Requests {
 
     static PutRequest put(RequestContext context, Bytes key, Bytes value, KeyExpiry expiry) {
         checkKey(key);
+        return PutRequest.newBuilder()
+                .setContext(context)
+                .setKey(key.byteString())
+                .setValue(checked(value))
+                .setLease(expiry.lease())
+                .setTtlMs(TimeUnit.MILLISECONDS.convert(expiry.ttl()))
+                .build();
+    }
+
+    private static ByteString checked(Bytes value) {
         if (value.size() > Limits.VALUE_BYTES_MAX) {
             throw KvException.invalid(
                     "a value is at most " + Limits.VALUE_BYTES_MAX + " bytes, not " + value.size());
         }
-        return PutRequest.newBuilder()
-                .setContext(context)
-                .setKey(key.byteString())
-                .setValue(value.byteString())
-                .setLease(expiry.lease())
-                .setTtlMs(TimeUnit.MILLISECONDS.convert(expiry.ttl()))
-                .build();
+        return value.byteString();
+    }
+
+    /** Without its context. */
+    static UpdateRequest update(Bytes key, Update update) {
+        checkKey(key);
+        var request = UpdateRequest.newBuilder().setKey(key.byteString());
+        if (update instanceof Update.Increment increment)
+            return request.setIncrement(increment.amount()).build();
+        if (update instanceof Update.Remove remove)
+            return request.setRemove(checked(remove.element())).build();
+        var add = (Update.Add) update;
+        if (!add.ttl().isZero())
+            request.setTtlMs(TimeUnit.MILLISECONDS.convert(KeyExpiry.of(add.ttl()).ttl()));
+        return request.setAdd(checked(add.element())).build();
     }
 
     static GetRequest get(RequestContext context, Bytes key) {

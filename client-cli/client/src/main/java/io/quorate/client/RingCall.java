@@ -15,7 +15,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * A put, delete or get in a quorum keyspace. Each attempt tells the member how much time is left.
+ * A put, delete, update or get in a quorum keyspace. Each attempt tells the member how much time is
+ * left.
  */
 final class RingCall<Q extends MessageLite, R, T extends CallResult> extends UnaryCall<Q, R, T> {
 
@@ -55,6 +56,7 @@ final class RingCall<Q extends MessageLite, R, T extends CallResult> extends Una
 
         this.mayShare =
                 verb.resultCase() != PipelineResult.ResultCase.TXN
+                        && verb.resultCase() != PipelineResult.ResultCase.RESULT_NOT_SET
                         && CallFactory.mayShare(options, request)
                         && core().isBatchingWorthwhile()
                         && hasTimeForOthers(leg, options);

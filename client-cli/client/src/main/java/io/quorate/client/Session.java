@@ -284,12 +284,37 @@ public final class Session implements Kv {
 
     @Override
     public PutResult put(Bytes key, Bytes value, Duration ttl) {
-        return client.await(() -> put(key, value, seen(key), () -> KeyExpiry.of(ttl)));
+        return put(key, value, seen(key), ttl);
     }
 
     @Override
     public CompletableFuture<PutResult> putAsync(Bytes key, Bytes value, Duration ttl) {
-        return client.userFuture(put(key, value, seen(key), () -> KeyExpiry.of(ttl)));
+        return putAsync(key, value, seen(key), ttl);
+    }
+
+    @Override
+    public PutResult put(Bytes key, Bytes value, KeyContext seen, Duration ttl) {
+        return client.await(() -> put(key, value, seen, () -> KeyExpiry.of(ttl)));
+    }
+
+    @Override
+    public CompletableFuture<PutResult> putAsync(
+            Bytes key, Bytes value, KeyContext seen, Duration ttl) {
+        return client.userFuture(put(key, value, seen, () -> KeyExpiry.of(ttl)));
+    }
+
+    @Override
+    public UpdateResult update(Bytes key, Update update) {
+        return client.await(() -> updated(key, update));
+    }
+
+    @Override
+    public CompletableFuture<UpdateResult> updateAsync(Bytes key, Update update) {
+        return client.userFuture(updated(key, update));
+    }
+
+    private CompletableFuture<UpdateResult> updated(Bytes key, Update update) {
+        return keyed(key, this::wrote, (calls, end) -> calls.update(key, update, end));
     }
 
     /** A time to live that is out of bounds fails the future. */

@@ -158,7 +158,8 @@ final class Wire {
                 kv.getCreateRevision(),
                 kv.getModRevision(),
                 kv.getVersion(),
-                kv.getLease());
+                kv.getLease(),
+                kv.getTtlMs());
     }
 
     private static MemberStatus.Liveness liveness(io.quorate.v1.Liveness liveness) {
@@ -187,7 +188,8 @@ final class Wire {
                             liveness(member.getLiveness()),
                             member.hasClock()
                                     ? Optional.of(clock(member.getClock()))
-                                    : Optional.empty()));
+                                    : Optional.empty(),
+                            member.getZone()));
         }
         return new MemberStatus(
                 address,

@@ -106,7 +106,14 @@ final class RingBackup {
         Duration forAll =
                 isOneSilent ? Collections.min(List.of(timeout, SILENT_REPLICA_TIMEOUT)) : timeout;
         return readAll(ring.replicas().size(), forAll)
-                .or(() -> readAll(Math.max(1, ring.copies() - ring.w() + 1), timeout));
+                // Until an alteration has ended, writes with an earlier W may be on fewer replicas.
+                .or(
+                        () ->
+                                ring.target().isPresent()
+                                        ? Optional.empty()
+                                        : readAll(
+                                                Math.max(1, ring.copies() - ring.w() + 1),
+                                                timeout));
     }
 
     private Optional<Token> readAll(int r, Duration timeout) {

@@ -12,7 +12,9 @@ public final class RingOptions {
 
     enum Conflict {
         siblings,
-        lww
+        lww,
+        counter,
+        set
     }
 
     @Option(
@@ -42,7 +44,8 @@ public final class RingOptions {
             description =
                     "With quorum: what becomes of writes that did not know of each"
                             + " other. siblings: all values stay. lww: the last writer wins, and"
-                            + " the others are lost. Default: ${DEFAULT-VALUE}")
+                            + " the others are lost. counter: increments add up. set: additions"
+                            + " and removals merge. Default: ${DEFAULT-VALUE}")
     private Conflict conflict;
 
     public QuorumSettings settings() {
@@ -53,10 +56,12 @@ public final class RingOptions {
                 switch (conflict) {
                     case siblings -> QuorumSettings.Conflict.SIBLINGS;
                     case lww -> QuorumSettings.Conflict.LAST_WRITER_WINS;
+                    case counter -> QuorumSettings.Conflict.COUNTER;
+                    case set -> QuorumSettings.Conflict.SET;
                 });
     }
 
-    static OptionalInt number(Optional<Integer> given) {
+    public static OptionalInt number(Optional<Integer> given) {
         return given.map(OptionalInt::of).orElseGet(OptionalInt::empty);
     }
 }

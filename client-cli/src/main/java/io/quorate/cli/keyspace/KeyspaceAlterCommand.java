@@ -1,25 +1,35 @@
 package io.quorate.cli.keyspace;
 
+import io.quorate.cli.base.Interruption;
+import io.quorate.cli.base.RingOptions;
 import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Streams;
 import io.quorate.client.KeyspaceResult;
 import io.quorate.client.KvClient;
+import io.quorate.client.RingAlteration;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
 
 @Command(
         name = "alter",
-        description =
-                "Changes limits of a keyspace. Limits that you do not name stay as they" + " are.",
+        description = "Changes limits of a keyspace, or its copies, R and W. The rest stays.",
         footer = {
             "",
+            "A quorum keyspace changes in steps while it serves, and needs all its replicas for",
+            "that. An R or W that is a majority stays a majority.",
+            "",
             "Examples:",
-            "  kvctl keyspace alter orders --max-bytes 0     no limit on bytes"
+            "  kvctl keyspace alter orders --max-bytes 0     no limit on bytes",
+            "  kvctl keyspace alter carts --copies 5 --wait",
+            "  kvctl keyspace alter carts --replicas n1,n2,n4"
         })
 final class KeyspaceAlterCommand extends Subcommand {
 
@@ -28,10 +38,51 @@ final class KeyspaceAlterCommand extends Subcommand {
 
     @Mixin private KeyspaceOptions options;
 
+    @Option(
+            names = "--copies",
+            paramLabel = "N",
+            description = "In a quorum keyspace: how many members hold the keys, 1 to 5.")
+    private Optional<Integer> copies;
+
+    @Option(
+            names = "--r",
+            paramLabel = "R",
+            description = "In a quorum keyspace: how many replicas answer a read.")
+    private Optional<Integer> r;
+
+    @Option(
+            names = "--w",
+            paramLabel = "W",
+            description = "In a quorum keyspace: how many replicas store a write.")
+    private Optional<Integer> w;
+
+    @Option(
+            names = "--replicas",
+            paramLabel = "ID",
+            split = ",",
+            description = "In a quorum keyspace: the members that hold the keys.")
+    private List<String> replicas = List.of();
+
+    @Option(
+            names = "--wait",
+            description = "Return only when a quorum keyspace has finished its change.")
+    private boolean waits;
+
     @Override
     protected int run(KvClient client, Streams streams) throws IOException {
-        KeyspaceResult result = client.keyspaces().alter(name, options.limits());
+        var ring =
+                new RingAlteration(
+                        RingOptions.number(copies),
+                        RingOptions.number(r),
+                        RingOptions.number(w),
+                        replicas);
+        if (ring.equals(RingAlteration.NONE))
+            rejectOptions("without --copies, --r, --w or --replicas", "--wait");
+        KeyspaceResult result = client.keyspaces().alter(name, options.limits(), ring);
+        if (waits) result = new AlterationWait(this, client, streams).until(result);
         streams.line(KeyspaceFormatter.text(result, wantsJson()));
-        return ExitCode.DONE;
+        return waits && AlterationWait.isUnderWay(result.keyspace())
+                ? Interruption.EXIT_CODE
+                : ExitCode.DONE;
     }
 }

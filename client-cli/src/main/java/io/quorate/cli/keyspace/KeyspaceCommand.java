@@ -13,6 +13,8 @@ import picocli.CommandLine.Command;
             KeyspaceListCommand.class,
             KeyspaceDescribeCommand.class,
             KeyspaceAlterCommand.class,
+            KeyspaceRebalanceCommand.class,
+            KeyspaceRepairCommand.class,
             KeyspaceRecoverCommand.class,
             KeyspaceDeleteCommand.class
         },

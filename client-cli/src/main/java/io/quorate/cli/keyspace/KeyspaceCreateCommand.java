@@ -23,7 +23,8 @@ import java.io.IOException;
             "Examples:",
             "  kvctl keyspace create orders --max-keys 100000",
             "  kvctl keyspace create events --group new",
-            "  kvctl keyspace create carts --replication quorum --copies 3 --r 2 --w 2"
+            "  kvctl keyspace create carts --replication quorum --copies 3 --r 2 --w 2",
+            "  kvctl keyspace create views --replication quorum --conflict counter"
         })
 final class KeyspaceCreateCommand extends Subcommand {
 
@@ -41,8 +42,8 @@ final class KeyspaceCreateCommand extends Subcommand {
             defaultValue = "consensus",
             description =
                     "consensus: a leader orders all writes. quorum: no leader, so both"
-                            + " sides of a partition can write, but only put, get, delete and"
-                            + " range work. Default: ${DEFAULT-VALUE}")
+                            + " sides of a partition can write, but there are no transactions,"
+                            + " watches or leases. Default: ${DEFAULT-VALUE}")
     private Replication replication;
 
     @Mixin private RingOptions ring;

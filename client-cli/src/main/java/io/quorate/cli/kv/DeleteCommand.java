@@ -1,5 +1,6 @@
 package io.quorate.cli.kv;
 
+import io.quorate.cli.base.RingWrites;
 import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.base.WriteQuorumOptions;
 import io.quorate.cli.output.ExitCode;
@@ -11,10 +12,15 @@ import io.quorate.cli.output.Text;
 import io.quorate.client.Bytes;
 import io.quorate.client.DeleteResult;
 import io.quorate.client.Header;
+import io.quorate.client.KeyValue;
 import io.quorate.client.Keys;
 import io.quorate.client.Kv;
 import io.quorate.client.KvException;
 import io.quorate.client.QuorumOptions;
+import io.quorate.client.RangePage;
+import io.quorate.client.RangePages;
+import io.quorate.client.RangeQuery;
+import io.quorate.client.Ring;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnResult;
 import io.quorate.client.core.Reason;
@@ -27,6 +33,7 @@ import picocli.CommandLine.Parameters;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 @Command(
@@ -42,7 +49,7 @@ import java.util.stream.Stream;
             "If none of the keys exists, the exit code is 1. One change deletes at most 128 named",
             "keys or 10,000 keys of a range, with 2 MiB of values. More are deleted in parts, each",
             "as one change. If that ends early, kvctl says how many keys are deleted, and the exit",
-            "code is 4.",
+            "code is 4. In a quorum keyspace each key is a change of its own.",
             "",
             "Examples:",
             "  kvctl delete greeting",
@@ -99,7 +106,16 @@ public final class DeleteCommand extends WriteCommand {
             result = store.delete(unwanted);
         } catch (KvException why) {
             boolean hasParts = unwanted instanceof Keys.Range && !isAtomic;
-            if (why.reason() != Reason.TOO_LARGE || !hasParts) throw why;
+            if (!hasParts) throw why;
+            if (why.reason() != Reason.TOO_LARGE) {
+                var range = (Keys.Range) unwanted;
+                return deleteInRing(
+                        store,
+                        ringAfter(why),
+                        unwanted,
+                        writes -> deleteRange(store, range, writes),
+                        streams);
+            }
             var parts = new ChunkedRangeDelete(store, (Keys.Range) unwanted);
             try (var _ = ProgressLine.show(streams, "delete", parts::count)) {
                 result = parts.run();
@@ -125,8 +141,54 @@ public final class DeleteCommand extends WriteCommand {
             Header last = writes.flush().orElseThrow();
             return report(first, new DeleteResult(last, writes.count()), streams);
         } catch (KvException ended) {
-            if (writes.count() == 0) throw ended;
-            return reportPartial(writes.count() + " keys are deleted", ended, streams);
+            if (writes.count() > 0)
+                return reportPartial(writes.count() + " keys are deleted", ended, streams);
+            return deleteInRing(
+                    store,
+                    ringAfter(ended),
+                    first,
+                    inRing -> {
+                        Header read = store.siblings(keys.getFirst()).header();
+                        inRing.delete(keys);
+                        return read;
+                    },
+                    streams);
+        }
+    }
+
+    /**
+     * @param deletes returns the header of a read
+     */
+    private int deleteInRing(
+            Kv store,
+            Ring ring,
+            Keys unwanted,
+            Function<RingWrites, Header> deletes,
+            Streams streams)
+            throws IOException {
+        var writes = new RingWrites(store, ring);
+        Header read;
+        try (var _ = ProgressLine.show(streams, "delete", writes::count)) {
+            read = deletes.apply(writes);
+        } catch (KvException ended) {
+            if (!writes.mayHaveWritten()) throw ended;
+            return reportPartial(
+                    "at least " + writes.count() + " keys are deleted", ended, streams);
+        }
+        if (wantsJson() || writes.count() == 0)
+            return report(unwanted, new DeleteResult(read, writes.count()), streams);
+        streams.line("deleted " + writes.count() + " keys");
+        return ExitCode.DONE;
+    }
+
+    private static Header deleteRange(Kv store, Keys.Range range, RingWrites writes) {
+        try (RangePages pages =
+                store.pages(RangeQuery.between(range.start(), range.end()).keysOnly())) {
+            while (true) {
+                RangePage page = pages.next();
+                writes.delete(page.kvs().stream().map(KeyValue::key).toList());
+                if (!pages.hasNext()) return page.header();
+            }
         }
     }
 

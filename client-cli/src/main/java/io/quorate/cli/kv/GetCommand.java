@@ -93,7 +93,7 @@ public final class GetCommand extends KvCommand {
                     code = Math.max(code, ExitCode.NOT_FOUND_OR_REFUSED);
             } catch (ConflictException conflict) {
                 printSiblings(key, conflict.siblings(), streams);
-                code = ExitCode.CONFLICT;
+                if (!isSet(conflict.siblings())) code = ExitCode.CONFLICT;
             }
         }
         return code;
@@ -113,11 +113,17 @@ public final class GetCommand extends KvCommand {
         }
         String name = Text.escaped(key);
         for (Bytes value : found.values()) streams.line(name + "\t" + Text.escaped(value));
+        if (isSet(found)) return;
         streams.flush();
         streams.err()
                 .printf(
                         "kvctl get: the key '%s' has %d values. Merge them with '%s'.%n",
                         name, found.values().size(), resolveCommand(key, found));
+    }
+
+    /** Elements are no conflict. Their response names no writes. */
+    private static boolean isSet(Siblings found) {
+        return found.header().quorum().filter(receipt -> receipt.writes().isEmpty()).isPresent();
     }
 
     /** Complete but for the merged value, and for the cluster that this command has asked. */

@@ -5,16 +5,23 @@ import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Streams;
 import io.quorate.client.Bytes;
 import io.quorate.client.Compare;
+import io.quorate.client.ConflictException;
+import io.quorate.client.GetResult;
+import io.quorate.client.Header;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Kv;
 import io.quorate.client.KvException;
 import io.quorate.client.Limits;
 import io.quorate.client.OutcomeUnknownException;
+import io.quorate.client.QuorumOptions;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnResult;
+import io.quorate.client.Update;
+import io.quorate.client.UpdateResult;
 import io.quorate.client.core.Reason;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
@@ -32,6 +39,9 @@ import java.util.concurrent.locks.LockSupport;
             "The value is a decimal number of 64 bits. A key that does not exist counts as 0. For",
             "any other value, or if the sum does not fit, the exit code is 1. Callers at the same",
             "time lose no addition. The key keeps its lease, or the rest of its time to live.",
+            "",
+            "A quorum keyspace must have been created with '--conflict counter'. After exit code 4",
+            "another 'incr' may count twice.",
             "",
             "Examples:",
             "  kvctl incr visits",
@@ -55,12 +65,24 @@ public final class IncrCommand extends WriteCommand {
             description = "What to add. It may be negative. Default: 1")
     private long addend;
 
+    @Mixin private UpdateQuorumOptions quorum;
+
+    @Override
+    protected QuorumOptions quorum() {
+        return quorum.options();
+    }
+
     @Override
     protected int run(Kv store, Streams streams) throws IOException {
         long deadline = System.nanoTime() + globals().timeout().toNanos();
         do {
             // A stale read in a session only costs an attempt, because the compare fails.
-            Optional<KeyValue> found = store.get(bytes(key)).kv();
+            Optional<GetResult> read = readUnlessInRing(store);
+            if (read.isEmpty()) {
+                UpdateResult counted = store.update(bytes(key), new Update.Increment(addend));
+                return report(counted.sum(), counted.header(), streams);
+            }
+            Optional<KeyValue> found = read.get().kv();
             long sum;
             try {
                 sum = Math.addExact(found.map(IncrCommand::number).orElse(0L), addend);
@@ -72,20 +94,29 @@ public final class IncrCommand extends WriteCommand {
             }
             Optional<TxnResult> done =
                     compareAndSet(found, sum).map(store::txn).filter(TxnResult::succeeded);
-            if (done.isPresent()) {
-                if (wantsJson()) {
-                    var json = new Json().object().field("sum", sum).header(done.get().header());
-                    streams.line(json.end().toString());
-                } else {
-                    streams.line(Long.toString(sum));
-                }
-                return ExitCode.DONE;
-            }
+            if (done.isPresent()) return report(sum, done.get().header(), streams);
             LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(PAUSE_NANOS_MAX));
         } while (System.nanoTime() - deadline < 0);
         String why = "the key kept changing or was about to expire; nothing was changed. Try again";
         printError("DEADLINE_PASSED", why, streams);
         return ExitCode.UNREACHABLE;
+    }
+
+    private Optional<GetResult> readUnlessInRing(Kv store) {
+        try {
+            return Optional.of(store.get(bytes(key)))
+                    .filter(read -> read.header().quorum().isEmpty());
+        } catch (ConflictException onlyInARing) {
+            return Optional.empty();
+        }
+    }
+
+    private int report(long sum, Header header, Streams streams) throws IOException {
+        streams.line(
+                wantsJson()
+                        ? new Json().object().field("sum", sum).header(header).end().toString()
+                        : Long.toString(sum));
+        return ExitCode.DONE;
     }
 
     private static long number(KeyValue kv) {

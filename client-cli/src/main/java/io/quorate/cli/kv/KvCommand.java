@@ -9,10 +9,12 @@ import io.quorate.client.DoneException;
 import io.quorate.client.Kv;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
+import io.quorate.client.Ring;
 import io.quorate.client.Session;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnResult;
 import io.quorate.client.core.Outcome;
+import io.quorate.client.core.Reason;
 
 import picocli.CommandLine.Mixin;
 
@@ -41,6 +43,20 @@ public abstract class KvCommand extends KeyspaceScopedCommand {
     /** While the command runs: the client outside the session, for what a session cannot ask. */
     final KvClient client() {
         return client;
+    }
+
+    /**
+     * The ring of the keyspace, after a refusal of what a quorum keyspace needs other calls for.
+     *
+     * @throws KvException that refusal, if it has another cause
+     */
+    final Ring ringAfter(KvException refusal) {
+        if (refusal.reason() != Reason.UNSUPPORTED || globals().keyspace().isEmpty()) throw refusal;
+        return client.keyspaces()
+                .describe(globals().keyspace())
+                .keyspace()
+                .ring()
+                .orElseThrow(() -> refusal);
     }
 
     /**

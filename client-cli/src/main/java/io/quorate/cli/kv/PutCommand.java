@@ -1,6 +1,7 @@
 package io.quorate.cli.kv;
 
 import io.quorate.cli.base.DurationConverter;
+import io.quorate.cli.base.RingWrites;
 import io.quorate.cli.base.WriteQuorumOptions;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.FileErrors;
@@ -12,6 +13,7 @@ import io.quorate.cli.output.Text;
 import io.quorate.client.Bytes;
 import io.quorate.client.Compare;
 import io.quorate.client.Header;
+import io.quorate.client.KeyContext;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Keys;
 import io.quorate.client.Kv;
@@ -19,6 +21,8 @@ import io.quorate.client.KvException;
 import io.quorate.client.Limits;
 import io.quorate.client.PutResult;
 import io.quorate.client.QuorumOptions;
+import io.quorate.client.QuorumSettings;
+import io.quorate.client.Ring;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnResult;
 
@@ -58,6 +62,8 @@ import java.util.Optional;
             "",
             "In a quorum keyspace, the value is on the disks of W replicas. Unless the last writer",
             "wins there, it stands beside the key's other values: 'kvctl resolve' replaces them.",
+            "But --file replaces them, in any order of the keys. Lines that follow each other with",
+            "one key become its siblings, or the elements of its set.",
             "",
             "Examples:",
             "  kvctl put greeting hello",
@@ -127,7 +133,8 @@ public final class PutCommand extends WriteCommand {
         if (ttl.filter(Duration::isZero).isPresent() && isTransaction()) {
             throw usageError("--ttl must be 1s to 720h");
         }
-        if (isTransaction() || ttl.isPresent() || lease != 0) {
+        if (file.isPresent()) rejectOptions("with --file", "--seen");
+        if (isTransaction() || lease != 0) {
             rejectOptions("on a put that needs a consensus keyspace", "--seen");
         }
         if (file.isPresent()) return putAll(store, pairs(file.get(), streams), streams);
@@ -140,7 +147,12 @@ public final class PutCommand extends WriteCommand {
     }
 
     private PutResult putPlain(Kv store, Bytes name, Bytes content) {
-        if (seen.context().isPresent()) return store.put(name, content, seen.context().get());
+        if (seen.context().isPresent()) {
+            KeyContext replaced = seen.context().get();
+            return ttl.isPresent()
+                    ? store.put(name, content, replaced, ttl.get())
+                    : store.put(name, content, replaced);
+        }
         return ttl.isPresent()
                 ? store.put(name, content, ttl.get())
                 : store.put(name, content, lease);
@@ -228,6 +240,8 @@ public final class PutCommand extends WriteCommand {
             pairs.forEach((name, content) -> writes.put(put(name, content)));
             last = writes.flush();
         } catch (KvException ended) {
+            if (writes.count() == 0 && lease == 0)
+                return putInRing(store, ringAfter(ended), pairs, streams);
             if (writes.count() == 0) throw ended;
             return reportPartial(
                     "the first " + writes.count() + " pairs are stored", ended, streams);
@@ -240,6 +254,34 @@ public final class PutCommand extends WriteCommand {
             String revision = last.map(header -> ", revision " + header.revision()).orElse("");
             streams.line("stored " + writes.count() + " keys" + revision);
         }
+        return ExitCode.DONE;
+    }
+
+    private int putInRing(Kv store, Ring ring, PairFile pairs, Streams streams) throws IOException {
+        if (ring.conflict() == QuorumSettings.Conflict.COUNTER) {
+            rejectOptions("on counters", "--ttl");
+            pairs.forEach(
+                    (name, content) -> {
+                        if (RingWrites.number(content).isPresent()) return;
+                        throw usageError(
+                                "the value of '"
+                                        + Text.escaped(name)
+                                        + "' is not a whole number of 64 bits; nothing was stored");
+                    });
+        }
+        var writes = new RingWrites(store, ring);
+        var batches = new RingPairs(writes, ttl.orElse(Duration.ZERO));
+        try (var _ = ProgressLine.show(streams, "put", writes::count)) {
+            pairs.forEach(batches::add);
+            batches.flush();
+        } catch (KvException ended) {
+            if (!writes.mayHaveWritten()) throw ended;
+            return reportPartial("at least " + writes.count() + " keys are stored", ended, streams);
+        }
+        streams.line(
+                wantsJson()
+                        ? new Json().object().field("count", writes.count()).end().toString()
+                        : "stored " + writes.count() + " keys");
         return ExitCode.DONE;
     }
 

@@ -1,5 +1,6 @@
 package io.quorate.cli.kv;
 
+import io.quorate.cli.base.DurationConverter;
 import io.quorate.cli.base.ReadQuorumOptions;
 import io.quorate.cli.base.WriteQuorumOptions;
 import io.quorate.cli.output.ExitCode;
@@ -9,13 +10,17 @@ import io.quorate.cli.output.Streams;
 import io.quorate.client.Bytes;
 import io.quorate.client.Header;
 import io.quorate.client.Kv;
+import io.quorate.client.PutResult;
 import io.quorate.client.QuorumOptions;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
 
 @Command(
         name = "resolve",
@@ -39,6 +44,13 @@ public final class ResolveCommand extends KvCommand {
             description = "The merged value. '-' reads it from standard input.")
     private String value;
 
+    @Option(
+            names = "--ttl",
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
+            description = "Delete the value after this time: 1s to 720h.")
+    private Optional<Duration> ttl;
+
     @Mixin private ReadQuorumOptions readQuorum;
 
     @Mixin private WriteQuorumOptions writeQuorum;
@@ -54,12 +66,21 @@ public final class ResolveCommand extends KvCommand {
     protected int run(Kv store, Streams streams) throws IOException {
         if (seen.context().isPresent()) rejectOptions("with --seen", "--r", "--repair");
         Bytes merged = PutCommand.value(value, streams);
-        Header stored =
-                seen.context()
-                        .map(replaced -> store.put(bytes(key), merged, replaced).header())
-                        .orElseGet(() -> store.resolve(bytes(key), _ -> merged).header());
+        Header stored = put(store, bytes(key), merged).header();
         if (wantsJson()) streams.line(new Json().object().header(stored).end().toString());
         else streams.line("stored" + HeaderFormatter.ofWrite(stored));
         return ExitCode.DONE;
+    }
+
+    private PutResult put(Kv store, Bytes name, Bytes merged) {
+        if (ttl.isPresent())
+            return store.put(
+                    name,
+                    merged,
+                    seen.context().orElseGet(() -> store.siblings(name).context()),
+                    ttl.get());
+        return seen.context()
+                .map(replaced -> store.put(name, merged, replaced))
+                .orElseGet(() -> store.resolve(name, _ -> merged));
     }
 }

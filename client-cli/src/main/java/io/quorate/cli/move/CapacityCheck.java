@@ -47,7 +47,7 @@ final class CapacityCheck {
     static boolean isNeeded(Keyspace keyspace, ImportStats stats, long expiringKeys) {
         return exceeds(keyspace.keys() + stats.count(KeyOutcome.STORED), keyspace.keysMax())
                 || exceeds(keyspace.bytes() + stats.bytes(), keyspace.bytesMax())
-                || expiringKeys > LEASES_MAX;
+                || (expiringKeys > LEASES_MAX && keyspace.ring().isEmpty());
     }
 
     /** Counts a key that the import would store, and stops where the import would. */
@@ -61,6 +61,7 @@ final class CapacityCheck {
         if (bytes > bytesBefore && exceeds(bytes, keyspace.bytesMax())) {
             throw full("--max-bytes " + keyspace.bytesMax());
         }
+        if (keyspace.ring().isPresent()) return;
         ownLeases.remove(entry.key());
         if (!entry.ttl().lease().isEmpty()) sharedLeases.add(entry.ttl().lease());
         else if (!(entry.ttl() instanceof KeyTtl.Endless)) ownLeases.add(entry.key());

@@ -1,9 +1,12 @@
 package io.quorate.cli.move;
 
+import io.quorate.cli.move.source.Entry;
+import io.quorate.cli.move.source.KeyTtl;
 import io.quorate.cli.move.source.MoveException;
 import io.quorate.client.Bytes;
 import io.quorate.client.Consistency;
 import io.quorate.client.Header;
+import io.quorate.client.KeyValue;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.RangePages;
@@ -11,13 +14,22 @@ import io.quorate.client.RangeQuery;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** One run of an export. Other threads may only ask for its {@link #progress}. */
 public final class Export {
 
     private final KvClient latest;
+
+    /** Reads with the keyspace's R, if that is a quorum keyspace. It has no revisions. */
+    private final Optional<KvClient> ring;
+
     private final boolean isRevisionGiven;
     private final AtomicLong progress = new AtomicLong();
     private ExportHeader head;
@@ -34,10 +46,13 @@ public final class Export {
         isRevisionGiven = client.options().consistency() instanceof Consistency.AtRevision;
         RangeQuery first = RangeQuery.prefix(prefix).keysOnly().limitedTo(1);
         Header now = client.range(first).header();
-        // A quorum keyspace has no revision to export, and refuses this read with its reason.
-        if (now.quorum().isPresent()) now = latest.range(first).header();
+        ring = now.quorum().map(_ -> client);
         String cluster = HexFormat.of().toHexDigits(now.clusterId());
         head = new ExportHeader(cluster, keyspace, idOf(keyspace), prefix, now.revision());
+    }
+
+    public boolean isOfRing() {
+        return ring.isPresent();
     }
 
     public long revision() {
@@ -75,7 +90,7 @@ public final class Export {
 
     private void finish(ExportWriter lines) throws IOException {
         // Revision 0 is a cluster that nobody has written to.
-        if (head.revision() > 0) copyWhileItAdvances(lines);
+        if (head.revision() > 0 || isOfRing()) copyWhileItAdvances(lines);
         if (idOf(head.keyspace()) != head.keyspaceId()) {
             throw new MoveException(
                     MoveException.Why.KEYSPACE_NOT_FOUND,
@@ -104,20 +119,38 @@ public final class Export {
         var rest =
                 RangeQuery.between(
                         written.isEmpty() ? head.prefix() : written, head.prefix().prefixEnd());
-        var then = latest.options().withConsistency(Consistency.atRevision(head.revision()));
+        KvClient then =
+                ring.orElseGet(
+                        () ->
+                                latest.with(
+                                        latest.options()
+                                                .withConsistency(
+                                                        Consistency.atRevision(head.revision()))));
         var lifetimes = new ClusterTtlLookup(latest);
-        try (RangePages pages = latest.with(then).pages(rest)) {
+        try (RangePages pages = then.pages(rest)) {
             while (pages.hasNext()) {
                 var page =
                         pages.next().kvs().stream()
                                 .filter(kv -> !kv.key().equals(written))
                                 .toList();
-                lifetimes.attach(page, lines::entry);
+                if (isOfRing()) copyValues(page, lines);
+                else lifetimes.attach(page, lines::entry);
                 lines.flush();
-                progress.addAndGet(page.size());
+                progress.addAndGet(page.stream().map(KeyValue::key).distinct().count());
                 if (!page.isEmpty()) lastKey = page.getLast().key();
             }
         }
+    }
+
+    /** A page has all values of its keys, each with its own time to live. */
+    private static void copyValues(List<KeyValue> page, ExportWriter lines) throws IOException {
+        Map<Bytes, List<Entry>> keys = new LinkedHashMap<>();
+        for (KeyValue kv : page) {
+            KeyTtl ttl = kv.ttlMillis() == 0 ? KeyTtl.ENDLESS : new KeyTtl.Left(kv.ttlMillis(), "");
+            keys.computeIfAbsent(kv.key(), _ -> new ArrayList<>())
+                    .add(new Entry(kv.key(), Optional.of(kv.value()), ttl));
+        }
+        for (List<Entry> values : keys.values()) lines.entry(Entry.of(values));
     }
 
     private long idOf(String keyspace) {

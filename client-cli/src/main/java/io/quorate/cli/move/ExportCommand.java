@@ -29,6 +29,9 @@ import java.util.Set;
             "in base64. The first and the last line let 'kvctl import' check that no key is lost.",
             "Writes go on meanwhile. --timeout limits each request, not the whole command.",
             "",
+            "A quorum keyspace has no revisions, so its export is not the state of one moment. A",
+            "key has a line for each of its siblings or elements.",
+            "",
             "Examples:",
             "  kvctl export all.jsonl",
             "  kvctl export --keyspace orders | gzip > orders.jsonl.gz",
@@ -103,6 +106,8 @@ public final class ExportCommand extends MoveCommand {
                             .field("revision", export.revision());
             return rate(json, export.progress()).end().toString();
         }
+        if (export.isOfRing())
+            return "exported " + keys(export.keys()) + " " + rate(export.progress());
         return "exported %s of revision %s %s"
                 .formatted(keys(export.keys()), export.revision(), rate(export.progress()));
     }

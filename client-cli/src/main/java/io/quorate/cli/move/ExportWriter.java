@@ -10,6 +10,7 @@ import io.quorate.client.Bytes;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.List;
 
 /** Writes the lines of an export. */
 final class ExportWriter {
@@ -33,12 +34,18 @@ final class ExportWriter {
     }
 
     void entry(Entry entry) throws IOException {
+        List<Entry> values = entry.values();
+        for (int i = 0; i < values.size(); i++) line(values.get(i), i + 1 < values.size());
+    }
+
+    private void line(Entry entry, boolean hasMore) throws IOException {
         json.writeStartObject();
         bytes("key", entry.key());
         bytes("value", entry.value().orElseThrow());
         if (entry.ttl() instanceof KeyTtl.Left left) json.writeNumberField("ttl_ms", left.millis());
         // A string, because jq rounds numbers beyond 2^53.
         if (!entry.ttl().lease().isEmpty()) json.writeStringField("lease", entry.ttl().lease());
+        if (hasMore) json.writeBooleanField(ExportMarkers.MORE_VALUES, true);
         endLine();
     }
 

@@ -5,10 +5,8 @@ import io.quorate.cli.move.source.KeyTtl;
 import io.quorate.cli.move.source.MoveException;
 import io.quorate.cli.move.source.Source;
 import io.quorate.client.Bytes;
-import io.quorate.client.Keys;
 import io.quorate.client.Keyspace;
 import io.quorate.client.KvClient;
-import io.quorate.client.Txn;
 
 import java.io.Closeable;
 import java.io.IOException;
@@ -36,6 +34,7 @@ public final class Import {
     private final ImportStats stats = new ImportStats();
     private final AtomicLong progress = new AtomicLong();
     private Optional<ImportCheckpoint> checkpoint = Optional.empty();
+    private Optional<ImportBatcher> batcher = Optional.empty();
     private long revision;
     private long expiringKeys;
     private long savedAtNanos;
@@ -60,6 +59,11 @@ public final class Import {
         return stats;
     }
 
+    /** After a failure: whether more keys may be stored than its stats say. */
+    public boolean mayHaveStoredMore() {
+        return batcher.filter(ImportBatcher::mayBePartlyStored).isPresent();
+    }
+
     /** How many entries this run has dealt with. */
     public long progress() {
         return progress.get();
@@ -72,9 +76,7 @@ public final class Import {
     public List<String> dryRun(Source source, KvClient client) throws IOException {
         Keyspace keyspace = policy.keyspace();
         revision = source.check(isInterrupted).revision();
-        // A quorum keyspace refuses any transaction, also this one, which changes nothing.
-        if (keyspace.ring().isPresent())
-            client.txn(Txn.when().then(Txn.read(Keys.of(Bytes.utf8("k")))));
+
         Source.Position start = stats.position(revision);
         List<String> warnings = read(source, start, entry -> settle(entry, policy.of(entry)));
         if (CapacityCheck.isNeeded(keyspace, stats, expiringKeys)) {
@@ -104,7 +106,8 @@ public final class Import {
             revision = checkpoint.get().restore(stats, client).orElse(revision);
         }
         save();
-        List<String> warnings = store(source, new ImportBatcher(client, policy, this::settle));
+        batcher = Optional.of(new ImportBatcher(client, policy, this::settle));
+        List<String> warnings = store(source, batcher.get());
         if (file.isPresent()) Files.deleteIfExists(file.get());
         return warnings;
     }

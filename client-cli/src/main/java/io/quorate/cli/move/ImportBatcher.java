@@ -1,5 +1,6 @@
 package io.quorate.cli.move;
 
+import io.quorate.cli.base.RingWrites;
 import io.quorate.cli.move.source.Entry;
 import io.quorate.client.Bytes;
 import io.quorate.client.DoneException;
@@ -14,11 +15,13 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
- * Stores entries in transactions, one after the other. So the last value of a key wins, and what is
- * stored is always a beginning of the source.
+ * Stores entries in batches, one after the other. So the last value of a key wins, and what is
+ * settled is always a beginning of the source. A batch is a transaction, except in a quorum
+ * keyspace.
  */
 final class ImportBatcher {
 
@@ -26,6 +29,7 @@ final class ImportBatcher {
     private static final int BYTES_MAX = 512 << 10;
 
     private final KvClient client;
+    private final Optional<RingWrites> ring;
     private final ImportPolicy policy;
     private final BiConsumer<Entry, KeyOutcome> settled;
     private final SharedLeases leases;
@@ -38,7 +42,8 @@ final class ImportBatcher {
      * @param settled receives the outcome of each entry, in order, once that is certain
      */
     ImportBatcher(KvClient client, ImportPolicy policy, BiConsumer<Entry, KeyOutcome> settled) {
-        this.client = client.exactlyOnce();
+        this.ring = policy.keyspace().ring().map(its -> new RingWrites(client, its));
+        this.client = ring.isPresent() ? client : client.exactlyOnce();
         this.policy = policy;
         this.settled = settled;
         this.leases = new SharedLeases(client.leases());
@@ -46,7 +51,9 @@ final class ImportBatcher {
 
     void add(Entry entry) {
         boolean isFull =
-                waiting.size() == Limits.TXN_LIST_MAX || waitingBytes + entry.bytes() > BYTES_MAX;
+                waiting.size() == (ring.isPresent() ? RingWrites.KEYS_MAX : Limits.TXN_LIST_MAX)
+                        || waitingBytes + entry.bytes()
+                                > (ring.isPresent() ? RingWrites.BYTES_MAX : BYTES_MAX);
         // A transaction puts no key twice.
         if (isFull || waiting.containsKey(entry.key())) flush();
         waiting.put(entry.key(), entry);
@@ -54,9 +61,34 @@ final class ImportBatcher {
     }
 
     void flush() {
-        store(List.copyOf(waiting.values()));
+        if (ring.isPresent()) storeInRing(ring.get());
+        else store(List.copyOf(waiting.values()));
         waiting.clear();
         waitingBytes = 0;
+    }
+
+    /** Whether a part of a batch that has failed may be stored. */
+    boolean mayBePartlyStored() {
+        return ring.filter(RingWrites::mayHaveWritten).isPresent();
+    }
+
+    /** A ring has no leases, so each value gets a time to live of its own. */
+    private void storeInRing(RingWrites writes) {
+        Map<Bytes, List<RingWrites.Value>> keys = new LinkedHashMap<>();
+        for (Entry entry : waiting.values()) {
+            if (policy.of(entry) != KeyOutcome.STORED) continue;
+            keys.put(
+                    entry.key(),
+                    entry.values().stream()
+                            .filter(value -> policy.ofValue(value) == KeyOutcome.STORED)
+                            .map(
+                                    value ->
+                                            new RingWrites.Value(
+                                                    value.value().orElseThrow(), ttl(value)))
+                            .toList());
+        }
+        writes.replace(keys);
+        waiting.values().forEach(entry -> settled.accept(entry, policy.of(entry)));
     }
 
     /** Halves a batch that replaces too many bytes, or in which some lease has ended. */

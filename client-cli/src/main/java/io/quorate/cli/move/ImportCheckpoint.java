@@ -40,7 +40,7 @@ record ImportCheckpoint(Path file, String task) {
             }
             // A cluster that was emptied, or wiped and started anew, has the same id as before.
             Bytes witness = saved.base64(ImportStats.WITNESS);
-            if (!witness.isEmpty() && target.get(witness).kv().isEmpty()) {
+            if (!witness.isEmpty() && target.siblings(witness).values().isEmpty()) {
                 throw invalid(
                         "counts keys that the cluster no longer has: delete it to begin again");
             }

@@ -106,15 +106,19 @@ public final class ImportCommand extends MoveCommand {
                             ? run.dryRun(source, client)
                             : run.run(source, client, cluster, checkpoint);
         } catch (KvException | MoveException | IOException failure) {
-            return stopped(streams, failure, isDry ? 0 : run.stats().count(KeyOutcome.STORED));
+            return stopped(
+                    streams,
+                    failure,
+                    isDry ? 0 : run.stats().count(KeyOutcome.STORED),
+                    run.mayHaveStoredMore());
         }
         if (wantsJson()) streams.line(json(run, warnings));
         else report(streams, run, warnings);
         return run.stats().refusals().isEmpty() ? ExitCode.DONE : ExitCode.NOT_FOUND_OR_REFUSED;
     }
 
-    private int stopped(Streams streams, Exception failure, long stored) {
-        boolean isUnknown = failure instanceof OutcomeUnknownException;
+    private int stopped(Streams streams, Exception failure, long stored, boolean mayBeMore) {
+        boolean isUnknown = mayBeMore || failure instanceof OutcomeUnknownException;
         if (stored == 0 && !isUnknown)
             return failed(streams, failure, Outcome.NOT_DONE, "nothing was changed");
         String state = "kvctl has stored " + (isUnknown ? "at least " : "") + keys(stored);

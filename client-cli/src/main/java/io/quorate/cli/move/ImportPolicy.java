@@ -1,11 +1,14 @@
 package io.quorate.cli.move;
 
+import io.quorate.cli.base.RingWrites;
 import io.quorate.cli.move.source.Entry;
 import io.quorate.cli.move.source.KeyTtl;
 import io.quorate.client.Keyspace;
 import io.quorate.client.Limits;
+import io.quorate.client.QuorumSettings;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -21,13 +24,36 @@ public record ImportPolicy(Keyspace keyspace, Optional<Duration> fallbackTtl) {
     /** The longest time to live that a cluster takes. */
     public static final Duration TTL_MAX = Duration.ofDays(30);
 
+    /** A key with several values is stored whole, or not at all. */
     KeyOutcome of(Entry entry) {
+        if (entry.siblings().isEmpty()) return ofValue(entry);
+        if (keyspace.ring().filter(RingWrites::takesSeveralValues).isEmpty())
+            return KeyOutcome.SEVERAL_VALUES;
+        List<KeyOutcome> outcomes = entry.values().stream().map(this::ofValue).toList();
+        return outcomes.stream()
+                .filter(KeyOutcome::isRefusal)
+                .findFirst()
+                .orElse(
+                        outcomes.contains(KeyOutcome.STORED)
+                                ? KeyOutcome.STORED
+                                : KeyOutcome.EXPIRED);
+    }
+
+    KeyOutcome ofValue(Entry entry) {
         if (entry.ttl() instanceof KeyTtl.Left left && left.millis() == 0)
             return KeyOutcome.EXPIRED;
         if (entry.key().isEmpty() || entry.key().size() > Limits.KEY_BYTES_MAX)
             return KeyOutcome.KEY_SIZE;
         if (entry.value().isEmpty()) return KeyOutcome.NOT_A_STRING;
         if (entry.value().get().size() > valueBytesMax()) return KeyOutcome.VALUE_SIZE;
+        boolean isCounter =
+                keyspace.ring()
+                        .filter(ring -> ring.conflict() == QuorumSettings.Conflict.COUNTER)
+                        .isPresent();
+        if (isCounter
+                && (RingWrites.number(entry.value().get()).isEmpty()
+                        || !(entry.ttl() instanceof KeyTtl.Endless)))
+            return KeyOutcome.NOT_A_COUNTER;
         if (ttl(entry.ttl()).isPresent()) return KeyOutcome.STORED;
         return entry.ttl() instanceof KeyTtl.Unknown
                 ? KeyOutcome.TTL_UNKNOWN

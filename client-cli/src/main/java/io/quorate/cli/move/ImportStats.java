@@ -65,9 +65,18 @@ public final class ImportStats {
 
     void restore(JsonFields saved) throws JsonParseException {
         for (KeyOutcome outcome : KeyOutcome.values())
-            counts.put(outcome, saved.count(outcome.name()));
+            counts.put(
+                    outcome,
+                    isOfRings(outcome) && !saved.has(outcome.name())
+                            ? 0
+                            : saved.count(outcome.name()));
         bytes = saved.count("bytes");
         lastKey = saved.base64("last_key");
         witness = saved.base64(WITNESS);
+    }
+
+    /** The checkpoint of an older release does not count these. */
+    private static boolean isOfRings(KeyOutcome outcome) {
+        return outcome == KeyOutcome.SEVERAL_VALUES || outcome == KeyOutcome.NOT_A_COUNTER;
     }
 }

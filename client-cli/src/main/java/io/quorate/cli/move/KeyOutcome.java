@@ -10,7 +10,9 @@ public enum KeyOutcome {
     VALUE_SIZE("the value is larger than the keyspace allows"),
     NOT_A_STRING("the value is not a string"),
     TTL_UNKNOWN("the time to live of the lease is unknown; see --fallback-ttl"),
-    TTL_TOO_LONG("the time to live is more than 30 days; see --fallback-ttl");
+    TTL_TOO_LONG("the time to live is more than 30 days; see --fallback-ttl"),
+    SEVERAL_VALUES("the key has several values, and the keyspace holds one for each key"),
+    NOT_A_COUNTER("a counter is a whole number of 64 bits without a time to live");
 
     private final String description;
 

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 
+import io.quorate.cli.move.source.ExportMarkers;
 import io.quorate.cli.move.source.JsonFields;
 import io.quorate.cli.move.source.JsonInput;
 import io.quorate.client.Bytes;
@@ -30,6 +31,7 @@ record PartialExport(ExportHeader head, long keys, Bytes lastKey, long bytes) {
     /** Absent if the stream does not begin as an export does. */
     static Optional<PartialExport> read(InputStream in) throws IOException {
         Optional<PartialExport> part = Optional.empty();
+        long bytes = 0;
         var line = ByteBuffer.allocate(LINE_BYTES_MAX);
         try {
             while (true) {
@@ -38,7 +40,8 @@ record PartialExport(ExportHeader head, long keys, Bytes lastKey, long bytes) {
                 for (byte each : chunk) {
                     if (!line.put(each).hasRemaining()) return part;
                     if (each != '\n') continue;
-                    part = Optional.of(extended(part, line.flip()));
+                    bytes += line.position();
+                    part = Optional.of(extended(part, line.flip(), bytes));
                     line.clear();
                 }
             }
@@ -47,18 +50,18 @@ record PartialExport(ExportHeader head, long keys, Bytes lastKey, long bytes) {
         }
     }
 
-    private static PartialExport extended(Optional<PartialExport> before, ByteBuffer line)
-            throws IOException {
-        int length = line.remaining();
+    /** A key counts only with its last value. */
+    private static PartialExport extended(
+            Optional<PartialExport> before, ByteBuffer line, long bytes) throws IOException {
         try (JsonParser json = JsonInput.of(UTF_8.newDecoder().decode(line).toString())) {
             json.nextToken();
             JsonFields fields = JsonFields.read(json);
             if (json.nextToken() != null) throw fields.error("the line goes on");
             if (before.isEmpty())
-                return new PartialExport(ExportHeader.of(fields), 0, Bytes.EMPTY, length);
+                return new PartialExport(ExportHeader.of(fields), 0, Bytes.EMPTY, bytes);
             PartialExport part = before.get();
-            return new PartialExport(
-                    part.head, part.keys + 1, fields.bytes("key"), part.bytes + length);
+            if (fields.isTrue(ExportMarkers.MORE_VALUES)) return part;
+            return new PartialExport(part.head, part.keys + 1, fields.bytes("key"), bytes);
         }
     }
 }

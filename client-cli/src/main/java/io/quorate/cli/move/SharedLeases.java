@@ -1,6 +1,6 @@
 package io.quorate.cli.move;
 
-import io.quorate.cli.move.source.ConcurrentCalls;
+import io.quorate.cli.base.ConcurrentCalls;
 import io.quorate.client.Leases;
 import io.quorate.client.OutcomeUnknownException;
 

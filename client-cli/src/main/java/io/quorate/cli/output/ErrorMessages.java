@@ -50,6 +50,7 @@ public final class ErrorMessages {
                                 STATES_DIVIDED,
                                 KEYSPACE_EXISTS,
                                 SIBLINGS_FULL,
+                                OVERFLOW,
                                 KEY_LOCKED,
                                 TXN_ABORTED,
                                 KEYSPACE_FULL,
@@ -174,6 +175,7 @@ public final class ErrorMessages {
             case TOO_FEW_REPLICAS -> "too few replicas answered";
             case SIBLINGS_FULL -> "the key has as many values as it may";
             case CONFLICT -> "writes are in conflict";
+            case OVERFLOW -> "the counter would overflow";
             case KEY_LOCKED -> "a key is locked";
             case TXN_ABORTED -> "the transaction was aborted";
             case UNAUTHENTICATED -> "the cluster wants a valid credential";
@@ -254,6 +256,7 @@ public final class ErrorMessages {
             case FOREIGN_TOKEN -> "Check --endpoints, or begin a new session: choose another file";
             case OTHER_EPOCH, FUTURE_FLOOR -> "Begin a new session: choose another file";
             case TOO_LARGE -> "Split it into smaller parts";
+            case OVERFLOW -> "Add less, or delete the counter";
             case LEASE_NOT_FOUND -> "See 'kvctl lease list'";
             case LEASE_EXISTS -> "Choose another --id, or leave it out";
             case FENCE_STALE -> "Take the lock again";

@@ -140,12 +140,13 @@ public final class Json {
 
     /** A key, its value and its history, as fields of the object that is open. */
     public Json fields(KeyValue kv) {
-        return field("key", kv.key())
+        field("key", kv.key())
                 .field("value", kv.value())
                 .field("create_revision", kv.createRevision())
                 .field("mod_revision", kv.modRevision())
                 .field("version", kv.version())
                 .field("lease", kv.lease());
+        return kv.ttlMillis() == 0 ? this : field("ttl_ms", kv.ttlMillis());
     }
 
     private interface Step {

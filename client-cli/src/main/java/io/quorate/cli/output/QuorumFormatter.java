@@ -41,7 +41,8 @@ public final class QuorumFormatter {
         return names.size() == 1 ? "it" : "them";
     }
 
-    private static String all(List<String> names) {
+    /** As in "n1, n2 and n3". */
+    public static String all(List<String> names) {
         if (names.size() < 2) return names.isEmpty() ? "no member" : names.getFirst();
         return String.join(", ", names.subList(0, names.size() - 1)) + " and " + names.getLast();
     }
@@ -75,6 +76,15 @@ public final class QuorumFormatter {
                 .field("leaving", ring.leaving())
                 .field("conflicts", ring.conflicts());
         if (!ring.awaited().isEmpty()) json.field("awaited", ring.awaited());
+        ring.target()
+                .ifPresent(
+                        target ->
+                                json.object("target")
+                                        .field("copies", target.copies())
+                                        .field("r", target.r())
+                                        .field("w", target.w())
+                                        .field("replicas", target.replicas())
+                                        .end());
         json.end();
     }
 
@@ -82,6 +92,16 @@ public final class QuorumFormatter {
         return "N=%d R=%d W=%d, %s, on %s"
                         .formatted(
                                 ring.copies(), ring.r(), ring.w(), rule(ring), all(ring.replicas()))
+                + ring.target()
+                        .map(
+                                its ->
+                                        "; changes to N=%d R=%d W=%d on %s"
+                                                .formatted(
+                                                        its.copies(),
+                                                        its.r(),
+                                                        its.w(),
+                                                        all(its.replicas())))
+                        .orElse("")
                 + (ring.joining().isEmpty() ? "" : "; joining: " + all(ring.joining()))
                 + (ring.leaving().isEmpty() ? "" : "; leaving: " + all(ring.leaving()))
                 + (ring.awaited().isEmpty() ? "" : "; waits for: " + all(ring.awaited()))
@@ -92,6 +112,8 @@ public final class QuorumFormatter {
         return switch (ring.conflict()) {
             case SIBLINGS -> "siblings";
             case LAST_WRITER_WINS -> "lww";
+            case COUNTER -> "counter";
+            case SET -> "set";
         };
     }
 }

@@ -67,6 +67,19 @@ final class QuorumWorkloadClient {
         }
     }
 
+    /**
+     * Makes one call to the counters or the sets of another keyspace, outside the session.
+     *
+     * @throws KvException if it failed
+     */
+    void work(String keyspace, DataTypeWorkload workload) {
+        int replicas = 1 + random.nextInt(copies);
+        atAnyMember(
+                replicas,
+                client -> workload.work(client.keyspace(keyspace), replicas, random),
+                Function.identity());
+    }
+
     private Known get(String key) {
         int r = 1 + random.nextInt(copies);
         long begun = System.nanoTime();
@@ -123,20 +136,31 @@ final class QuorumWorkloadClient {
     }
 
     private <T> T send(int replicas, Function<Kv, T> call, Function<T, Header> header) {
+        return atAnyMember(
+                replicas,
+                client -> {
+                    Session continued = client.session(token);
+                    try {
+                        return call.apply(session == 0 ? client : continued);
+                    } finally {
+                        token = continued.token();
+                    }
+                },
+                header);
+    }
+
+    private <T> T atAnyMember(
+            int replicas, Function<KvClient, T> call, Function<T, Header> header) {
         MemberClients.Member member =
                 members.pick(random.nextInt(members.size()), System.nanoTime());
         KvClient asked = member.client();
-        KvClient client = QuorumWorkloadRun.withQuorum(replicas, asked);
-        Session continued = client.session(token);
         try {
-            T response = call.apply(session == 0 ? client : continued);
+            T response = call.apply(QuorumWorkloadRun.withQuorum(replicas, asked));
             member.onResponse(asked, header.apply(response).node());
             return response;
         } catch (KvException why) {
             if (why.reason() == Reason.UNREACHABLE) member.failed(System.nanoTime());
             throw why;
-        } finally {
-            token = continued.token();
         }
     }
 }

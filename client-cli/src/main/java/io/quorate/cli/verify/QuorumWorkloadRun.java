@@ -8,6 +8,7 @@ import io.quorate.client.Keyspace;
 import io.quorate.client.KeyspaceLimits;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
+import io.quorate.client.NotDoneException;
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.QuorumOptions;
 import io.quorate.client.QuorumSettings;
@@ -28,11 +29,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
-/** Lets clients work on a new quorum keyspace for a while, checks their history, and deletes it. */
+/**
+ * Lets clients work on new quorum keyspaces of siblings, counters and sets for a while, checks
+ * their history, and deletes them.
+ */
 public final class QuorumWorkloadRun extends OneRoundRun {
 
     /** After so many operations a key gives way to a new one, which bounds the checker's work. */
@@ -44,6 +49,13 @@ public final class QuorumWorkloadRun extends OneRoundRun {
     /** The pause after a failure, and between two comparisons of the replicas. */
     private static final long PAUSE_NANOS = 100_000_000;
 
+    /** One call of so many goes to a counter or a set. */
+    private static final int CALLS_PER_DATA_TYPE_CALL = 3;
+
+    /** A keyspace of counters or of sets, and what its check is called. */
+    private record DataType(String keyspace, String promise, DataTypeWorkload workload) {}
+
+    private final List<DataType> dataTypes = new CopyOnWriteArrayList<>();
     private final KvClient client;
     private final String keyspace;
     private final WorkloadRun.Settings settings;
@@ -60,36 +72,71 @@ public final class QuorumWorkloadRun extends OneRoundRun {
 
     @Override
     public long soFar() {
-        return history.size();
+        return history.size()
+                + dataTypes.stream().mapToLong(its -> its.workload.operations()).sum();
     }
 
     @Override
     public List<Finding> run() {
-        int copies = create().ring().orElseThrow().copies();
+        int copies = create(keyspace, QuorumSettings.DEFAULT).ring().orElseThrow().copies();
         try (var members = new MemberClients(client, settings.addresses(), System.nanoTime())) {
+            addDataType("counters", "counters add up", QuorumSettings.Conflict.COUNTER, copies);
+            addDataType("sets", "sets merge", QuorumSettings.Conflict.SET, copies);
             load(members, copies);
-            return check(members, copies);
+            List<Finding> findings = check(members, copies);
+            dataTypes.forEach(its -> findings.add(check(its, copies)));
+            return findings;
         } finally {
-            delete();
+            delete(keyspace);
+            dataTypes.forEach(its -> delete(its.keyspace));
         }
     }
 
-    private Keyspace create() {
+    /** A cluster of an older release has none. */
+    private void addDataType(
+            String suffix, String promise, QuorumSettings.Conflict type, int copies) {
+        String name = keyspace + "-" + suffix;
         try {
-            return client.keyspaces()
-                    .createQuorum(keyspace, KeyspaceLimits.NONE, QuorumSettings.DEFAULT)
-                    .keyspace();
+            create(name, QuorumSettings.DEFAULT.withCopies(copies).with(type));
+            dataTypes.add(new DataType(name, promise, new DataTypeWorkload(type, "k")));
+        } catch (NotDoneException why) {
+            if (why.reason() != Reason.UNSUPPORTED) throw why;
+        }
+    }
+
+    private Keyspace create(String name, QuorumSettings ring) {
+        try {
+            return client.keyspaces().createQuorum(name, KeyspaceLimits.NONE, ring).keyspace();
         } catch (OutcomeUnknownException | DoneException mayExist) {
-            delete();
+            delete(name);
             throw mayExist;
         }
     }
 
-    private void delete() {
+    private void delete(String name) {
         try {
-            client.keyspaces().delete(keyspace);
+            client.keyspaces().delete(name);
         } catch (KvException why) {
-            if (why.reason() != Reason.KEYSPACE_NOT_FOUND) leftBehind.put(keyspace, why);
+            if (why.reason() != Reason.KEYSPACE_NOT_FOUND) leftBehind.put(name, why);
+        }
+    }
+
+    private Finding check(DataType type, int copies) {
+        int answered = copies;
+        while (answered > 0 && !readsAll(type, answered)) answered--;
+        var finding = new Finding(type.promise, type.workload.check(copies));
+        if (!type.workload.hasWritten()) return finding.weakened("no write was acknowledged");
+        return 2 * answered > copies
+                ? finding
+                : finding.weakened("no majority answered the last read");
+    }
+
+    private boolean readsAll(DataType type, int r) {
+        try {
+            type.workload.readAll(withQuorum(r, client.keyspace(type.keyspace)), r);
+            return true;
+        } catch (KvException unanswered) {
+            return false;
         }
     }
 
@@ -110,7 +157,15 @@ public final class QuorumWorkloadRun extends OneRoundRun {
     private void work(QuorumWorkloadClient caller, RandomGenerator random, long end) {
         while (!isStopped && System.nanoTime() - end < 0 && soFar() < settings.operationsMax()) {
             try {
-                caller.work("k" + (soFar() / OPERATIONS_PER_KEY + random.nextInt(settings.keys())));
+                if (!dataTypes.isEmpty() && random.nextInt(CALLS_PER_DATA_TYPE_CALL) == 0) {
+                    DataType type = dataTypes.get(random.nextInt(dataTypes.size()));
+                    caller.work(type.keyspace, type.workload);
+                } else {
+                    caller.work(
+                            "k"
+                                    + (history.size() / OPERATIONS_PER_KEY
+                                            + random.nextInt(settings.keys())));
+                }
             } catch (KvException failed) {
                 failures.incrementAndGet();
                 LockSupport.parkNanos(PAUSE_NANOS);

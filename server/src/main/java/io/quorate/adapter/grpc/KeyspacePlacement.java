@@ -11,6 +11,7 @@ import io.quorate.adapter.grpc.peer.PeerDirectory;
 import io.quorate.adapter.grpc.peer.StoreCapacity;
 import io.quorate.adapter.grpc.transport.Responses;
 import io.quorate.core.NodeId;
+import io.quorate.core.causal.Ring;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.directory.Directory;
@@ -66,13 +67,7 @@ final class KeyspacePlacement {
      * placed now.
      */
     Members placementMembers() {
-        if (group.state().clusterVersion() < ClusterVersion.WITH_GROUPS) {
-            throw GrpcErrors.unsupported(
-                    "this needs cluster version "
-                            + ClusterVersion.WITH_GROUPS
-                            + ", which comes when all members are upgraded and connected;"
-                            + " not done");
-        }
+        requireVersion("this", ClusterVersion.WITH_GROUPS);
         Members members = group.engineView().members();
         if (members.isChanging()) throw failures.of(new Failure.ChangeInProgress());
         return Members.settled(members.target().voters(), members.target().learners());
@@ -109,6 +104,24 @@ final class KeyspacePlacement {
         };
     }
 
+    /** Throws the call's status unless all members know {@link ClusterVersion#WITH_RING_TYPES}. */
+    void requireRingTypes(String feature) {
+        requireVersion(feature, ClusterVersion.WITH_RING_TYPES);
+    }
+
+    private void requireVersion(String feature, int version) {
+        if (group.state().clusterVersion() < version)
+            throw GrpcErrors.unsupported(ClusterVersion.neededFor(feature, version) + "; not done");
+    }
+
+    /** The ring of a keyspace, if this is group 1, and that is a quorum keyspace. */
+    Optional<Ring> ringOf(int keyspace) {
+        return group.state().directory().locations().stream()
+                .filter(home -> home.keyspace().id() == keyspace)
+                .findAny()
+                .flatMap(KeyspaceLocation::ring);
+    }
+
     Zones zones() {
         return localGroups.zones();
     }
@@ -126,7 +139,7 @@ final class KeyspacePlacement {
                                         "the engine is none of " + String.join(", ", all)));
     }
 
-    /** The quorum keyspace with this name, if this is group 1, which deletes those. */
+    /** The quorum keyspace with this name, if this is group 1, which alters and deletes those. */
     Optional<Keyspace> quorumKeyspace(String name) {
         return localGroups
                 .directory()
@@ -140,14 +153,10 @@ final class KeyspacePlacement {
         var plain = WireKeys.keyspace(keyspace, groupOf(keyspace));
         if (keyspace.replication() == Keyspace.Replication.CONSENSUS) return plain.build();
         for (ServedRing held : localGroups.rings()) {
-            if (held.keyspace().id() == keyspace.id()) return RingKeyspaceService.toWire(held);
+            if (held.keyspace().id() == keyspace.id())
+                return RingKeyspaceService.toWire(held, keyspace, ringOf(keyspace.id()));
         }
-        group.state()
-                .directory()
-                .named(keyspace.name())
-                .flatMap(KeyspaceLocation::ring)
-                .map(RingKeyspaceService::toWire)
-                .ifPresent(plain::setRing);
+        ringOf(keyspace.id()).map(RingKeyspaceService::toWire).ifPresent(plain::setRing);
         return plain.build();
     }
 

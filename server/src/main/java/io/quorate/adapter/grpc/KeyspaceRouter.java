@@ -28,9 +28,11 @@ import io.quorate.v1.MultiTxnPart;
 import io.quorate.v1.MultiTxnRequest;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.RangeRequest;
+import io.quorate.v1.RepairKeyspaceRequest;
 import io.quorate.v1.RequestContext;
 import io.quorate.v1.Txn;
 import io.quorate.v1.TxnRequest;
+import io.quorate.v1.UpdateRequest;
 import io.quorate.v1.WatchGrpc;
 import io.quorate.v1.WatchRequest;
 import io.quorate.wire.ClusterHeader;
@@ -56,6 +58,7 @@ final class KeyspaceRouter implements ServerInterceptor {
                             KvGrpc.getRangeMethod(),
                             KvGrpc.getPutMethod(),
                             KvGrpc.getDeleteMethod(),
+                            KvGrpc.getUpdateMethod(),
                             KvGrpc.getTxnMethod(),
                             KvGrpc.getMultiTxnMethod(),
                             WatchGrpc.getWatchMethod(),
@@ -63,6 +66,7 @@ final class KeyspaceRouter implements ServerInterceptor {
                             ElectionsGrpc.getObserveMethod(),
                             KeyspacesGrpc.getDescribeMethod(),
                             KeyspacesGrpc.getAlterMethod(),
+                            KeyspacesGrpc.getRepairMethod(),
                             KeyspacesGrpc.getDeleteMethod())
                     .map(MethodDescriptor::getFullMethodName)
                     .collect(Collectors.toUnmodifiableSet());
@@ -99,6 +103,7 @@ final class KeyspaceRouter implements ServerInterceptor {
             case RangeRequest range -> keyspaceOf(range.getContext(), isAuto);
             case PutRequest put when put.getLease() == 0 -> keyspaceOf(put.getContext(), isAuto);
             case DeleteRequest delete -> keyspaceOf(delete.getContext(), isAuto);
+            case UpdateRequest update -> keyspaceOf(update.getContext(), isAuto);
             case TxnRequest txn when !hasLease(txn.getTxn()) ->
                     keyspaceOf(txn.getContext(), isAuto);
             case MultiTxnRequest txn ->
@@ -108,6 +113,7 @@ final class KeyspaceRouter implements ServerInterceptor {
             case DescribeKeyspaceRequest describe ->
                     named(describe.getName(), describe.getContext(), isAuto);
             case AlterKeyspaceRequest alter -> named(alter.getName(), alter.getContext(), isAuto);
+            case RepairKeyspaceRequest repair -> Optional.of(repair.getName());
             case DeleteKeyspaceRequest delete ->
                     named(delete.getName(), delete.getContext(), isAuto);
             default -> Optional.empty();
@@ -151,13 +157,16 @@ final class KeyspaceRouter implements ServerInterceptor {
     }
 
     /**
-     * Group 1 deletes quorum keyspaces. It also refuses a Java client for which members forward,
-     * which names the cluster but sends no {@link RedirectHeader}. Unless that client learns of a
-     * ring by the refusal, it sends neither its quorums nor its contexts.
+     * Group 1 alters and deletes quorum keyspaces. It also refuses a Java client for which members
+     * forward, which names the cluster but sends no {@link RedirectHeader}. Unless that client
+     * learns of a ring by the refusal, it sends neither its quorums nor its contexts.
      */
     private Optional<KeyspaceLocation> locate(Object request, Metadata headers, boolean isAuto) {
         boolean mayBeJavaClient = !isAuto && headers.containsKey(ClusterHeader.KEY);
-        boolean mayGoToRing = !mayBeJavaClient && !(request instanceof DeleteKeyspaceRequest);
+        boolean mayGoToRing =
+                !mayBeJavaClient
+                        && !(request instanceof DeleteKeyspaceRequest
+                                || request instanceof AlterKeyspaceRequest);
         return keyspaceOf(request, isAuto)
                 .flatMap(groups.directory()::named)
                 .filter(its -> its.ring().isEmpty() || mayGoToRing);

@@ -1,5 +1,6 @@
 package io.quorate.adapter.grpc;
 
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.quorate.adapter.grpc.access.GroupContext;
 import io.quorate.adapter.grpc.access.KeyspaceResolver;
@@ -8,12 +9,14 @@ import io.quorate.adapter.grpc.access.WriteSubmitter;
 import io.quorate.adapter.grpc.auth.Permit;
 import io.quorate.adapter.grpc.call.FailureCallback;
 import io.quorate.adapter.grpc.call.GrpcErrors;
+import io.quorate.adapter.grpc.call.KeyspaceErrors;
 import io.quorate.adapter.grpc.call.Requests;
 import io.quorate.adapter.grpc.call.ResponseHeaders;
 import io.quorate.adapter.grpc.call.SessionTokenState;
-import io.quorate.adapter.grpc.dynamo.RingKeyspaceService;
+import io.quorate.adapter.grpc.dynamo.RingRequests;
 import io.quorate.adapter.grpc.transport.Responses;
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.causal.Ring;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.KeyspaceLimits;
@@ -33,6 +36,8 @@ import io.quorate.v1.ListKeyspacesRequest;
 import io.quorate.v1.ListKeyspacesResponse;
 import io.quorate.v1.RecoverKeyspaceRequest;
 import io.quorate.v1.RecoverKeyspaceResponse;
+import io.quorate.v1.RepairKeyspaceRequest;
+import io.quorate.v1.RepairKeyspaceResponse;
 import io.quorate.v1.Replication;
 import io.quorate.v1.RequestContext;
 
@@ -66,7 +71,12 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
         if (request.getReplication() == Replication.QUORUM) {
             createOutsideFirstGroup(
                     request,
-                    members -> RingKeyspaceService.newRoute(request, members, placement.zones()),
+                    members ->
+                            RingRequests.newRoute(
+                                    request,
+                                    members,
+                                    placement.zones(),
+                                    placement::requireRingTypes),
                     responses);
             return;
         }
@@ -129,7 +139,7 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
 
     private static Keyspace.Replication replication(CreateKeyspaceRequest request) {
         if (request.hasQuorum() && request.getReplication() != Replication.QUORUM) {
-            throw GrpcErrors.invalid("copies, R and W are only for quorum keyspaces");
+            throw onlyForRings();
         }
         return switch (request.getReplication()) {
             case QUORUM -> Keyspace.Replication.QUORUM;
@@ -155,15 +165,70 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
                                 ? OptionalLong.of(request.getValueBytesMax())
                                 : OptionalLong.empty());
         resolveName(
+                names.with(placement::quorumKeyspace),
+                request.getName(),
+                responses,
+                id -> {
+                    var alter = new Command.AlterKeyspace(id, limits);
+                    if (placement.ringOf(id).isPresent())
+                        alterRing(permit, alter, request, responses);
+                    else if (RingRequests.altersRing(request)) throw onlyForRings();
+                    else change(permit, alter, request.getContext(), responses);
+                });
+    }
+
+    private static StatusRuntimeException onlyForRings() {
+        return GrpcErrors.invalid("copies, R and W are only for quorum keyspaces");
+    }
+
+    /** Reads first, because the target builds on the ring as it is now. */
+    private void alterRing(
+            Permit permit,
+            Command.AlterKeyspace limits,
+            AlterKeyspaceRequest request,
+            StreamObserver<KeyspaceResponse> responses) {
+        Runnable alter =
+                () -> {
+                    placement.requireRingTypes("altering a quorum keyspace");
+                    Ring ring =
+                            placement
+                                    .ringOf(limits.keyspace())
+                                    .orElseThrow(KeyspaceErrors::deleted);
+                    Optional<Ring.Target> target =
+                            RingRequests.altersRing(request)
+                                    ? Optional.of(
+                                            RingRequests.target(
+                                                    request,
+                                                    ring,
+                                                    placement::placementMembers,
+                                                    placement.zones()))
+                                    : Optional.empty();
+                    change(
+                            permit,
+                            new Command.AlterRing(limits, target),
+                            request.getContext(),
+                            responses);
+                };
+        names.confirm(
+                Keyspaces.DEFAULT_NAME,
+                FailureCallback.of(responses, failures),
+                _ -> Responses.checked(responses, alter));
+    }
+
+    @Override
+    public void repair(
+            RepairKeyspaceRequest request, StreamObserver<RepairKeyspaceResponse> responses) {
+        resolveName(
                 names,
                 request.getName(),
                 responses,
-                id ->
-                        change(
-                                permit,
-                                new Command.AlterKeyspace(id, limits),
-                                request.getContext(),
-                                responses));
+                _ -> {
+                    throw GrpcErrors.invalid(
+                            "'"
+                                    + request.getName()
+                                    + "' is no quorum keyspace:"
+                                    + " 'kvctl digest' compares its replicas");
+                });
     }
 
     @Override
@@ -188,10 +253,7 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
     }
 
     private static void resolveName(
-            KeyspaceResolver names,
-            String name,
-            StreamObserver<KeyspaceResponse> responses,
-            IntConsumer then) {
+            KeyspaceResolver names, String name, StreamObserver<?> responses, IntConsumer then) {
         Responses.checked(
                 responses,
                 () -> {

@@ -38,7 +38,7 @@ final class RingServices implements GroupCalls {
         services =
                 List.of(
                         new RingKvService(ring, headers, failures, node.memory(), node.calls()),
-                        new RingKeyspaceService(ring, headers),
+                        new RingKeyspaceService(ring, headers, failures),
                         () ->
                                 ServerInterceptors.intercept(
                                         maintenance, new SnapshotReplicaCheck(ring)));

@@ -119,6 +119,7 @@ final class StatusBuilder {
                         .setId(id.name())
                         .setPeerAddress(member.address())
                         .setClientAddress(clientAddress(id))
+                        .setZone(localGroups.zones().of(id))
                         .setLearner(engine.members().learners().contains(id))
                         .setStanding(standing(member.now()))
                         .setNext(standing(member.next()));

@@ -1,6 +1,7 @@
 package io.quorate.adapter.metrics;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.causal.Ring;
 import io.quorate.core.dynamo.api.ReplicaCondition;
 import io.quorate.core.dynamo.api.RingStatus;
 import io.quorate.core.engine.GroupId;
@@ -12,7 +13,7 @@ public record RingSample(GroupId id, String keyspace, RingStatus status) {
 
     /** How many replicas both a read and a write reach if the client does not name R or W. */
     public int replicasNeeded() {
-        return Math.max(status.ring().settings().r(), status.ring().settings().w());
+        return status.ring().replicasNeeded();
     }
 
     /** How many replicas count toward R and W, as far as this node knows. */
@@ -21,7 +22,10 @@ public record RingSample(GroupId id, String keyspace, RingStatus status) {
                 .filter(
                         replica ->
                                 !dead.contains(replica)
-                                        && conditionOf(replica) == ReplicaCondition.SERVING)
+                                        && (conditionOf(replica) == ReplicaCondition.SERVING
+                                                || status.ring()
+                                                        .at(Ring.Stage.ADDED)
+                                                        .contains(replica)))
                 .count();
     }
 

@@ -8,6 +8,7 @@ import io.quorate.core.placement.Zones;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.StringJoiner;
 import java.util.function.Predicate;
@@ -18,35 +19,82 @@ import java.util.function.Predicate;
  * @param secret random bytes that sign the contexts of clients; never shown to a client
  * @param version grows with each change
  * @param seats one for each replica that the ring has ever had. Dots name them by index
+ * @param firstCopies the copies that it was created with, once it has been altered
+ * @param target what an alteration is under way to. The settings are then those of its current step
  */
-public record Ring(RingSettings settings, Bytes secret, long version, List<Seat> seats) {
+public record Ring(
+        RingSettings settings,
+        Bytes secret,
+        long version,
+        List<Seat> seats,
+        OptionalInt firstCopies,
+        Optional<Target> target) {
 
     public static final int SECRET_BYTES = 16;
 
-    /** More versions than a ring's seats allow. So a restored ring is newer than all before it. */
+    /** More versions than member changes can make. So a restored ring is newer than its backup. */
     private static final long RESTORE_VERSION_JUMP = 4L * Dot.SEATS_MAX;
 
-    /** A seat passes through these in order, and may skip some. */
+    /** A seat begins as new, added or full, and ends as gone. */
     public enum Stage {
         /** It still merges the rows of the others. */
         NEW,
         FULL,
-        /** It is no member any more, and only hands off its rows. */
+        /** It is no replica any more, and only hands off its rows. */
         LEAVING,
-        GONE;
+        GONE,
+        /**
+         * Like {@link #NEW}, but it replaces nobody, counts toward W at once, and no read asks it.
+         */
+        ADDED,
+        /** It is about to leave. It counts toward W, and no read asks it. */
+        RETIRING;
 
         public boolean isReplica() {
-            return this == NEW || this == FULL;
+            return this != LEAVING && this != GONE;
+        }
+
+        boolean isJoining() {
+            return this == NEW || this == ADDED;
         }
     }
 
     public record Seat(NodeId node, Stage stage) {}
+
+    /**
+     * What an alteration leads to.
+     *
+     * @param replicas the nodes that should hold the copies. Others stand in for removed ones
+     */
+    public record Target(RingSettings settings, List<NodeId> replicas) {
+
+        public Target {
+            replicas = replicas.stream().distinct().sorted().toList();
+            if (settings.copies() > RingSettings.COPIES_MAX || replicas.size() > settings.copies())
+                throw new IllegalArgumentException("a target has too many replicas");
+        }
+    }
 
     public Ring {
         seats = List.copyOf(seats);
         if (secret.size() != SECRET_BYTES || seats.size() > Dot.SEATS_MAX) {
             throw new IllegalArgumentException("a ring has a bad secret or too many seats");
         }
+    }
+
+    /** A ring that was never altered. */
+    public Ring(RingSettings settings, Bytes secret, long version, List<Seat> seats) {
+        this(settings, secret, version, seats, OptionalInt.empty(), Optional.empty());
+    }
+
+    /** Whether it has been altered. Only members of cluster version 7 can then read it. */
+    public boolean isAltered() {
+        return firstCopies.isPresent();
+    }
+
+    /** How many seats it began with. They had all its rows from the start. */
+    public int founders() {
+        return firstCopies.orElse(settings.copies());
     }
 
     /**
@@ -56,14 +104,20 @@ public record Ring(RingSettings settings, Bytes secret, long version, List<Seat>
      */
     public static Ring create(
             RingSettings settings, Bytes secret, Collection<NodeId> members, Zones zones) {
-        if (members.size() < settings.copies()) {
-            throw new IllegalArgumentException(
-                    settings.copies()
-                            + " copies need as many voting members, and the cluster has "
-                            + members.size());
-        }
+        requireMembers(settings.copies(), members);
         var empty = new Ring(settings, secret, 0, List.of());
         return empty.with(empty.seatsFor(members, zones, Stage.FULL));
+    }
+
+    /**
+     * @throws IllegalArgumentException with a message for users, if there are too few members
+     */
+    public static void requireMembers(int copies, Collection<NodeId> members) {
+        if (members.size() >= copies) return;
+        throw new IllegalArgumentException(
+                copies
+                        + " copies need as many voting members, and the cluster has "
+                        + members.size());
     }
 
     /**
@@ -74,8 +128,11 @@ public record Ring(RingSettings settings, Bytes secret, long version, List<Seat>
     public Ring after(RingChange change, Collection<NodeId> members, Zones zones) {
         return switch (change) {
             case RingChange.Follow() -> with(seatsFor(members, zones, Stage.NEW));
-            case RingChange.Joined(int seat) -> with(withStage(seat, Stage.NEW, Stage.FULL));
-            case RingChange.Left(int seat) -> with(withStage(seat, Stage.LEAVING, Stage.GONE));
+            case RingChange.Joined(int seat) -> with(withStage(seat, Stage::isJoining, Stage.FULL));
+            case RingChange.Left(int seat) ->
+                    with(withStage(seat, Stage.LEAVING::equals, Stage.GONE));
+            case RingChange.Advance(long from) ->
+                    from == version ? RingAlteration.advance(this, members, zones) : this;
             case RingChange.Adopt(Ring later) -> later.isNewerThan(this) ? later : this;
         };
     }
@@ -86,7 +143,9 @@ public record Ring(RingSettings settings, Bytes secret, long version, List<Seat>
     }
 
     private Ring with(List<Seat> next) {
-        return next.equals(seats) ? this : new Ring(settings, secret, version + 1, next);
+        return next.equals(seats)
+                ? this
+                : new Ring(settings, secret, version + 1, next, firstCopies, target);
     }
 
     private List<Seat> seatsFor(Collection<NodeId> members, Zones zones, Stage newSeatStage) {
@@ -99,15 +158,19 @@ public record Ring(RingSettings settings, Bytes secret, long version, List<Seat>
         List<NodeId> staying = replicas().stream().filter(members::contains).toList();
         List<NodeId> free = new ArrayList<>(members);
         free.removeAll(holders());
-        new Placement(zones, secret.at(0))
-                .add(settings.copies(), staying, free).stream()
-                        .limit(Dot.SEATS_MAX - seats.size())
-                        .forEach(node -> next.add(new Seat(node, newSeatStage)));
+        placement(zones).add(settings.copies(), staying, free).stream()
+                .limit(Dot.SEATS_MAX - seats.size())
+                .forEach(node -> next.add(new Seat(node, newSeatStage)));
         return next;
     }
 
-    private List<Seat> withStage(int seat, Stage from, Stage to) {
-        if (seat < 0 || seat >= seats.size() || seats.get(seat).stage != from) return seats;
+    /** Chooses the nodes for this ring's copies. */
+    public Placement placement(Zones zones) {
+        return new Placement(zones, secret.at(0));
+    }
+
+    private List<Seat> withStage(int seat, Predicate<Stage> from, Stage to) {
+        if (seat < 0 || seat >= seats.size() || !from.test(seats.get(seat).stage)) return seats;
         List<Seat> next = new ArrayList<>(seats);
         next.set(seat, new Seat(seats.get(seat).node, to));
         return next;
@@ -116,12 +179,25 @@ public record Ring(RingSettings settings, Bytes secret, long version, List<Seat>
     /** The ring of a restored cluster. Its members take new seats, and merge what they have. */
     public Ring restored() {
         List<Seat> gone = seats.stream().map(seat -> new Seat(seat.node, Stage.GONE)).toList();
-        return new Ring(settings, secret, version + RESTORE_VERSION_JUMP, gone);
+        return new Ring(
+                target.map(Target::settings).orElse(settings),
+                secret,
+                version + RESTORE_VERSION_JUMP,
+                gone,
+                firstCopies,
+                Optional.empty());
     }
 
     /** Whether it was restored, and has yet to give its first seats to some of these voters. */
     public boolean awaitsPlacement(Collection<NodeId> members) {
         return holders().isEmpty() && isChangedBy(new RingChange.Follow(), members);
+    }
+
+    /** Whether no replica joins or leaves because the voters have changed. */
+    public boolean hasFollowed(Collection<NodeId> members) {
+        return !isChangedBy(new RingChange.Follow(), members)
+                && at(Stage.NEW).isEmpty()
+                && members.containsAll(holders());
     }
 
     /** Whether nothing is left to change for these voters. */
@@ -134,6 +210,21 @@ public record Ring(RingSettings settings, Bytes secret, long version, List<Seat>
      */
     public List<NodeId> replicas() {
         return nodes(Stage::isReplica);
+    }
+
+    /** The replicas that reads ask. */
+    public List<NodeId> readers() {
+        return nodes(stage -> stage == Stage.NEW || stage == Stage.FULL);
+    }
+
+    /** How many replicas make both a read and a write quorum, with those that no read asks. */
+    public int replicasNeeded() {
+        return Math.max(settings.r() + replicas().size() - readers().size(), settings.w());
+    }
+
+    /** The replicas that still merge the rows of the others. */
+    public List<NodeId> joining() {
+        return nodes(Stage::isJoining);
     }
 
     /** The replicas, and the nodes that are leaving. */
@@ -162,7 +253,9 @@ public record Ring(RingSettings settings, Bytes secret, long version, List<Seat>
     public boolean isNewerThan(Ring earlier) {
         return version > earlier.version
                 && secret.equals(earlier.secret)
-                && settings.equals(earlier.settings);
+                && (isAltered()
+                        ? settings.conflict() == earlier.settings.conflict()
+                        : settings.equals(earlier.settings));
     }
 
     /** The seat of a holder. */
@@ -186,6 +279,9 @@ public record Ring(RingSettings settings, Bytes secret, long version, List<Seat>
         for (Seat seat : seats) {
             if (seat.stage != Stage.GONE) text.add(seat.node + " " + seat.stage);
         }
-        return text.toString();
+        return text
+                + (isAltered()
+                        ? "; N=" + settings.copies() + " R=" + settings.r() + " W=" + settings.w()
+                        : "");
     }
 }

@@ -20,4 +20,10 @@ public sealed interface RingChange {
      * so a sole survivor may know one whose entries in the log were lost with the other members.
      */
     record Adopt(Ring later) implements RingChange {}
+
+    /**
+     * All replicas have this version, and the writes of earlier ones. So an alteration takes its
+     * next step. From cluster version 7 on.
+     */
+    record Advance(long version) implements RingChange {}
 }

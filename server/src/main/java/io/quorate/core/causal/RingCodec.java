@@ -4,6 +4,9 @@ import io.quorate.core.NodeId;
 import io.quorate.core.store.RowReader;
 import io.quorate.core.store.RowWriter;
 
+import java.util.Optional;
+import java.util.OptionalInt;
+
 /** Encodes rings and their changes for commands, rows and messages. */
 public final class RingCodec {
 
@@ -11,14 +14,33 @@ public final class RingCodec {
     private static final int JOINED = 2;
     private static final int LEFT = 3;
     private static final int ADOPT = 4;
+    private static final int ADVANCE = 5;
+
+    /** Stands in the place of the copies, before a ring that has been altered. */
+    private static final int ALTERED = 0;
 
     private RingCodec() {}
 
     public static void write(RowWriter to, Ring ring) {
-        RingSettings settings = ring.settings();
-        to.varint(settings.copies()).varint(settings.r()).varint(settings.w());
-        to.choice(settings.conflict()).raw(ring.secret()).varint(ring.version());
+        if (ring.isAltered()) to.varint(ALTERED);
+        write(to, ring.settings()).raw(ring.secret()).varint(ring.version());
         to.list(ring.seats(), seat -> to.text(seat.node().name()).choice(seat.stage()));
+        if (ring.isAltered()) write(to.varint(ring.founders()), ring.target());
+    }
+
+    private static RowWriter write(RowWriter to, RingSettings settings) {
+        return to.varint(settings.copies())
+                .varint(settings.r())
+                .varint(settings.w())
+                .choice(settings.conflict());
+    }
+
+    public static void write(RowWriter to, Optional<Ring.Target> target) {
+        to.optional(
+                target,
+                its ->
+                        write(to, its.settings())
+                                .list(its.replicas(), node -> to.text(node.name())));
     }
 
     public static void write(RowWriter to, RingChange change) {
@@ -27,19 +49,36 @@ public final class RingCodec {
             case RingChange.Joined(int seat) -> to.unsignedByte(JOINED).varint(seat);
             case RingChange.Left(int seat) -> to.unsignedByte(LEFT).varint(seat);
             case RingChange.Adopt(Ring later) -> write(to.unsignedByte(ADOPT), later);
+            case RingChange.Advance(long version) -> to.unsignedByte(ADVANCE).varint(version);
         }
     }
 
     public static Ring ring(RowReader from) {
+        int first = from.intVarint();
+        boolean isAltered = first == ALTERED;
         return new Ring(
-                new RingSettings(
-                        from.intVarint(),
-                        from.intVarint(),
-                        from.intVarint(),
-                        from.choice(RingSettings.Conflict.values())),
+                settings(isAltered ? from.intVarint() : first, from),
                 from.take(Ring.SECRET_BYTES),
                 from.varint(),
-                from.list(Dot.SEATS_MAX, () -> seat(from)));
+                from.list(Dot.SEATS_MAX, () -> seat(from)),
+                isAltered ? OptionalInt.of(from.intVarint()) : OptionalInt.empty(),
+                isAltered ? target(from) : Optional.empty());
+    }
+
+    private static RingSettings settings(int copies, RowReader from) {
+        return new RingSettings(
+                copies,
+                from.intVarint(),
+                from.intVarint(),
+                from.choice(RingSettings.Conflict.values()));
+    }
+
+    public static Optional<Ring.Target> target(RowReader from) {
+        return from.optional(
+                () ->
+                        new Ring.Target(
+                                settings(from.intVarint(), from),
+                                from.list(RingSettings.COPIES_MAX, () -> new NodeId(from.text()))));
     }
 
     private static Ring.Seat seat(RowReader from) {
@@ -53,6 +92,7 @@ public final class RingCodec {
             case JOINED -> new RingChange.Joined(from.intVarint());
             case LEFT -> new RingChange.Left(from.intVarint());
             case ADOPT -> new RingChange.Adopt(ring(from));
+            case ADVANCE -> new RingChange.Advance(from.varint());
             default -> throw from.malformed("has the unknown change of a ring " + kind);
         };
     }

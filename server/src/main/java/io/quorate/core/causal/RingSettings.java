@@ -1,7 +1,7 @@
 package io.quorate.core.causal;
 
 /**
- * The N, R, W and conflict resolution of a quorum keyspace, as its creator chose them.
+ * The N, R, W and conflict resolution of a quorum keyspace.
  *
  * @param copies the number of replicas, N
  * @param r how many replicas answer a read that names no number
@@ -12,19 +12,50 @@ public record RingSettings(int copies, int r, int w, Conflict conflict) {
     /** The most replicas. With more, one value from each would not fit into a message. */
     public static final int COPIES_MAX = 5;
 
+    /** While its keys move, a ring has both its old and its new replicas. */
+    static final int COPIES_MAX_WHILE_ALTERED = 2 * COPIES_MAX;
+
     /** What a read shows of concurrent writes. */
     public enum Conflict {
         SIBLINGS,
-        LAST_WRITER_WINS
+        LAST_WRITER_WINS,
+        /** The sum of the siblings. From cluster version 7 on. */
+        COUNTER,
+        /** Each distinct sibling is an element. From cluster version 7 on. */
+        SET;
+
+        /** Whether its keys are convergent data types, which take updates and no puts. */
+        public boolean isDataType() {
+            return this == COUNTER || this == SET;
+        }
     }
 
     /**
      * @throws IllegalArgumentException with a message for users, if a number is out of range
      */
     public RingSettings {
-        requireUpTo("copies", copies, COPIES_MAX);
+        requireUpTo("copies", copies, COPIES_MAX_WHILE_ALTERED);
         requireUpTo("r", r, copies);
         requireUpTo("w", w, copies);
+    }
+
+    /**
+     * Settings that a user asks for.
+     *
+     * @throws IllegalArgumentException with a message for users, if a number is out of range
+     */
+    public static RingSettings requested(int copies, int r, int w, Conflict conflict) {
+        requireUpTo("copies", copies, COPIES_MAX);
+        return new RingSettings(copies, r, w, conflict);
+    }
+
+    RingSettings with(int otherCopies, int otherR, int otherW) {
+        return new RingSettings(otherCopies, otherR, otherW, conflict);
+    }
+
+    /** Whether every read with this R meets every write with the W of some settings. */
+    public boolean readsMeetWritesOf(RingSettings writer) {
+        return r + writer.w > copies;
     }
 
     private static void requireUpTo(String name, int number, int max) {

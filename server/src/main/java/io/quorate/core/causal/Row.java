@@ -86,9 +86,20 @@ public record Row(List<Sibling> siblings, DotSet context) {
 
     /** The dots of the siblings. */
     public DotSet dots() {
-        DotSet dots = DotSet.NONE;
-        for (Sibling sibling : siblings) dots = dots.with(sibling.dot());
-        return dots;
+        if (siblings.size() == 1) return DotSet.of(siblings.getFirst().dot());
+        List<DotSet.Run> runs = new ArrayList<>(siblings.size());
+        for (Sibling sibling : siblings)
+            runs.add(new DotSet.Run(sibling.dot().number(), sibling.dot().number() + 1));
+        return DotSet.of(runs);
+    }
+
+    /** When the first of its values expires; 0 if none does. */
+    public long expiresMillis() {
+        long first = 0;
+        for (Sibling sibling : siblings) {
+            if (first == 0 || sibling.isExpiredAt(first)) first = sibling.expiresMillis();
+        }
+        return first;
     }
 
     /** At least the size of its encoding. */

@@ -3,14 +3,25 @@ package io.quorate.core.causal;
 import io.quorate.core.store.RowReader;
 import io.quorate.core.store.RowWriter;
 
+import java.util.Optional;
+
 /** Encodes rows and sets of dots for the store, messages and contexts. */
 public final class RowCodec {
 
     /** The most runs of a set that can be decoded. Real sets have about one for each replica. */
     public static final int RUNS_MAX = 8_192;
 
-    /** The most siblings of a row that can be decoded. */
+    /** The most siblings of a row that every release can decode. */
     public static final int SIBLINGS_MAX = 1_024;
+
+    /** The same for the row of a set, which has a sibling for each element. */
+    public static final int SET_SIBLINGS_MAX = 8_192;
+
+    private static final int DELETE = 0;
+    private static final int VALUE = 1;
+
+    /** From cluster version 7 on. */
+    private static final int EXPIRING_VALUE = 2;
 
     private RowCodec() {}
 
@@ -19,13 +30,19 @@ public final class RowCodec {
     }
 
     public static void write(RowWriter to, Row row) {
-        to.list(
-                row.siblings(),
-                each ->
-                        to.varint(each.dot().number())
-                                .varint(each.stamp())
-                                .optional(each.value(), to::sized));
+        to.list(row.siblings(), each -> write(to, each));
         write(to, row.context());
+    }
+
+    private static void write(RowWriter to, Sibling sibling) {
+        to.varint(sibling.dot().number()).varint(sibling.stamp());
+        if (sibling.isDelete()) to.unsignedByte(DELETE);
+        else if (sibling.expiresMillis() == 0)
+            to.unsignedByte(VALUE).sized(sibling.value().orElseThrow());
+        else
+            to.unsignedByte(EXPIRING_VALUE)
+                    .sized(sibling.value().orElseThrow())
+                    .varint(sibling.expiresMillis());
     }
 
     public static DotSet dots(RowReader from) {
@@ -37,10 +54,19 @@ public final class RowCodec {
     }
 
     public static Row row(RowReader from) {
-        return new Row(from.list(SIBLINGS_MAX, () -> sibling(from)), dots(from));
+        return new Row(from.list(SET_SIBLINGS_MAX, () -> sibling(from)), dots(from));
     }
 
     private static Sibling sibling(RowReader from) {
-        return new Sibling(new Dot(from.varint()), from.varint(), from.optional(from::sized));
+        var dot = new Dot(from.varint());
+        long stamp = from.varint();
+        int kind = from.unsignedByte();
+        return switch (kind) {
+            case DELETE -> new Sibling(dot, stamp, Optional.empty());
+            case VALUE -> new Sibling(dot, stamp, Optional.of(from.sized()));
+            case EXPIRING_VALUE ->
+                    new Sibling(dot, stamp, Optional.of(from.sized()), from.varint());
+            default -> throw from.malformed("has the unknown kind of sibling " + kind);
+        };
     }
 }

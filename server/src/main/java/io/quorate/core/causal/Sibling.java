@@ -9,17 +9,30 @@ import java.util.Optional;
  *
  * @param stamp a hybrid time in microseconds since 1970 where the last writer wins; otherwise 0
  * @param value empty for a delete. Clients are shown only siblings with values
+ * @param expiresMillis when the value expires, in milliseconds since 1970; 0 for never
  */
-public record Sibling(Dot dot, long stamp, Optional<Bytes> value) {
+public record Sibling(Dot dot, long stamp, Optional<Bytes> value, long expiresMillis) {
 
     private static final int OVERHEAD_BYTES = 24;
+    private static final int EXPIRY_BYTES = 9;
+
+    /** One that never expires. */
+    public Sibling(Dot dot, long stamp, Optional<Bytes> value) {
+        this(dot, stamp, value, 0);
+    }
 
     public boolean isDelete() {
         return value.isEmpty();
     }
 
+    public boolean isExpiredAt(long millis) {
+        return expiresMillis != 0 && expiresMillis <= millis;
+    }
+
     /** At least the size of its encoding. */
     public int bytes() {
-        return OVERHEAD_BYTES + value.orElse(Bytes.EMPTY).size();
+        return OVERHEAD_BYTES
+                + value.orElse(Bytes.EMPTY).size()
+                + (expiresMillis == 0 ? 0 : EXPIRY_BYTES);
     }
 }

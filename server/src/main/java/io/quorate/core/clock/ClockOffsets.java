@@ -88,10 +88,14 @@ public final class ClockOffsets {
      * majority.
      */
     private Optional<Estimate> commonTime(long nowNanos, long wallMicros) {
+        return peers.size() + 1 < CLOCKS_MIN ? Optional.empty() : median(nowNanos, wallMicros);
+    }
+
+    private Optional<Estimate> median(long nowNanos, long wallMicros) {
         List<Estimate> clocks = new ArrayList<>(List.of(Estimate.exactly(wallMicros)));
         peers.keySet().forEach(peer -> time(peer, nowNanos).ifPresent(clocks::add));
         int members = peers.size() + 1;
-        if (members < CLOCKS_MIN || 2 * clocks.size() <= members) return Optional.empty();
+        if (2 * clocks.size() <= members) return Optional.empty();
         long[] lows = clocks.stream().mapToLong(Estimate::low).sorted().toArray();
         long[] highs = clocks.stream().mapToLong(Estimate::high).sorted().toArray();
         int unread = members - clocks.size();
@@ -109,10 +113,27 @@ public final class ClockOffsets {
                 .flatMap(its -> commonTime(nowNanos, wallMicros).map(its::minus));
     }
 
+    /** The time, for one who needs to be sure in one direction or the other. */
+    public ClockReading read(long nowNanos, long wallMicros) {
+        Optional<Estimate> median = median(nowNanos, wallMicros);
+        long corrected =
+                correctedMicros(median.filter(_ -> peers.size() + 1 >= CLOCKS_MIN), wallMicros);
+        long latest =
+                median.map(Estimate::high)
+                        .filter(high -> high > corrected + TOLERANCE_MICROS)
+                        .orElse(corrected);
+        return new ClockReading(
+                wallMicros / 1_000,
+                corrected / 1_000,
+                median.map(Estimate::low).orElse(0L) / 1_000,
+                latest / 1_000);
+    }
+
     /** This member's time, or the common one if its own is surely wrong. */
-    public long correctedMicros(long nowNanos, long wallMicros) {
+    private static long correctedMicros(Optional<Estimate> commonTime, long wallMicros) {
         return wallMicros
-                - ownOffset(nowNanos, wallMicros)
+                - commonTime
+                        .map(Estimate.exactly(wallMicros)::minus)
                         .filter(offset -> offset.surelyExceeds(TOLERANCE_MICROS))
                         .map(Estimate::middle)
                         .orElse(0L);

@@ -38,8 +38,19 @@ public final class ClusterVersion {
     /** The version that brought transactions across groups. */
     public static final int WITH_MULTI_TXNS = 6;
 
+    /** The version that brought times to live, counters, sets, limits and alterations to rings. */
+    public static final int WITH_RING_TYPES = 7;
+
     /** The highest version that this software understands. */
-    public static final int NEWEST = WITH_MULTI_TXNS;
+    public static final int NEWEST = WITH_RING_TYPES;
 
     private ClusterVersion() {}
+
+    /** Why something is refused in a cluster below a version, for users. */
+    public static String neededFor(String feature, int version) {
+        return feature
+                + " needs cluster version "
+                + version
+                + ", which comes when all members are upgraded and connected";
+    }
 }

@@ -5,6 +5,7 @@ import io.quorate.core.NodeId;
 import io.quorate.core.access.AccountChange;
 import io.quorate.core.access.Accounts;
 import io.quorate.core.access.Caller;
+import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingChange;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.placement.Zones;
@@ -224,6 +225,12 @@ public sealed interface Command {
 
     /** Changes a keyspace's limits. */
     record AlterKeyspace(int keyspace, KeyspaceLimits.Alteration limits) implements Command {}
+
+    /**
+     * The same for a quorum keyspace, whose ring may also get a target. From {@link
+     * ClusterVersion#WITH_RING_TYPES} on.
+     */
+    record AlterRing(AlterKeyspace keyspace, Optional<Ring.Target> target) implements Command {}
 
     /** Deletes a keyspace and all its keys. */
     record DeleteKeyspace(int keyspace) implements Command {}

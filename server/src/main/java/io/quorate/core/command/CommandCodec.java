@@ -52,6 +52,7 @@ public final class CommandCodec {
     private static final int CREATE_ROUTED_KEYSPACE = 32;
     private static final int CHANGE_RING = 33;
     private static final int SET_ZONES = 34;
+    private static final int ALTER_RING = 35;
     private static final int KEEP_STATE = 40;
     private static final int BY = 41;
     private static final int CHANGE_ACCOUNTS = 42;
@@ -134,11 +135,10 @@ public final class CommandCodec {
             case Command.ChangeRing(GroupId ring, RingChange change) ->
                     RingCodec.write(head(to, CHANGE_RING, NO_FLAGS).varint(ring.value()), change);
             case Command.SetZones(Zones zones) -> zones.write(head(to, SET_ZONES, NO_FLAGS));
-            case Command.AlterKeyspace alter -> {
-                head(to, ALTER_KEYSPACE, flags(alter.limits())).varint(alter.keyspace());
-                alter.limits().keysMax().ifPresent(to::varint);
-                alter.limits().bytesMax().ifPresent(to::varint);
-                alter.limits().valueBytesMax().ifPresent(to::varint);
+            case Command.AlterKeyspace alter -> write(to, ALTER_KEYSPACE, alter);
+            case Command.AlterRing alter -> {
+                write(to, ALTER_RING, alter.keyspace());
+                RingCodec.write(to, alter.target());
             }
             case Command.DeleteKeyspace delete ->
                     head(to, DELETE_KEYSPACE, NO_FLAGS).varint(delete.keyspace());
@@ -194,6 +194,13 @@ public final class CommandCodec {
         return order == Command.Order.ANY ? UNORDERED : NO_FLAGS;
     }
 
+    private static void write(RowWriter to, int kind, Command.AlterKeyspace alter) {
+        head(to, kind, flags(alter.limits())).varint(alter.keyspace());
+        alter.limits().keysMax().ifPresent(to::varint);
+        alter.limits().bytesMax().ifPresent(to::varint);
+        alter.limits().valueBytesMax().ifPresent(to::varint);
+    }
+
     private static int flags(KeyspaceLimits.Alteration limits) {
         return (limits.keysMax().isPresent() ? KEYS_MAX : NO_FLAGS)
                 | (limits.bytesMax().isPresent() ? BYTES_MAX : NO_FLAGS)
@@ -219,6 +226,7 @@ public final class CommandCodec {
                     Command.CreateKeyspace _,
                     Command.CreateRoutedKeyspace _,
                     Command.ChangeRing _,
+                    Command.AlterRing _,
                     Command.SetZones _,
                     Command.ChangeAccounts _,
                     Command.SetRights _ ->
@@ -247,10 +255,14 @@ public final class CommandCodec {
         int format = reader.unsignedByte();
         if (format != FORMAT) throw reader.malformed("has the unknown format " + format);
         int kind = reader.unsignedByte();
-        Command command =
-                kind < CLOCK ? OperationCodec.readWrite(reader, kind) : decode(reader, kind);
-        reader.end();
-        return command;
+        try {
+            Command command =
+                    kind < CLOCK ? OperationCodec.readWrite(reader, kind) : decode(reader, kind);
+            reader.end();
+            return command;
+        } catch (IllegalArgumentException invalid) {
+            throw reader.malformed("is invalid: " + invalid.getMessage());
+        }
     }
 
     private static Command decode(RowReader reader, int kind) {
@@ -295,6 +307,11 @@ public final class CommandCodec {
             case SET_ZONES -> new Command.SetZones(Zones.read(reader));
             case ALTER_KEYSPACE ->
                     new Command.AlterKeyspace(reader.intVarint(), alteration(reader, flags));
+            case ALTER_RING ->
+                    new Command.AlterRing(
+                            new Command.AlterKeyspace(
+                                    reader.intVarint(), alteration(reader, flags)),
+                            RingCodec.target(reader));
             case DELETE_KEYSPACE -> new Command.DeleteKeyspace(reader.intVarint());
             case EXPIRE_LEASES -> new Command.ExpireLeases(reader.varint());
             case BY ->
@@ -315,7 +332,7 @@ public final class CommandCodec {
             case COMPACT -> BY_AGE;
             case BY -> TIMED | FOR_LOCK | IN_BULK | ACROSS_GROUPS;
             case ONCE -> ACROSS_GROUPS;
-            case ALTER_KEYSPACE -> KEYS_MAX | BYTES_MAX | VALUE_BYTES_MAX;
+            case ALTER_KEYSPACE, ALTER_RING -> KEYS_MAX | BYTES_MAX | VALUE_BYTES_MAX;
             default -> NO_FLAGS;
         };
     }

@@ -42,6 +42,7 @@ public final class Demands {
                     Command.CreateKeyspace _,
                     Command.CreateRoutedKeyspace _,
                     Command.AlterKeyspace _,
+                    Command.AlterRing _,
                     Command.DeleteKeyspace _ ->
                     of.has(Right.OPERATE);
             case Command.ChangeAccounts(AccountChange.SetPassword(String user, _)) ->
@@ -87,6 +88,7 @@ public final class Demands {
                     Command.CreateKeyspace _,
                     Command.CreateRoutedKeyspace _,
                     Command.AlterKeyspace _,
+                    Command.AlterRing _,
                     Command.By _ ->
                     false;
             case Command.Compact _,

@@ -192,6 +192,10 @@ public final class Limits {
                     Keyspaces.whyInvalidName(create.name()).or(create.limits()::whyInvalid);
             case Command.CreateRoutedKeyspace create -> whyInvalid(create.keyspace());
             case Command.AlterKeyspace alter -> alter.limits().whyInvalid();
+            case Command.AlterRing alter ->
+                    alter.target().isEmpty()
+                            ? whyInvalid(alter.keyspace())
+                            : KeyspaceLimits.NONE.altered(alter.keyspace().limits()).whyInvalid();
             case Command.DeleteKeyspace delete ->
                     delete.keyspace() == Keyspaces.DEFAULT
                             ? Optional.of("the default keyspace cannot be deleted")
@@ -255,7 +259,8 @@ public final class Limits {
                 : Optional.empty();
     }
 
-    private static Optional<String> whyInvalidTtl(long nanos, long nanosMax) {
+    /** Why a time to live is out of bounds; empty if it is not. */
+    public static Optional<String> whyInvalidTtl(long nanos, long nanosMax) {
         if (nanos < TTL_NANOS_MIN || nanos > nanosMax) {
             return Optional.of(
                     "a time to live is "

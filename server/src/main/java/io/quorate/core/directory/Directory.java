@@ -1,6 +1,7 @@
 package io.quorate.core.directory;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.causal.Ring;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.Route;
@@ -14,6 +15,7 @@ import io.quorate.core.store.RowWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -88,12 +90,24 @@ public record Directory(long version, GroupId last, List<KeyspaceLocation> locat
 
     /** After the change of a ring; this directory if that has no effect. */
     public Directory after(Command.ChangeRing command, Members cluster) {
-        List<KeyspaceLocation> next = new ArrayList<>(locations);
-        next.replaceAll(
+        return withEach(
                 location ->
                         location.group().equals(command.ring())
                                 ? location.after(command.change(), cluster.voters(), zones)
                                 : location);
+    }
+
+    /** With the new limits and target of a quorum keyspace. */
+    public Directory altered(Keyspace keyspace, Optional<Ring.Target> target) {
+        return withEach(
+                location ->
+                        location.keyspace().id() == keyspace.id()
+                                ? location.altered(keyspace, target)
+                                : location);
+    }
+
+    private Directory withEach(UnaryOperator<KeyspaceLocation> change) {
+        List<KeyspaceLocation> next = locations.stream().map(change).toList();
         return next.equals(locations) ? this : new Directory(version + 1, last, next, zones);
     }
 

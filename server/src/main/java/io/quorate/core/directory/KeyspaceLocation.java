@@ -2,6 +2,7 @@ package io.quorate.core.directory;
 
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
+import io.quorate.core.causal.RingAlteration;
 import io.quorate.core.causal.RingChange;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.Route;
@@ -16,7 +17,8 @@ import java.util.Optional;
  * Where one keyspace lives.
  *
  * @param group its number in the journal, in messages and in calls; never given twice
- * @param keyspace as it was created. Its group knows its current limits and size
+ * @param keyspace as it was created. Its group knows its current limits and size. That of a ring
+ *     has its current limits
  */
 public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
 
@@ -37,6 +39,12 @@ public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
 
     KeyspaceLocation after(RingChange change, Collection<NodeId> voters, Zones zones) {
         return ring().map(old -> on(old.after(change, voters, zones))).orElse(this);
+    }
+
+    KeyspaceLocation altered(Keyspace withLimits, Optional<Ring.Target> target) {
+        return ring().map(old -> target.map(its -> RingAlteration.begin(old, its)).orElse(old))
+                .map(next -> new KeyspaceLocation(group, withLimits, new Route.OnRing(next)))
+                .orElse(this);
     }
 
     private KeyspaceLocation on(Ring ring) {

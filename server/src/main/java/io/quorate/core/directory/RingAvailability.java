@@ -97,7 +97,7 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
      */
     private SortedSet<NodeId> lostWith(Ring next, Members cluster) {
         SortedSet<NodeId> silent = without(next.at(Ring.Stage.LEAVING), up);
-        SortedSet<NodeId> joining = without(ring.at(Ring.Stage.NEW), serving);
+        SortedSet<NodeId> joining = without(ring.joining(), serving);
         int kept = without(without(ring.holders(), silent), joining).size();
         int members = Math.max(cluster.voters().size(), ring.holders().size());
         int gone = Math.min(ring.settings().copies(), members) - kept;
@@ -106,7 +106,7 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
     }
 
     private int needed() {
-        return Math.max(ring.settings().r(), ring.settings().w());
+        return ring.replicasNeeded();
     }
 
     private String count(int replicas) {

@@ -102,7 +102,7 @@ final class ClockExchange {
         earlyExchange.set(EARLY_EXCHANGE_NANOS, () -> ctx.peers().forEach(this::sendCompare));
     }
 
-    private void sendCompare(NodeId member) {
+    void sendCompare(NodeId member) {
         ctx.scheduleTick();
         if (ctx.isRingDurable()) ctx.send(member, new RingMessage.Compare(ownReport(member)));
     }

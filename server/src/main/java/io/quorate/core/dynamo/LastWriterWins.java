@@ -39,12 +39,19 @@ final class LastWriterWins {
                 .orElse(row);
     }
 
-    /** The values of a row that clients see. */
+    /** The siblings of a row that a read would not choose over this one, and this one. */
+    static Row upTo(Sibling last, Row row) {
+        return row.filter(it -> ORDER.compare(it, last) <= 0);
+    }
+
+    static Sibling last(List<Sibling> siblings) {
+        return Collections.max(siblings, ORDER);
+    }
+
+    /** The values of a row that clients see, unless they have expired. */
     static List<Sibling> visibleValues(Ring ring, Row row) {
         List<Sibling> values = row.values();
-        return appliesTo(ring) && values.size() > 1
-                ? List.of(Collections.max(values, ORDER))
-                : values;
+        return appliesTo(ring) && values.size() > 1 ? List.of(last(values)) : values;
     }
 
     /** The stamp of a write over a row. */

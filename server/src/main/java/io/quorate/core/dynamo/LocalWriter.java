@@ -1,16 +1,25 @@
 package io.quorate.core.dynamo;
 
+import io.quorate.core.Bytes;
 import io.quorate.core.causal.Dot;
 import io.quorate.core.causal.DotSet;
 import io.quorate.core.causal.Ring;
+import io.quorate.core.causal.RingSettings;
 import io.quorate.core.causal.Row;
 import io.quorate.core.causal.RowCodec;
 import io.quorate.core.causal.Sibling;
+import io.quorate.core.dynamo.api.Mutation;
+import io.quorate.core.dynamo.api.Quota;
 import io.quorate.core.dynamo.api.RingMessage;
+import io.quorate.core.dynamo.api.RingRefusals;
+import io.quorate.core.dynamo.api.RingReply;
+import io.quorate.core.dynamo.api.RowTotals;
 
+import java.math.BigInteger;
 import java.util.Optional;
+import java.util.OptionalLong;
 
-/** Applies a put or a delete to the coordinator's own row, and enforces the limits on siblings. */
+/** Applies a write to the coordinator's own row, and enforces the limits. */
 final class LocalWriter {
 
     /**
@@ -32,11 +41,20 @@ final class LocalWriter {
     /** A chain of puts beside another sibling adds a run to its context with each put. */
     private static final int CHAIN_RUNS_MAX = 128;
 
+    sealed interface Result {}
+
     /**
      * @param row filled, with all siblings. Its context would supersede those that it left out
      * @param context for the writer's next write
+     * @param sum of a counter
      */
-    record Written(Dot dot, Row row, DotSet context, int superseded) {}
+    record Written(Dot dot, Row row, DotSet context, int superseded, OptionalLong sum)
+            implements Result {}
+
+    record Rejected(RingReply.Refused why) implements Result {}
+
+    /** A new sibling, and those that it supersedes beside the write's context. */
+    private record Change(Sibling sibling, DotSet replaced) {}
 
     private final RingContext ctx;
     private final RowMerger merger;
@@ -49,28 +67,117 @@ final class LocalWriter {
         this.dotAllocator = dotAllocator;
     }
 
-    /** Gives a write its dot, unless the row is full. */
-    Optional<Written> apply(RingMessage.Coordinate write) {
-        return dotAllocator.next().flatMap(dot -> apply(write, dot));
+    /** Gives a write its dot, unless it passes a limit. */
+    Result apply(RingMessage.Coordinate write) {
+        return dotAllocator
+                .next()
+                .map(dot -> apply(write, dot))
+                .orElse(new Rejected(RingRefusals.SIBLINGS_FULL));
     }
 
-    private Optional<Written> apply(RingMessage.Coordinate write, Dot dot) {
+    private Result apply(RingMessage.Coordinate write, Dot dot) {
         Row before = merger.row(write.key());
+        Row own = withChange(write.observed(), change(write, dot, before));
+        Row after = before.merge(own);
+        Optional<RingReply.Refused> refusal = whyRefuse(write, before, after);
+        if (refusal.isPresent()) return new Rejected(refusal.get());
+        if (merger.merge(write.key(), after, DotSet.of(dot)) == RowMerger.Result.TOO_LARGE)
+            return new Rejected(RingRefusals.SIBLINGS_FULL);
+        dotAllocator.markIssued(dot);
+        int superseded =
+                before.filter(
+                                old ->
+                                        own.context().covers(old.dot())
+                                                && !old.isExpiredAt(ctx.time().correctedMillis()))
+                        .values()
+                        .size();
+        OptionalLong sum =
+                write.mutation() instanceof Mutation.Increment
+                        ? OptionalLong.of(Counters.sum(after.values()).longValue())
+                        : OptionalLong.empty();
+        return new Written(dot, after, nextContext(own, after), superseded, sum);
+    }
+
+    private static Row withChange(Row observed, Change change) {
+        if (observed.siblings().isEmpty())
+            return Row.of(change.sibling, observed.context().with(change.replaced));
+        return observed.merge(Row.of(change.sibling, change.replaced));
+    }
+
+    private Change change(RingMessage.Coordinate write, Dot dot, Row before) {
+        return switch (write.mutation()) {
+            case Mutation.Put put ->
+                    new Change(
+                            sibling(dot, Optional.of(put.value()), put.ttlMillis(), before),
+                            implied(before));
+            case Mutation.Delete _, Mutation.Remove _ ->
+                    new Change(sibling(dot, Optional.empty(), 0, before), implied(before));
+            case Mutation.Add add ->
+                    new Change(
+                            sibling(dot, Optional.of(add.element()), add.ttlMillis(), before),
+                            implied(before).with(before.filter(Sets.isOf(add.element())).dots()));
+            case Mutation.Increment(long amount) ->
+                    increment(dot, amount, before.merge(write.observed()));
+            case Mutation.Expire _ -> expire(dot, before);
+        };
+    }
+
+    private Sibling sibling(Dot dot, Optional<Bytes> value, long ttlMillis, Row before) {
         long stamp =
                 LastWriterWins.appliesTo(ctx.ring())
-                        ? stamps.stamp(ctx.correctedMillis(), before)
+                        ? stamps.stamp(ctx.time().correctedMillis(), before)
                         : 0;
-        Row own =
-                Row.of(
-                        new Sibling(dot, stamp, write.value()),
-                        write.context().with(implied(before)));
-        Row after = before.merge(own);
-        if (write.value().isPresent() && hasTooManySiblings(after, write)) return Optional.empty();
-        if (merger.merge(write.key(), after, DotSet.of(dot)) == RowMerger.Result.TOO_LARGE)
-            return Optional.empty();
-        dotAllocator.markIssued(dot);
-        int superseded = before.filter(old -> own.context().covers(old.dot())).values().size();
-        return Optional.of(new Written(dot, after, nextContext(own, after), superseded));
+        return new Sibling(
+                dot, stamp, value, ttlMillis == 0 ? 0 : ctx.time().latestMillis() + ttlMillis);
+    }
+
+    private Change increment(Dot dot, long amount, Row known) {
+        DotSet takenOver = Counters.takenOverBy(dot, ctx.ring(), ctx.buffer.clock().seen());
+        Row own = known.filter(share -> takenOver.covers(share.dot()));
+        Bytes share = Counters.share(Counters.sum(own.values()).add(BigInteger.valueOf(amount)));
+        return new Change(new Sibling(dot, 0, Optional.of(share)), implied(known).with(own.dots()));
+    }
+
+    /**
+     * Where the last writer wins, the delete takes the place of the expired write in the order. So
+     * no value that it has beaten shows again, and none that beats it is lost.
+     */
+    private Change expire(Dot dot, Row before) {
+        Row expired = before.filter(value -> value.isExpiredAt(ctx.time().earliestMillis()));
+        if (!LastWriterWins.appliesTo(ctx.ring()))
+            return new Change(
+                    new Sibling(dot, 0, Optional.empty()), implied(before).with(expired.dots()));
+        Sibling last = LastWriterWins.last(expired.siblings());
+        return new Change(
+                new Sibling(dot, Math.max(0, last.stamp() - 1), Optional.empty()),
+                LastWriterWins.upTo(last, before).dots());
+    }
+
+    private Optional<RingReply.Refused> whyRefuse(
+            RingMessage.Coordinate write, Row before, Row after) {
+        return switch (write.mutation()) {
+            case Mutation.Delete _, Mutation.Remove _, Mutation.Expire _ -> Optional.empty();
+            case Mutation.Put _ when hasTooManySiblings(after, write) ->
+                    Optional.of(RingRefusals.SIBLINGS_FULL);
+            case Mutation.Add _ when Sets.isOverfilled(before, after) -> Optional.of(Sets.FULL);
+            case Mutation.Increment _ when Counters.sum(after.values()).bitLength() >= Long.SIZE ->
+                    Optional.of(RingRefusals.OVERFLOW);
+            case Mutation.Increment _
+                    when after.values().size() > Math.max(WRITERS_MAX, before.values().size()) ->
+                    Optional.of(RingRefusals.SIBLINGS_FULL);
+            case Mutation.Put _, Mutation.Add _, Mutation.Increment _ ->
+                    exceedsQuota(write.key(), before, after)
+                            ? Optional.of(RingRefusals.KEYSPACE_FULL)
+                            : Optional.empty();
+        };
+    }
+
+    /** By the rows of this replica. Others may take writes meanwhile, and merges know no quota. */
+    private boolean exceedsQuota(Bytes key, Row before, Row after) {
+        if (ctx.quota().equals(Quota.NONE)) return false;
+        RowTotals now = ctx.buffer.metadata().totals();
+        RowTotals then = now.plus(RowTotals.of(key, after)).minus(RowTotals.of(key, before));
+        return ctx.quota().isExceeded(now, then);
     }
 
     /** The siblings that a write supersedes although its writer has not seen them. */
@@ -91,7 +198,7 @@ final class LocalWriter {
             count++;
             bytes += value.bytes();
         }
-        int copies = ring.settings().copies();
+        int copies = Math.min(ring.settings().copies(), RingSettings.COPIES_MAX);
         int countMax = write.hasContext() ? WRITERS_MAX / copies : SIBLINGS_MAX;
         return count > countMax || bytes > SIBLING_BYTES_MAX / copies;
     }

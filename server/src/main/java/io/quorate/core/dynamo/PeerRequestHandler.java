@@ -4,6 +4,7 @@ import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Dot;
 import io.quorate.core.causal.DotSet;
+import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.Row;
 import io.quorate.core.dynamo.api.NodeClock;
 import io.quorate.core.dynamo.api.PageBudget;
@@ -32,13 +33,17 @@ final class PeerRequestHandler {
         this.shutdown = shutdown;
     }
 
-    /** A joining replica takes the row too, but does not count toward W. */
+    /** A joining replica takes the row too, but counts toward W only if it replaces nobody. */
     void onMerge(NodeId from, RingMessage.Merge onMerge) {
         if (!ctx.acceptsRows() && !(addsNoValue(onMerge.row()) && ctx.acceptsDeletes())) return;
         RowMerger.Result result = merger.merge(onMerge.key(), onMerge.row(), DotSet.NONE);
-        if (result == RowMerger.Result.TOO_LARGE || !ctx.is(ReplicaCondition.SERVING)) return;
+        if (result == RowMerger.Result.TOO_LARGE || !countsTowardW()) return;
         var merged = new RingMessage.Merged(onMerge.id());
         ctx.buffer.whenDurable(() -> ctx.send(from, merged));
+    }
+
+    private boolean countsTowardW() {
+        return ctx.is(ReplicaCondition.SERVING) || ctx.ring().stage(ctx.seat()) == Ring.Stage.ADDED;
     }
 
     private boolean addsNoValue(Row row) {

@@ -54,6 +54,11 @@ final class ReadCoordinator {
         if (read != null) read.onPage(from, response);
     }
 
+    /** Pages that were read under other quorums prove nothing under the new ones. */
+    void onSettingsChanged() {
+        List.copyOf(reads.values()).forEach(read -> read.refuse(RingRefusals.ALTERED));
+    }
+
     void declined(NodeId from, long id) {
         Read read = reads.get(id);
         if (read != null && read.declined.add(from)) read.sendFetches(Integer.MAX_VALUE);
@@ -103,7 +108,7 @@ final class ReadCoordinator {
 
         /** Ensures that so many replicas have been asked. */
         void sendFetches(int count) {
-            List<NodeId> available = ctx.peerSelector.alive(ctx.ring().replicas());
+            List<NodeId> available = ctx.peerSelector.alive(ctx.ring().readers());
             available.removeAll(declined);
             if (available.size() < callContext.quorum()) {
                 refuse(RingRefusals.tooFew(available.size(), callContext.quorum()));

@@ -68,7 +68,7 @@ final class ReadRepairer {
     void completeGet(Bytes key) {
         Row merged = merged(key);
         repair(key, merged);
-        addItem(key, merged);
+        items.add(item(key, merged));
         countDown();
     }
 
@@ -82,7 +82,8 @@ final class ReadRepairer {
                 break;
             }
             repair(key, merged);
-            if (!merged.values().isEmpty()) addItem(key, merged);
+            RingReply.Item item = item(key, merged);
+            if (!item.values().isEmpty()) items.add(item);
         }
         countDown();
     }
@@ -100,13 +101,21 @@ final class ReadRepairer {
                 && pages.values().stream().anyMatch(page -> !page.filled(key).values().isEmpty());
     }
 
-    private void addItem(Bytes key, Row merged) {
-        List<Sibling> values = LastWriterWins.visibleValues(ctx.ring(), merged);
-        items.add(new RingReply.Item(key, values, ctx.signer.sign(key, merged.context())));
+    private RingReply.Item item(Bytes key, Row merged) {
+        var row = new Row(LastWriterWins.visibleValues(ctx.ring(), merged), merged.context());
+        long now = ctx.time().correctedMillis();
+        List<Sibling> live = row.filter(value -> !value.isExpiredAt(now)).siblings();
+        List<Sibling> values =
+                switch (ctx.ring().settings().conflict()) {
+                    case SIBLINGS, LAST_WRITER_WINS -> live;
+                    case COUNTER -> Counters.visibleValues(live);
+                    case SET -> Sets.visibleValues(live);
+                };
+        return new RingReply.Item(key, values, ctx.signer.sign(key, row.context()), row, now);
     }
 
     private void repair(Bytes key, Row merged) {
-        if (!RowMerger.fits(merged)) {
+        if (!RowMerger.fits(ctx.ring(), merged)) {
             isConfirmed &= copiesNeeded == 0;
             return;
         }

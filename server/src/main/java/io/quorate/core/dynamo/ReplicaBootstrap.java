@@ -55,12 +55,17 @@ final class ReplicaBootstrap {
         ctx.buffer.change(
                 isCorrupt ? metadata : metadata.with(new RingMetadata.DataState.Incomplete()));
         if (ctx.is(ReplicaCondition.OUTSIDE)) return;
-        syncedPeers.clear();
-        hasSyncedWithCompletePeer = false;
-        fullSync.ifPresent(FullSync::giveUp);
+        restart();
         ctx.count(RingStatus.Count.LOSSES);
         ctx.log("serves nothing until it has merged the other replicas, because " + evidence);
         clockExchange.exchangeSoon();
+    }
+
+    /** Forgets its full syncs, as it must after a loss, and when it gives up or takes a seat. */
+    void restart() {
+        syncedPeers.clear();
+        hasSyncedWithCompletePeer = false;
+        fullSync.ifPresent(FullSync::giveUp);
     }
 
     void onReport(NodeId from, ClockReport its) {

@@ -3,14 +3,20 @@ package io.quorate.core.dynamo;
 import io.quorate.core.Bytes;
 import io.quorate.core.causal.DotSet;
 import io.quorate.core.causal.RingSettings;
+import io.quorate.core.causal.Row;
+import io.quorate.core.causal.Sibling;
+import io.quorate.core.command.ClusterVersion;
+import io.quorate.core.dynamo.api.Mutation;
 import io.quorate.core.dynamo.api.RingRefusals;
 import io.quorate.core.dynamo.api.RingReply;
 import io.quorate.core.dynamo.api.RingRequest;
 import io.quorate.core.dynamo.api.RingSession;
 import io.quorate.core.dynamo.api.ScanRange;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Validates client requests, and dispatches them to the read and write paths. */
 final class RequestDispatcher {
@@ -24,8 +30,14 @@ final class RequestDispatcher {
     private final RingContext ctx;
     private final ReadCoordinator readCoordinator;
     private final WriteForwarder forwarder;
+    private final RepairCoordinator repairs;
 
-    RequestDispatcher(RingContext ctx, ReadCoordinator readCoordinator, WriteForwarder forwarder) {
+    RequestDispatcher(
+            RingContext ctx,
+            ReadCoordinator readCoordinator,
+            WriteForwarder forwarder,
+            RepairCoordinator repairs) {
+        this.repairs = repairs;
         this.ctx = ctx;
         this.readCoordinator = readCoordinator;
         this.forwarder = forwarder;
@@ -42,6 +54,14 @@ final class RequestDispatcher {
             callback.accept(RingRefusals.invalid(whyInvalid.get()));
             return;
         }
+        Optional<String> whyUnsupported =
+                call instanceof RingRequest.Write write
+                        ? whyUnsupported(write.mutation())
+                        : Optional.empty();
+        if (whyUnsupported.isPresent()) {
+            callback.accept(RingRefusals.unsupported(whyUnsupported.get()));
+            return;
+        }
         long requested = call.options().timeoutNanos();
         long timeout = requested == 0 ? TIMEOUT_NANOS : Math.clamp(requested, 0, TIMEOUT_NANOS_MAX);
         long left = call instanceof RingRequest.Write ? ctx.nanosLeftOf(timeout) : timeout;
@@ -52,7 +72,10 @@ final class RequestDispatcher {
                         ctx.timers.nowNanos() + left,
                         options.session(),
                         options.sessionWaitNanos(),
-                        callback);
+                        reply -> {
+                            if (RingRefusals.ALTERED.equals(reply)) handle(call, callback);
+                            else callback.accept(reply);
+                        });
         switch (call) {
             case RingRequest.Get get -> readCoordinator.get(get.key(), get.repair(), callContext);
             case RingRequest.Range range -> {
@@ -65,10 +88,12 @@ final class RequestDispatcher {
             case RingRequest.Write write -> {
                 if (left == 0) callContext.complete(RingRefusals.EXPIRED);
                 else if (!write.context().isEmpty()) write(write, write.context(), callContext);
-                else if (write.value().isPresent())
-                    forwarder.begin(write, DotSet.NONE, callContext);
-                else readAndDelete(write, callContext);
+                else if (write.mutation() instanceof Mutation.Put
+                        || write.mutation() instanceof Mutation.Add)
+                    forwarder.begin(write, Row.NONE, callContext);
+                else readAndWrite(write, callContext);
             }
+            case RingRequest.Repair _ -> repairs.begin(callContext);
         }
     }
 
@@ -81,27 +106,73 @@ final class RequestDispatcher {
         if (call instanceof RingRequest.Range range && range.limit() < 0) {
             return Optional.of("the limit is negative");
         }
+        if (call instanceof RingRequest.Write write
+                && !write.context().isEmpty()
+                && !(write.mutation() instanceof Mutation.Put
+                        || write.mutation() instanceof Mutation.Delete))
+            return Optional.of("an update of a counter or a set takes no context");
         RingSession session = call.options().session();
         boolean isHuge = session.read().runCount() + session.written().runCount() > FLOOR_RUNS_MAX;
         return isHuge ? Optional.of("the session's token is too large") : Optional.empty();
     }
 
+    private Optional<String> whyUnsupported(Mutation mutation) {
+        RingSettings.Conflict type = ctx.ring().settings().conflict();
+        boolean fits =
+                switch (mutation) {
+                    case Mutation.Delete _ -> true;
+                    case Mutation.Put _ -> !type.isDataType();
+                    case Mutation.Increment _ -> type == RingSettings.Conflict.COUNTER;
+                    case Mutation.Add _, Mutation.Remove _ -> type == RingSettings.Conflict.SET;
+                    case Mutation.Expire _ -> false;
+                };
+        if (!fits) {
+            return Optional.of(
+                    switch (type) {
+                        case COUNTER -> "this keyspace holds counters: increment or delete them";
+                        case SET ->
+                                "this keyspace holds sets: add or remove elements, or delete them";
+                        case SIBLINGS, LAST_WRITER_WINS ->
+                                "this quorum keyspace holds plain values: create one for"
+                                        + " counters or for sets";
+                    });
+        }
+        return mutation.isPlain() || ctx.hasTypes()
+                ? Optional.empty()
+                : Optional.of(
+                        "a time to live in a quorum keyspace needs cluster version "
+                                + ClusterVersion.WITH_RING_TYPES
+                                + ", which comes when all members are upgraded and connected");
+    }
+
     private void write(RingRequest.Write write, Bytes signedContext, CallContext callContext) {
         Optional<DotSet> context = ctx.signer.verify(write.key(), signedContext);
-        if (context.isPresent()) forwarder.begin(write, context.get(), callContext);
+        if (context.isPresent())
+            forwarder.begin(write, new Row(List.of(), context.get()), callContext);
         else
             callContext.complete(
                     RingRefusals.invalid("the context was not given for this key and keyspace"));
     }
 
-    /** The coordinator alone may not have the value yet, and would then delete nothing. */
-    private void readAndDelete(RingRequest.Write delete, CallContext callContext) {
+    /**
+     * The coordinator alone may lack a value, and would then delete nothing. Or it may lack the
+     * delete of a counter, and would count on from its old share.
+     */
+    private void readAndWrite(RingRequest.Write write, CallContext callContext) {
         Consumer<RingReply> then =
                 reply -> {
                     if (reply instanceof RingReply.Found found)
-                        write(delete, found.items().getFirst().context(), callContext);
+                        forwarder.begin(
+                                write,
+                                found.items().getFirst().row().filter(staying(write.mutation())),
+                                callContext);
                     else callContext.complete(reply);
                 };
-        handle(delete.read(ctx.ring().settings()), then);
+        handle(write.read(ctx.ring().settings()), then);
+    }
+
+    private static Predicate<Sibling> staying(Mutation mutation) {
+        if (mutation instanceof Mutation.Remove(Bytes element)) return Sets.isOf(element).negate();
+        return _ -> mutation instanceof Mutation.Increment;
     }
 }

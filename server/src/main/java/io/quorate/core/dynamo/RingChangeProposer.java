@@ -4,14 +4,18 @@ import io.quorate.core.NodeId;
 import io.quorate.core.causal.DotSet;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingChange;
+import io.quorate.core.dynamo.api.ClockReport;
 import io.quorate.core.dynamo.api.ReplicaCondition;
 import io.quorate.core.dynamo.api.RingEffect;
+import io.quorate.core.placement.Zones;
 
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
- * Proposes the next step of a ring's membership change to the directory, at each tick until it is
- * made.
+ * Proposes the next step of a ring's membership change or alteration to the directory, at each tick
+ * until it is made.
  */
 final class RingChangeProposer {
 
@@ -21,6 +25,7 @@ final class RingChangeProposer {
     private final RingContext ctx;
     private final ClockExchange clockExchange;
     private final ReplicaBootstrap bootstrap;
+    private SyncBarrier barrier = new SyncBarrier();
 
     RingChangeProposer(RingContext ctx, ClockExchange clockExchange, ReplicaBootstrap bootstrap) {
         this.ctx = ctx;
@@ -38,21 +43,57 @@ final class RingChangeProposer {
                 propose(new RingChange.Left(ring.seatOf(leaver).orElseThrow()));
             }
         }
+        if (ring.target().isEmpty()) return;
+        ctx.scheduleTick();
+        if (mayAdvance()) propose(new RingChange.Advance(ring.version()));
+    }
+
+    void onRingChanged() {
+        barrier = new SyncBarrier();
+    }
+
+    /** The members that the next step of an alteration adds. Writes would wait for dead ones. */
+    List<NodeId> newcomers() {
+        Ring ring = ctx.ring();
+        List<NodeId> added =
+                ring.after(
+                                new RingChange.Advance(ring.version()),
+                                ctx.peerSelector.members(),
+                                Zones.NONE)
+                        .replicas();
+        added.removeAll(ring.holders());
+        return added;
+    }
+
+    /** Reports are of this version only, and so show all writes of earlier ones. */
+    private boolean mayAdvance() {
+        if (!ctx.isRingDurable() || !clockExchange.allReport(ctx.peers(), _ -> true)) return false;
+        Map<NodeId, ClockReport> reports = new TreeMap<>();
+        reports.put(ctx.self, clockExchange.ownReport(ctx.self));
+        ctx.peers().forEach(peer -> reports.put(peer, clockExchange.reportOf(peer).orElseThrow()));
+        return barrier.behind(reports).isEmpty()
+                && newcomers().stream()
+                        .allMatch(
+                                member ->
+                                        clockExchange.reportOf(member).isPresent()
+                                                && clockExchange.missedTicks(member) == 0);
     }
 
     private boolean hasHandedOffRows(NodeId leaver) {
         DotSet seen = ctx.buffer.durable().clock().seen();
         return ctx.is(ReplicaCondition.SERVING)
-                && ctx.ring().at(Ring.Stage.NEW).isEmpty()
+                && ctx.ring().joining().isEmpty()
                 && clockExchange.allReport(List.of(leaver), its -> seen.covers(its.seen()));
     }
 
     /**
      * A replica without the data gives nobody up: the keyspace would come back empty. Only the
-     * operator may decide that.
+     * operator may decide that, and the same goes for a leaver that is still a member.
      */
     private boolean isGivenUp(NodeId leaver) {
-        return bootstrap.hasData() && clockExchange.missedTicks(leaver) >= MISSED_TICKS_MAX;
+        return !ctx.peerSelector.members().contains(leaver)
+                && bootstrap.hasData()
+                && clockExchange.missedTicks(leaver) >= MISSED_TICKS_MAX;
     }
 
     private void propose(RingChange change) {

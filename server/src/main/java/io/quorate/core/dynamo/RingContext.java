@@ -5,8 +5,10 @@ import io.quorate.core.BudgetShare;
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.ContextSigner;
 import io.quorate.core.causal.Ring;
+import io.quorate.core.clock.ClockReading;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.dynamo.api.ClusterUpdate;
+import io.quorate.core.dynamo.api.Quota;
 import io.quorate.core.dynamo.api.ReplicaCondition;
 import io.quorate.core.dynamo.api.RingEffect;
 import io.quorate.core.dynamo.api.RingEnvelope;
@@ -52,9 +54,9 @@ final class RingContext {
     private final BudgetShare requestMemory;
     private long lastId;
     private long reservedBytes;
-    private long wallMillis;
-    private long correctedMillis;
+    private ClockReading time = ClockReading.unchecked(0);
     private long waitedNanos;
+    private Quota quota = Quota.NONE;
     private int clusterVersion = ClusterVersion.WITH_GROUPS;
     private boolean hasSpace = true;
 
@@ -146,8 +148,7 @@ final class RingContext {
     }
 
     void update(RingInput.TurnBegins turn) {
-        wallMillis = Math.max(0, turn.wallMillis());
-        correctedMillis = Math.max(0, turn.correctedMillis());
+        time = turn.time();
         waitedNanos = turn.waitedNanos();
     }
 
@@ -171,13 +172,32 @@ final class RingContext {
         return clusterVersion >= version;
     }
 
-    long wallMillis() {
-        return wallMillis;
+    /** Whether it may use {@link ClusterVersion#WITH_RING_TYPES}. Some rings prove that. */
+    boolean hasTypes() {
+        return hasVersion(ClusterVersion.WITH_RING_TYPES)
+                || ring().isAltered()
+                || ring().settings().conflict().isDataType();
     }
 
-    /** The time for what other replicas compare with theirs. It may go back. */
-    long correctedMillis() {
-        return correctedMillis;
+    void update(ClusterUpdate.QuotaChanged changed) {
+        quota = changed.quota();
+    }
+
+    Quota quota() {
+        return quota;
+    }
+
+    /** The W of a write. 0 stands for that of the keyspace. */
+    int w(int requested) {
+        return requested == 0 ? ring().settings().w() : requested;
+    }
+
+    ClockReading time() {
+        return time;
+    }
+
+    long wallMillis() {
+        return time.wallMillis();
     }
 
     /** Counts memory that open requests take, or give back if the number is negative. */

@@ -8,6 +8,8 @@ import io.quorate.core.causal.Ring;
 import io.quorate.core.dynamo.api.ClockReport;
 import io.quorate.core.dynamo.api.ClusterUpdate;
 import io.quorate.core.dynamo.api.Hint;
+import io.quorate.core.dynamo.api.NodeClock;
+import io.quorate.core.dynamo.api.ReplicaCondition;
 import io.quorate.core.dynamo.api.RingEffect;
 import io.quorate.core.dynamo.api.RingEnvelope;
 import io.quorate.core.dynamo.api.RingInput;
@@ -20,6 +22,7 @@ import io.quorate.core.dynamo.api.RingStatus;
 import io.quorate.core.dynamo.api.RowStore;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The Dynamo protocol's state machine for one member of a ring, whether or not it is a replica.
@@ -46,6 +49,8 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
     private final RingChangeProposer changeProposer;
     private final HintedHandoff hintedHandoff;
     private final HintReplay hintReplay;
+    private final ExpirySweeper sweeper;
+    private final RepairCoordinator repairs;
 
     /**
      * @param metadata the metadata of the rows
@@ -75,7 +80,8 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
         replicator = new RowReplicator(ctx);
         readCoordinator = new ReadCoordinator(ctx, replicator);
         forwarder = new WriteForwarder(ctx);
-        dispatcher = new RequestDispatcher(ctx, readCoordinator, forwarder);
+        repairs = new RepairCoordinator(ctx, clockExchange);
+        dispatcher = new RequestDispatcher(ctx, readCoordinator, forwarder, repairs);
         writeCoordinator =
                 new WriteCoordinator(
                         ctx,
@@ -93,6 +99,7 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
         changeProposer = new RingChangeProposer(ctx, clockExchange, bootstrap);
         hintedHandoff = new HintedHandoff(ctx);
         hintReplay = new HintReplay(ctx, merger, deltaSync);
+        sweeper = new ExpirySweeper(ctx, merger, writeCoordinator);
         ctx.timers.defer(ctx::scheduleTick);
     }
 
@@ -143,6 +150,7 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
         switch (update) {
             case ClusterUpdate.RingChanged(Ring ring) -> adopt(ring);
             case ClusterUpdate.VersionChanged version -> ctx.update(version);
+            case ClusterUpdate.QuotaChanged quota -> ctx.update(quota);
             case ClusterUpdate.DownChanged(List<NodeId> down) -> ctx.peerSelector.setDown(down);
             case ClusterUpdate.MembersChanged(List<NodeId> members) -> {
                 ctx.peerSelector.setMembers(members);
@@ -153,9 +161,27 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
 
     private void adopt(Ring ring) {
         if (!ring.isNewerThan(ctx.ring())) return;
+        Ring before = ctx.ring();
         ctx.buffer.change(ctx.buffer.metadata().withNewRing(ring, ctx.self));
         ctx.log("the ring is at " + ring);
         clockExchange.onRingChanged();
+        changeProposer.onRingChanged();
+        if (!ring.seatOf(ctx.self).equals(before.seatOf(ctx.self))) bootstrap.restart();
+        if (!ring.settings().equals(before.settings())) readCoordinator.onSettingsChanged();
+    }
+
+    /** A member that an alteration has taken out of the ring frees its disk. */
+    private void dropRowsOfFormerSeat() {
+        Ring ring = ctx.ring();
+        boolean isDone =
+                ring.isAltered()
+                        && ctx.is(ReplicaCondition.OUTSIDE)
+                        && ctx.peerSelector.members().contains(ctx.self)
+                        && ring.matchesVoters(ctx.peerSelector.members());
+        if (!isDone || ctx.buffer.clock().equals(NodeClock.NONE)) return;
+        scrubber.cancel();
+        ctx.buffer.clear();
+        ctx.log("is no replica any more, and drops its rows");
     }
 
     /** Rings spread with the messages, so a member needs no directory to learn of a change. */
@@ -189,8 +215,13 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
             case RingMessage.Compare(ClockReport report) -> {
                 onReport(from, report);
                 ctx.send(from, new RingMessage.Compared(clockExchange.ownReport(from)));
+                // Only a repair makes a member outside the ring ask.
+                if (report.condition() == ReplicaCondition.OUTSIDE) clockExchange.exchangeSoon();
             }
-            case RingMessage.Compared(ClockReport report) -> onReport(from, report);
+            case RingMessage.Compared(ClockReport report) -> {
+                onReport(from, report);
+                repairs.onReport(from, report);
+            }
             case RingMessage.Pull(DotSet wanted) -> peerRequests.onPull(from, wanted);
             case RingMessage.Missing missing -> deltaSync.onMissing(from, missing);
             case RingMessage.FullSyncRequest request -> {
@@ -223,7 +254,11 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
         gapCloser.tick();
         pruner.tick();
         hintedHandoff.tick();
-        clockExchange.tick(gapCloser.witnesses());
+        dropRowsOfFormerSeat();
+        clockExchange.tick(
+                Stream.concat(gapCloser.witnesses().stream(), changeProposer.newcomers().stream())
+                        .toList());
+        sweeper.tick();
     }
 
     /** Says when the next turn is needed, if nothing arrives. */

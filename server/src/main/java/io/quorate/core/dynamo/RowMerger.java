@@ -3,8 +3,11 @@ package io.quorate.core.dynamo;
 import io.quorate.core.Bytes;
 import io.quorate.core.causal.Dot;
 import io.quorate.core.causal.DotSet;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.causal.RingSettings;
 import io.quorate.core.causal.Row;
 import io.quorate.core.causal.RowCodec;
+import io.quorate.core.dynamo.api.Expiry;
 import io.quorate.core.dynamo.api.NodeClock;
 import io.quorate.core.dynamo.api.RingMetadata;
 import io.quorate.core.dynamo.api.RingStatus;
@@ -13,6 +16,7 @@ import io.quorate.core.dynamo.api.StoreEdit;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Merges rows, and keeps the clock consistent with them: the clock takes a dot only together with
@@ -35,10 +39,16 @@ final class RowMerger {
     private TotalsRecount recount = new TotalsRecount();
     private DotSet fullSyncClock = DotSet.NONE;
     private Bytes fullSyncPosition = Bytes.EMPTY;
+    private Consumer<Expiry> expiries = _ -> {};
 
     RowMerger(RingContext ctx) {
         this.ctx = ctx;
         this.buffer = ctx.buffer;
+    }
+
+    /** Sets who learns of each new entry of the index of times to live, once it is durable. */
+    void onExpiryStored(Consumer<Expiry> listener) {
+        expiries = listener;
     }
 
     /** Begins a count that follows all changes, in place of the one before. */
@@ -107,8 +117,9 @@ final class RowMerger {
         Row after = filled.strip(clock.seen().base());
         if (newDots.isEmpty() && after.equals(before)) return Result.UNCHANGED;
         long listedBytes = newDots.size() * (Long.BYTES + key.size());
-        long bytes = key.size() + after.bytes() + listedBytes;
-        if (bytes > ROW_BYTES_MAX || !fits(filled) || !clock.fits()) {
+        int indexed = Long.signum(before.expiresMillis()) + Long.signum(after.expiresMillis());
+        long bytes = (1L + indexed) * key.size() + after.bytes() + listedBytes;
+        if (bytes > ROW_BYTES_MAX || !fits(ctx.ring(), filled) || !clock.fits()) {
             ctx.count(RingStatus.Count.ROWS_TOO_LARGE);
             return Result.TOO_LARGE;
         }
@@ -116,18 +127,27 @@ final class RowMerger {
         edits.add(new StoreEdit.SetRow(key, after));
         if (before.hasTombstone() && !after.hasTombstone())
             edits.add(new StoreEdit.DropTombstone(key));
+        long expiredBefore = before.expiresMillis();
+        var expiry = new Expiry(after.expiresMillis(), key);
+        boolean hasNewExpiry = expiry.millis() != 0 && expiry.millis() != expiredBefore;
+        if (expiredBefore != 0 && expiredBefore != expiry.millis())
+            edits.add(new StoreEdit.DropExpiry(new Expiry(expiredBefore, key)));
+        if (hasNewExpiry) edits.add(new StoreEdit.SetExpiry(expiry));
         for (Dot dot : newDots.list()) edits.add(new StoreEdit.ListChange(dot, key));
         RowTotals difference = RowTotals.of(key, after).minus(RowTotals.of(key, before));
         recount.onRowChanged(key, difference);
         RingMetadata metadata = buffer.metadata().with(clock).plusChanges(listedBytes);
         buffer.change(metadata.with(metadata.totals().plus(difference)), edits, bytes);
+        if (hasNewExpiry) buffer.whenDurable(() -> expiries.accept(expiry));
         return Result.CHANGED;
     }
 
     /** Whether a row can be sent, journalled and decoded. */
-    static boolean fits(Row row) {
+    static boolean fits(Ring ring, Row row) {
+        boolean isSet = ring.settings().conflict() == RingSettings.Conflict.SET;
         return row.bytes() <= ROW_BYTES_MAX
-                && row.siblings().size() <= RowCodec.SIBLINGS_MAX
+                && row.siblings().size()
+                        <= (isSet ? RowCodec.SET_SIBLINGS_MAX : RowCodec.SIBLINGS_MAX)
                 && row.context().runCount() <= RowCodec.RUNS_MAX;
     }
 

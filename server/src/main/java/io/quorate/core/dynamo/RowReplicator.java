@@ -23,6 +23,9 @@ final class RowReplicator {
     /** What a replication is taken to cost besides its row. */
     private static final int OVERHEAD_BYTES = 512;
 
+    /**
+     * @param copies 0 for the W that the keyspace has when the row is on them
+     */
     record Goal(int copies, RingRequest.QuorumMode quorumMode, long timeoutNanos) {}
 
     /** Who has synced the row. */
@@ -120,7 +123,7 @@ final class RowReplicator {
             replicas.retainAll(ctx.ring().replicas());
             hints.removeAll(replicas);
             int hintCopies = goal.quorumMode == RingRequest.QuorumMode.SLOPPY ? hints.size() : 0;
-            return replicas.size() + hintCopies >= goal.copies;
+            return replicas.size() + hintCopies >= ctx.w(goal.copies);
         }
 
         private void end() {

@@ -83,6 +83,14 @@ final class RowScrubber {
         else if (!next.isSet()) next.set(firstDelayNanos(), this::begin);
     }
 
+    /** Ends the scrub of rows that are about to be removed. */
+    void cancel() {
+        recount = Optional.empty();
+        waiting.clear();
+        next.cancel();
+        fresh.cancel();
+    }
+
     /** Ids begin at random, so the rings of a node do not all scrub at once. */
     private long firstDelayNanos() {
         return PERIOD_NANOS - ctx.nextId() % (PERIOD_NANOS / 2);

@@ -49,6 +49,7 @@ final class WriteBuffer {
     private final Map<Bytes, UnsyncedRow> rows = new LinkedHashMap<>();
     private final ArrayDeque<Batch> batches = new ArrayDeque<>();
     private boolean isLastOpen;
+    private boolean isClearing;
     private long unsyncedBytes;
     private RingMetadata durable;
 
@@ -130,8 +131,15 @@ final class WriteBuffer {
         memory.hold(unsyncedBytes);
     }
 
+    /** Removes all rows. Until that is durable the store still shows them, so nothing may merge. */
+    void clear() {
+        change(metadata().withoutRows(), List.of(new StoreEdit.DropAllRows()), 0);
+        isClearing = true;
+        whenDurable(() -> isClearing = false);
+    }
+
     boolean isCongested() {
-        return unsyncedBytes > memory.capacity();
+        return isClearing || unsyncedBytes > memory.capacity();
     }
 
     /** Sends the open edits to the journal. */

@@ -1,8 +1,11 @@
 package io.quorate.core.dynamo;
 
+import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Dot;
 import io.quorate.core.causal.DotSet;
+import io.quorate.core.causal.Row;
+import io.quorate.core.dynamo.api.Mutation;
 import io.quorate.core.dynamo.api.NodeClock;
 import io.quorate.core.dynamo.api.ReplicaCondition;
 import io.quorate.core.dynamo.api.RingInput;
@@ -92,11 +95,40 @@ final class WriteCoordinator {
         admit(
                 write,
                 new CallContext(
-                        write.w(),
+                        ctx.w(write.w()),
                         ctx.timers.nowNanos() + left,
                         write.session(),
                         write.sessionWaitNanos(),
                         callback));
+    }
+
+    /**
+     * Deletes the expired values of a key, by a write like any other. It must have some.
+     *
+     * @param refused runs at once if this replica takes no write now
+     */
+    void expire(Bytes key, Runnable refused) {
+        long timeout = RequestDispatcher.TIMEOUT_NANOS_MAX;
+        admit(
+                new RingMessage.Coordinate(
+                        0,
+                        key,
+                        new Mutation.Expire(),
+                        Row.NONE,
+                        1,
+                        RingRequest.QuorumMode.REPLICAS,
+                        timeout,
+                        RingSession.NONE,
+                        0,
+                        false),
+                new CallContext(
+                        1,
+                        ctx.timers.nowNanos() + timeout,
+                        RingSession.NONE,
+                        0,
+                        reply -> {
+                            if (reply instanceof RingReply.Refused) refused.run();
+                        }));
     }
 
     private void admit(RingMessage.Coordinate write, CallContext callContext) {
@@ -111,14 +143,15 @@ final class WriteCoordinator {
         if (!ctx.is(ReplicaCondition.SERVING) || shutdown.isBegun())
             return Optional.of(RingRefusals.NOT_SERVING);
         if (isDiskStalled) return Optional.of(RingRefusals.DISK_STALLED);
-        if (write.value().isPresent() ? !ctx.hasSpace() : !ctx.hasSpaceForDeletes())
+        if (write.mutation().isDelete() ? !ctx.hasSpaceForDeletes() : !ctx.hasSpace())
             return Optional.of(RingRefusals.NO_SPACE);
         if (ctx.buffer.isCongested() || ctx.isOverMemoryLimit())
             return Optional.of(RingRefusals.OVERLOADED);
         int available = ctx.peerSelector.alive(ctx.ring().replicas()).size();
         if (write.quorumMode() == RingRequest.QuorumMode.SLOPPY)
             available += replicator.hintHolders().size();
-        if (available < write.w()) return Optional.of(RingRefusals.tooFew(available, write.w()));
+        int w = ctx.w(write.w());
+        if (available < w) return Optional.of(RingRefusals.tooFew(available, w));
         boolean isLost = ctx.buffer.clock().hasLost(write.session().requiredForWrite());
         return isLost ? Optional.of(RingRefusals.LOST) : Optional.empty();
     }
@@ -155,12 +188,13 @@ final class WriteCoordinator {
     }
 
     private void write(RingMessage.Coordinate write, CallContext callContext) {
-        Optional<LocalWriter.Written> buffered = localWriter.apply(write);
-        if (buffered.isEmpty()) callContext.complete(RingRefusals.SIBLINGS_FULL);
-        else
-            awaitDisk(
-                    new UnsyncedWrite(
-                            ++writes, write, buffered.get(), callContext, ctx.timers.timer()));
+        switch (localWriter.apply(write)) {
+            case LocalWriter.Rejected(RingReply.Refused why) -> callContext.complete(why);
+            case LocalWriter.Written written ->
+                    awaitDisk(
+                            new UnsyncedWrite(
+                                    ++writes, write, written, callContext, ctx.timers.timer()));
+        }
     }
 
     private void awaitDisk(UnsyncedWrite one) {
@@ -223,12 +257,13 @@ final class WriteCoordinator {
                         copies.replicas(),
                         copies.hints());
         if (copies.areEnough())
-            return new RingReply.Done(receipt, sessionAfter(write.session(), written.dot()));
+            return new RingReply.Done(
+                    receipt, sessionAfter(write.session(), written.dot()), written.sum());
         String why =
                 "only "
                         + copies.replicas().size()
                         + " of "
-                        + write.w()
+                        + ctx.w(write.w())
                         + " replicas took the write in time";
         // The context of a write that no disk has would make its readers wait for a lost dot.
         return new RingReply.Unknown(

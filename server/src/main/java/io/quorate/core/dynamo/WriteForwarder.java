@@ -2,6 +2,7 @@ package io.quorate.core.dynamo;
 
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.DotSet;
+import io.quorate.core.causal.Row;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.dynamo.api.RingMessage;
 import io.quorate.core.dynamo.api.RingRefusals;
@@ -38,8 +39,11 @@ final class WriteForwarder {
         this.ctx = ctx;
     }
 
-    void begin(RingRequest.Write write, DotSet context, CallContext callContext) {
-        new Attempt(write, context, callContext).next();
+    /**
+     * @param observed the write's context, and the siblings of it that are to stay
+     */
+    void begin(RingRequest.Write write, Row observed, CallContext callContext) {
+        new Attempt(write, observed, callContext).next();
     }
 
     /** Takes a replica's response to a read, and tells whether that read was a probe. */
@@ -89,7 +93,7 @@ final class WriteForwarder {
 
     private final class Attempt {
         private final RingRequest.Write write;
-        private final DotSet context;
+        private final Row observed;
         private final CallContext callContext;
         private final List<NodeId> candidates = ctx.peerSelector.alive(ctx.ring().replicas());
         private final Timers.Timer retryTimer = ctx.timers.timer();
@@ -97,9 +101,9 @@ final class WriteForwarder {
         private Optional<RingReply.Refused> refusal = Optional.empty();
         private long probeId;
 
-        Attempt(RingRequest.Write write, DotSet context, CallContext callContext) {
+        Attempt(RingRequest.Write write, Row observed, CallContext callContext) {
             this.write = write;
-            this.context = context;
+            this.observed = observed;
             this.callContext = callContext;
         }
 
@@ -108,7 +112,15 @@ final class WriteForwarder {
             return switch (why.reason()) {
                 case TOO_FEW_REPLICAS, OVERLOADED, NO_SPACE, SHUTTING_DOWN -> true;
                 case SIBLINGS_FULL -> !write.context().isEmpty();
-                case INVALID, NOT_CONFIRMED, BEHIND, FUTURE_FLOOR -> false;
+                case INVALID,
+                        NOT_CONFIRMED,
+                        BEHIND,
+                        FUTURE_FLOOR,
+                        UNSUPPORTED,
+                        KEYSPACE_FULL,
+                        TOO_LARGE,
+                        OVERFLOW ->
+                        false;
             };
         }
 
@@ -178,15 +190,20 @@ final class WriteForwarder {
                     new RingMessage.Coordinate(
                             id,
                             write.key(),
-                            write.value(),
-                            context,
-                            callContext.quorum(),
+                            write.mutation(),
+                            observed,
+                            write.options().quorum().isEmpty() && ctx.hasTypes()
+                                    ? 0
+                                    : callContext.quorum(),
                             write.quorumMode(),
                             left - left / 10,
                             callContext.session(),
                             callContext.sessionWaitNanos(),
                             !write.context().isEmpty());
-            boolean readsTerms = to.equals(ctx.self) || ctx.hasVersion(ClusterVersion.WITH_REPAIRS);
+            boolean readsTerms =
+                    to.equals(ctx.self)
+                            || ctx.hasVersion(ClusterVersion.WITH_REPAIRS)
+                            || ctx.hasTypes();
             ctx.send(to, readsTerms ? message : message.withoutOptions());
         }
 

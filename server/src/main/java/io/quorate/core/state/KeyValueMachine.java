@@ -480,6 +480,7 @@ public final class KeyValueMachine {
             case Command.CreateKeyspace create -> keyspaces.create(create, pending::advance);
             case Command.AlterKeyspace alter -> keyspaces.alter(alter, pending::advance);
             case Command.CreateRoutedKeyspace create -> directory.create(create, pending::advance);
+            case Command.AlterRing alter -> directory.alter(alter, pending::advance);
             case Command.ChangeRing change -> directory.change(change, members.now());
             case Command.SetZones set -> directory.set(set);
             case Command.DeleteKeyspace delete ->

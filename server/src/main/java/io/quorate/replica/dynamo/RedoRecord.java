@@ -1,12 +1,12 @@
 package io.quorate.replica.dynamo;
 
 import io.quorate.core.Bytes;
-import io.quorate.core.InvariantViolation;
 import io.quorate.core.causal.Dot;
 import io.quorate.core.causal.DotSet;
 import io.quorate.core.causal.RingCodec;
 import io.quorate.core.causal.Row;
 import io.quorate.core.causal.RowCodec;
+import io.quorate.core.dynamo.api.Expiry;
 import io.quorate.core.dynamo.api.Hint;
 import io.quorate.core.dynamo.api.RingEffect;
 import io.quorate.core.dynamo.api.RingMetadata;
@@ -83,6 +83,19 @@ public final class RedoRecord {
                 delete(ColumnFamily.LATEST, RingStoreLayout.storeKey(key));
                 delete(ColumnFamily.META, RingStoreLayout.storeKey(key));
             }
+            case StoreEdit.DropAllRows() -> {
+                Bytes first = RingStoreLayout.storeKey(Bytes.EMPTY);
+                deleteRange(ColumnFamily.LATEST, first, RingStoreLayout.KEYS_END);
+                deleteRange(ColumnFamily.META, first, RingStoreLayout.EXPIRIES_END);
+                deleteRange(
+                        ColumnFamily.CHANGES,
+                        RingStoreLayout.number(0),
+                        RingStoreLayout.number(Long.MAX_VALUE));
+            }
+            case StoreEdit.SetExpiry(Expiry expiry) ->
+                    put(ColumnFamily.META, RingStoreLayout.storeKey(expiry), _ -> {});
+            case StoreEdit.DropExpiry(Expiry expiry) ->
+                    delete(ColumnFamily.META, RingStoreLayout.storeKey(expiry));
             case StoreEdit.ListChange(Dot dot, Bytes key) ->
                     put(
                             ColumnFamily.CHANGES,
@@ -156,16 +169,20 @@ public final class RedoRecord {
         set(batch, ColumnFamily.META, RingStoreLayout.APPLIED, RingStoreLayout.number(index));
     }
 
-    /** Passes on the rows that it sets, and as empty those that it deletes, by their store keys. */
-    static void forEachRow(Bytes redo, BiConsumer<Bytes, Optional<Bytes>> each) {
+    /**
+     * Passes on the rows that it sets, and as empty those that it deletes, by their store keys.
+     *
+     * @param cleared runs where it deletes all rows
+     */
+    static void forEachRow(Bytes redo, BiConsumer<Bytes, Optional<Bytes>> each, Runnable cleared) {
         var from = new RowReader(redo, "an entry of a ring");
         for (int kind = from.unsignedByte(); kind != END; kind = from.unsignedByte()) {
             ColumnFamily family = from.choice(ColumnFamily.values());
             Bytes storeKey = from.sized();
             Optional<Bytes> value = kind == DELETE ? Optional.empty() : Optional.of(from.sized());
             if (family != ColumnFamily.LATEST) continue;
-            InvariantViolation.require(kind != DELETE_RANGE, "an entry deletes a range of rows");
-            each.accept(storeKey, value);
+            if (kind == DELETE_RANGE) cleared.run();
+            else each.accept(storeKey, value);
         }
     }
 

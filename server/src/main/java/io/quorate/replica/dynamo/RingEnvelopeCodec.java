@@ -35,14 +35,27 @@ public final class RingEnvelopeCodec {
         HINTS,
         NEW_RING,
         /** From cluster version 4 on. */
-        COORDINATE_WITH_TERMS
+        COORDINATE_WITH_TERMS,
+        /** From cluster version 7 on. */
+        COORDINATE_MUTATION
+    }
+
+    /** The kinds of mutations. */
+    enum MutationKind {
+        PUT,
+        DELETE,
+        INCREMENT,
+        ADD,
+        REMOVE
     }
 
     /** The kinds of replies to writes. */
     enum ReplyKind {
         DONE,
         UNKNOWN,
-        REFUSED
+        REFUSED,
+        /** From cluster version 7 on. */
+        DONE_WITH_SUM
     }
 
     private RingEnvelopeCodec() {}

@@ -10,6 +10,7 @@ import io.quorate.core.causal.RowCodec;
 import io.quorate.core.command.Limits;
 import io.quorate.core.dynamo.api.ClockReport;
 import io.quorate.core.dynamo.api.Hint;
+import io.quorate.core.dynamo.api.Mutation;
 import io.quorate.core.dynamo.api.ReplicaCondition;
 import io.quorate.core.dynamo.api.RingMessage;
 import io.quorate.core.dynamo.api.RingReply;
@@ -22,6 +23,7 @@ import io.quorate.core.store.RowReader;
 
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -37,6 +39,7 @@ record RingMessageReader(RowReader from) {
         return switch (from.choice(RingEnvelopeCodec.Kind.values())) {
             case COORDINATE -> write();
             case COORDINATE_WITH_TERMS -> withOptions(write());
+            case COORDINATE_MUTATION -> mutationOf(from.varint(), key(), row());
             case COORDINATED -> new RingMessage.Coordinated(from.varint(), reply());
             case MERGE -> new RingMessage.Merge(from.varint(), key(), row());
             case MERGED -> new RingMessage.Merged(from.varint());
@@ -62,14 +65,45 @@ record RingMessageReader(RowReader from) {
         return new RingMessage.Coordinate(
                 plain.id(),
                 plain.key(),
-                plain.value(),
-                plain.context(),
+                plain.mutation(),
+                plain.observed(),
                 plain.w(),
                 plain.quorumMode(),
                 plain.timeoutNanos(),
                 plain.session(),
                 from.varint(),
                 from.unsignedByte() == 1);
+    }
+
+    private RingMessage mutationOf(long id, Bytes key, Row observed) {
+        return new RingMessage.Coordinate(
+                id,
+                key,
+                mutation(),
+                observed,
+                from.intVarint(),
+                from.choice(RingRequest.QuorumMode.values()),
+                from.varint(),
+                session(),
+                from.varint(),
+                from.unsignedByte() == 1);
+    }
+
+    private Mutation mutation() {
+        return switch (from.choice(RingEnvelopeCodec.MutationKind.values())) {
+            case PUT -> new Mutation.Put(from.sized(), ttlMillis());
+            case DELETE -> new Mutation.Delete();
+            case INCREMENT -> new Mutation.Increment(from.fixedLong());
+            case ADD -> new Mutation.Add(from.sized(), ttlMillis());
+            case REMOVE -> new Mutation.Remove(from.sized());
+        };
+    }
+
+    private long ttlMillis() {
+        long millis = from.varint();
+        if (millis > Limits.TTL_NANOS_MAX / 1_000_000)
+            throw from.malformed("has a time to live that is too long");
+        return millis;
     }
 
     private RingMessage.Coordinate write() {
@@ -86,7 +120,9 @@ record RingMessageReader(RowReader from) {
 
     private RingReply.WriteReply reply() {
         return switch (from.choice(RingEnvelopeCodec.ReplyKind.values())) {
-            case DONE -> new RingReply.Done(receipt(), session());
+            case DONE -> new RingReply.Done(receipt(), session(), OptionalLong.empty());
+            case DONE_WITH_SUM ->
+                    new RingReply.Done(receipt(), session(), OptionalLong.of(from.fixedLong()));
             case UNKNOWN -> new RingReply.Unknown(from.text(), from.optional(this::receipt));
             case REFUSED ->
                     new RingReply.Refused(from.choice(RingReply.Reason.values()), from.text());

@@ -1,6 +1,7 @@
 package io.quorate.replica.dynamo;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.InvariantViolation;
 import io.quorate.core.causal.Dot;
 import io.quorate.core.causal.DotSet;
 import io.quorate.core.causal.RingCodec;
@@ -8,6 +9,7 @@ import io.quorate.core.causal.Row;
 import io.quorate.core.causal.RowCodec;
 import io.quorate.core.dynamo.api.ClockReport;
 import io.quorate.core.dynamo.api.Hint;
+import io.quorate.core.dynamo.api.Mutation;
 import io.quorate.core.dynamo.api.RingMessage;
 import io.quorate.core.dynamo.api.RingReply;
 import io.quorate.core.dynamo.api.RingSession;
@@ -15,6 +17,7 @@ import io.quorate.core.dynamo.api.RowPage;
 import io.quorate.core.dynamo.api.ScanRange;
 import io.quorate.core.store.RowWriter;
 import io.quorate.replica.dynamo.RingEnvelopeCodec.Kind;
+import io.quorate.replica.dynamo.RingEnvelopeCodec.MutationKind;
 import io.quorate.replica.dynamo.RingEnvelopeCodec.ReplyKind;
 
 import java.util.SortedMap;
@@ -25,11 +28,17 @@ record RingMessageWriter(RowWriter to) {
 
     void message(RingMessage message) {
         switch (message) {
+            case RingMessage.Coordinate it when !it.isPlain() -> {
+                head(Kind.COORDINATE_MUTATION, it.id()).row(it.key(), it.observed());
+                mutation(it.mutation());
+                terms(it);
+                options(it);
+            }
             case RingMessage.Coordinate it when it.equals(it.withoutOptions()) ->
                     head(Kind.COORDINATE, it.id()).write(it);
             case RingMessage.Coordinate it -> {
                 head(Kind.COORDINATE_WITH_TERMS, it.id()).write(it);
-                to.varint(it.sessionWaitNanos()).unsignedByte(it.hasContext() ? 1 : 0);
+                options(it);
             }
             case RingMessage.Coordinated it -> head(Kind.COORDINATED, it.id()).reply(it.reply());
             case RingMessage.Merge it -> head(Kind.MERGE, it.id()).row(it.key(), it.row());
@@ -70,8 +79,29 @@ record RingMessageWriter(RowWriter to) {
     }
 
     private void write(RingMessage.Coordinate write) {
-        to.sized(write.key()).optional(write.value(), to::sized);
-        dots(write.context());
+        to.sized(write.key()).optional(write.mutation().operand(), to::sized);
+        dots(write.observed().context());
+        terms(write);
+    }
+
+    private void mutation(Mutation mutation) {
+        switch (mutation) {
+            case Mutation.Put it ->
+                    to.choice(MutationKind.PUT).sized(it.value()).varint(it.ttlMillis());
+            case Mutation.Delete _ -> to.choice(MutationKind.DELETE);
+            case Mutation.Increment it -> to.choice(MutationKind.INCREMENT).fixedLong(it.amount());
+            case Mutation.Add it ->
+                    to.choice(MutationKind.ADD).sized(it.element()).varint(it.ttlMillis());
+            case Mutation.Remove it -> to.choice(MutationKind.REMOVE).sized(it.element());
+            case Mutation.Expire _ -> throw new InvariantViolation("an expiry is not forwarded");
+        }
+    }
+
+    private void options(RingMessage.Coordinate write) {
+        to.varint(write.sessionWaitNanos()).unsignedByte(write.hasContext() ? 1 : 0);
+    }
+
+    private void terms(RingMessage.Coordinate write) {
         to.varint(write.w()).choice(write.quorumMode()).varint(write.timeoutNanos());
         session(write.session());
     }
@@ -79,9 +109,10 @@ record RingMessageWriter(RowWriter to) {
     private void reply(RingReply.WriteReply reply) {
         switch (reply) {
             case RingReply.Done it -> {
-                to.choice(ReplyKind.DONE);
+                to.choice(it.sum().isPresent() ? ReplyKind.DONE_WITH_SUM : ReplyKind.DONE);
                 receipt(it.receipt());
                 session(it.session());
+                it.sum().ifPresent(to::fixedLong);
             }
             case RingReply.Unknown it ->
                     to.choice(ReplyKind.UNKNOWN)

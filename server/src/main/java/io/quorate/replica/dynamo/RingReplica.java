@@ -4,6 +4,7 @@ import io.quorate.core.Alarm;
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingChange;
+import io.quorate.core.clock.ClockReading;
 import io.quorate.core.dynamo.RingMachine;
 import io.quorate.core.dynamo.api.ClusterUpdate;
 import io.quorate.core.dynamo.api.ReplicaCondition;
@@ -112,10 +113,9 @@ public final class RingReplica implements GroupReplica {
         nowNanos = now;
         if (machine.isEmpty()) recover();
         // In this order, no write gets a time from after a pause that goes unnoticed.
-        long wallMillis = ports.wallMillis().getAsLong();
-        long correctedMillis = ports.correctedMillis().getAsLong();
+        ClockReading time = ports.clock().get();
         long waitedNanos = ports.pausedNanos().getAsLong() + inbox.waitedNanos(now);
-        step(new RingInput.TurnBegins(wallMillis, correctedMillis, waitedNanos));
+        step(new RingInput.TurnBegins(time, waitedNanos));
         for (int left = inputs.size(); left > 0; left--) handle(inputs.remove());
         if (isStopping) return;
         inbox.drain(this::step);

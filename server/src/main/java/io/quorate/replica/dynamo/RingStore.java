@@ -9,6 +9,7 @@ import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingCodec;
 import io.quorate.core.causal.Row;
 import io.quorate.core.causal.RowCodec;
+import io.quorate.core.dynamo.api.Expiry;
 import io.quorate.core.dynamo.api.Hint;
 import io.quorate.core.dynamo.api.PageBudget;
 import io.quorate.core.dynamo.api.RingLimits;
@@ -115,7 +116,7 @@ public final class RingStore implements RowStore {
 
     /** The store has taken this redo record. */
     void written(Bytes redo) {
-        RedoRecord.forEachRow(redo, this::updateCache);
+        RedoRecord.forEachRow(redo, this::updateCache, this::clearCache);
     }
 
     private void updateCache(Bytes storeKey, Optional<Bytes> row) {
@@ -200,6 +201,18 @@ public final class RingStore implements RowStore {
                 new PageBudget(limits),
                 (storeKey, _) -> keys.add(RingStoreLayout.userKey(storeKey)));
         return keys;
+    }
+
+    @Override
+    public List<Expiry> expiries(Expiry from) {
+        List<Expiry> entries = new ArrayList<>();
+        scan(
+                ColumnFamily.META,
+                RingStoreLayout.storeKey(from),
+                RingStoreLayout.EXPIRIES_END,
+                new PageBudget(limits),
+                (storeKey, _) -> entries.add(RingStoreLayout.expiry(storeKey)));
+        return entries;
     }
 
     @Override

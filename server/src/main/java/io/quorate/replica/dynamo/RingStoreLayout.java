@@ -1,6 +1,7 @@
 package io.quorate.replica.dynamo;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.dynamo.api.Expiry;
 import io.quorate.core.dynamo.api.Hint;
 import io.quorate.core.store.BigEndian;
 import io.quorate.core.store.RowWriter;
@@ -16,6 +17,7 @@ import java.util.zip.CRC32C;
  * CHANGES  dot (8)         the key of that write
  * HISTORY  seat, dot (8)   a hint
  * META     1, key          nothing: the row has a tombstone
+ *   META     2, time, key    nothing: the first value of the row expires then
  * META     a word          the applied index, the metadata, the ring
  * </pre>
  */
@@ -28,12 +30,28 @@ public final class RingStoreLayout {
     /** Above the store keys of all rows. */
     static final Bytes KEYS_END = Bytes.wrap(new byte[] {2});
 
+    /** Above the store keys of all expiries. */
+    static final Bytes EXPIRIES_END = Bytes.wrap(new byte[] {3});
+
     static final int CHECKSUM_BYTES = Integer.BYTES;
 
     private RingStoreLayout() {}
 
     public static Bytes storeKey(Bytes key) {
         return new RowWriter(1 + key.size()).unsignedByte(1).raw(key).done();
+    }
+
+    static Bytes storeKey(Expiry expiry) {
+        return new RowWriter(1 + Long.BYTES + expiry.key().size())
+                .unsignedByte(2)
+                .fixedLong(expiry.millis())
+                .raw(expiry.key())
+                .done();
+    }
+
+    static Expiry expiry(Bytes storeKey) {
+        return new Expiry(
+                BigEndian.getLong(storeKey, 1), storeKey.slice(1 + Long.BYTES, storeKey.size()));
     }
 
     static Bytes storeKey(Hint.Id id) {

@@ -5,9 +5,11 @@ import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingChange;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
+import io.quorate.core.command.KeyspaceLimits;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.dynamo.api.ClusterUpdate;
+import io.quorate.core.dynamo.api.Quota;
 import io.quorate.core.dynamo.api.RingEnvelope;
 import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.GroupId;
@@ -34,6 +36,7 @@ public final class RingReconciler {
         private final Supplier<Ring> replicaRing;
         private long ringVersion = -1;
         private List<NodeId> voters = List.of();
+        private KeyspaceLimits limits = KeyspaceLimits.NONE;
         private int clusterVersion = ClusterVersion.WITH_GROUPS;
 
         RingView(Outbox outbox, Supplier<Ring> replicaRing) {
@@ -69,6 +72,11 @@ public final class RingReconciler {
         reconcile();
     }
 
+    /** The limits of a ring's keyspace, as this node's directory has them. */
+    public Optional<KeyspaceLimits> limitsOf(GroupId ring) {
+        return Optional.ofNullable(views.get(ring)).map(view -> view.limits);
+    }
+
     /** Stops managing a ring that was unregistered. */
     public void unregister(GroupId ring) {
         views.remove(ring);
@@ -81,6 +89,13 @@ public final class RingReconciler {
             RingView view = views.get(location.group());
             if (view == null) continue;
             sendUpdates(location.group(), view, location.ring().orElseThrow(), voters);
+            if (!view.limits.equals(location.keyspace().limits())) {
+                view.limits = location.keyspace().limits();
+                var quota = new Quota(view.limits.keysMax(), view.limits.bytesMax());
+                scheduler.post(
+                        location.group(),
+                        new ReplicaInput.RingUpdate(new ClusterUpdate.QuotaChanged(quota)));
+            }
             adoptIfAhead(location.group());
         }
     }

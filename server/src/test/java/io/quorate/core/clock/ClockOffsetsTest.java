@@ -32,7 +32,7 @@ final class ClockOffsetsTest {
 
     private long correction(long atMicros, long ownOffset) {
         long own = NOW + atMicros + ownOffset;
-        return offsets.correctedMicros(atMicros * 1_000, own) - own;
+        return offsets.read(atMicros * 1_000, own).correctedMillis() * 1_000 - own;
     }
 
     @Test
@@ -48,7 +48,7 @@ final class ClockOffsetsTest {
         read(2, 0, 0);
         assertEquals(0, correction(0, TWO_DAYS), "half of all clocks may be right");
         read(3, 0, 0);
-        assertEquals(-TWO_DAYS, correction(0, TWO_DAYS), 10);
+        assertEquals(-TWO_DAYS, correction(0, TWO_DAYS), 1_000);
     }
 
     @Test
@@ -58,7 +58,7 @@ final class ClockOffsetsTest {
         read(1, 0, 0);
         assertEquals(0, correction(0, 240_000));
         assertEquals(0, correction(3_600 * SECOND_MICROS, SECOND_MICROS));
-        assertEquals(TWO_DAYS, correction(3_600 * SECOND_MICROS, -TWO_DAYS), 10);
+        assertEquals(TWO_DAYS, correction(3_600 * SECOND_MICROS, -TWO_DAYS), 1_000);
     }
 
     @Test
@@ -79,6 +79,15 @@ final class ClockOffsetsTest {
                 offsets.offset(PEERS.getFirst(), 3_000_000_000L, NOW)
                         .orElseThrow()
                         .surelyExceeds(TWO_DAYS));
+    }
+
+    @Test
+    void ofTwoClocksThatDifferNeitherEndsATimeToLiveEarly() {
+        offsets.setPeers(PEERS.subList(0, 2));
+        assertEquals(0, offsets.read(0, NOW).earliestMillis());
+        read(0, 0, 0);
+        assertEquals(NOW / 1_000, offsets.read(0, NOW + TWO_DAYS).earliestMillis(), 1);
+        assertEquals(NOW / 1_000, offsets.read(0, NOW - TWO_DAYS).latestMillis(), 1);
     }
 
     /** A clock with a constant offset and drift. */
@@ -143,10 +152,22 @@ final class ClockOffsetsTest {
                     Math.abs(clocks.get(i).at(now) - median - shown.middle()) <= shown.error(),
                     () -> "seed " + seed);
         }
-        long corrected = offsets.correctedMicros(now * 1_000, own);
+        ClockReading reading = offsets.read(now * 1_000, own);
+        long corrected = reading.correctedMillis() * 1_000;
+        assertTrue(
+                reading.earliestMillis() <= median / 1_000
+                        && reading.latestMillis()
+                                >= (median - ClockOffsets.TOLERANCE_MICROS) / 1_000,
+                () -> "seed " + seed);
         LongSummaryStatistics ofRight =
                 right.stream().mapToLong(clock -> clock.at(now)).summaryStatistics();
-        long slack = 2 * ownOffset.error() + (corrected == own ? ClockOffsets.TOLERANCE_MICROS : 0);
+        long rounding = 1_000;
+        long slack =
+                rounding
+                        + 2 * ownOffset.error()
+                        + (reading.correctedMillis() == reading.wallMillis()
+                                ? ClockOffsets.TOLERANCE_MICROS
+                                : 0);
         assertTrue(
                 corrected >= ofRight.getMin() - slack && corrected <= ofRight.getMax() + slack,
                 () -> "seed " + seed);

@@ -4,7 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.causal.Dot;
 import io.quorate.core.causal.DotSet;
+import io.quorate.core.causal.Row;
+import io.quorate.core.causal.Sibling;
+import io.quorate.core.dynamo.api.Mutation;
 import io.quorate.core.dynamo.api.RingEnvelope;
 import io.quorate.core.dynamo.api.RingLimits;
 import io.quorate.core.dynamo.api.RingMessage;
@@ -26,7 +30,8 @@ class MalformedMessagesTest extends RingFixture {
     @Test
     void changedMessagesOfEveryKindAreDroppedOrTaken() {
         List<RingMessage> samples = samples();
-        assertEquals(RingEnvelopeCodec.Kind.values().length, samples.size());
+        int furtherMutations = 3;
+        assertEquals(RingEnvelopeCodec.Kind.values().length + furtherMutations, samples.size());
         int taken = 0;
         for (int round = 0; round < 4_000; round++) {
             RingNode to = time.any(cluster.nodes);
@@ -68,14 +73,34 @@ class MalformedMessagesTest extends RingFixture {
                 new RingMessage.Coordinate(
                         1,
                         CART,
-                        Optional.empty(),
-                        DotSet.NONE,
+                        new Mutation.Delete(),
+                        Row.NONE,
                         2,
                         RingRequest.QuorumMode.REPLICAS,
                         1_000_000,
                         session,
                         7,
                         true));
+        var share = new Sibling(Dot.first(0, 1), 0, Optional.of(CART), 7);
+        for (Mutation mutation :
+                List.of(
+                        new Mutation.Increment(-1),
+                        new Mutation.Put(CART, 7),
+                        new Mutation.Add(CART, 7),
+                        new Mutation.Remove(CART)))
+            byKind.put(
+                    mutation.toString(),
+                    new RingMessage.Coordinate(
+                            1,
+                            CART,
+                            mutation,
+                            Row.of(share, DotSet.NONE),
+                            0,
+                            RingRequest.QuorumMode.REPLICAS,
+                            1_000_000,
+                            session,
+                            7,
+                            false));
         return List.copyOf(byKind.values());
     }
 }

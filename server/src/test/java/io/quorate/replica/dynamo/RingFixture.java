@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.core.Bytes;
 import io.quorate.core.causal.RingSettings;
 import io.quorate.core.causal.Sibling;
+import io.quorate.core.dynamo.api.Mutation;
 import io.quorate.core.dynamo.api.ReplicaCondition;
 import io.quorate.core.dynamo.api.RingEnvelope;
 import io.quorate.core.dynamo.api.RingLimits;
@@ -116,6 +117,18 @@ abstract class RingFixture {
                 context,
                 RingRequest.QuorumMode.REPLICAS,
                 options(w));
+    }
+
+    RingReply tryUpdate(RingNode at, int w, Mutation mutation) {
+        return call(
+                at,
+                new RingRequest.Write(
+                        CART,
+                        mutation,
+                        BLIND,
+                        RingRequest.QuorumMode.REPLICAS,
+                        options(w),
+                        OptionalInt.empty()));
     }
 
     RingReply tryPut(RingNode at, int w, String value) {

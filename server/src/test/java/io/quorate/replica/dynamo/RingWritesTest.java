@@ -10,6 +10,7 @@ import io.quorate.core.causal.DotSet;
 import io.quorate.core.causal.RingSettings;
 import io.quorate.core.causal.Row;
 import io.quorate.core.causal.Sibling;
+import io.quorate.core.dynamo.api.Mutation;
 import io.quorate.core.dynamo.api.RingLimits;
 import io.quorate.core.dynamo.api.RingMessage;
 import io.quorate.core.dynamo.api.RingReply;
@@ -137,7 +138,7 @@ class RingWritesTest extends RingFixture {
                         a,
                         new RingRequest.Write(
                                 CART,
-                                Optional.empty(),
+                                new Mutation.Delete(),
                                 BLIND,
                                 RingRequest.QuorumMode.REPLICAS,
                                 options(1),

@@ -207,6 +207,7 @@ public final class StateModel {
                     Command.CreateRoutedKeyspace _,
                     Command.SetZones _,
                     Command.AlterKeyspace _,
+                    Command.AlterRing _,
                     Command.DeleteKeyspace _,
                     Command.By _,
                     Command.ChangeAccounts _,

@@ -2,6 +2,7 @@ package io.quorate.simulation.node;
 
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
+import io.quorate.core.clock.ClockReading;
 import io.quorate.core.dynamo.api.RingEnvelope;
 import io.quorate.core.dynamo.api.RingMemory;
 import io.quorate.core.engine.Effect;
@@ -70,8 +71,7 @@ final class SimulatedRingReplica implements GroupReplica, Outbox {
                         this,
                         states,
                         change -> rings.requestChange(ring.id(), change),
-                        node::wallMillis,
-                        node::wallMillis,
+                        () -> ClockReading.trusted(node.wallMillis()),
                         host::pausedNanos,
                         note -> world.event("notes", host.index(), note.hashCode(), note));
         long seed = world.randomness().of("ring", host.index() * 1_000 + host.life()).nextLong();

@@ -258,7 +258,7 @@ public final class SimulatedRing {
                 }
                 case RingReply.Found _ -> world.hit(Situation.RING_READ_DONE);
                 case RingReply.Unknown _ -> world.hit(Situation.RING_CALL_UNKNOWN);
-                case RingReply.Refused _ -> {}
+                case RingReply.Refused _, RingReply.Compared _ -> {}
             }
             then.accept(reply);
         }

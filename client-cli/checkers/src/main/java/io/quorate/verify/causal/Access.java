@@ -8,7 +8,8 @@ import java.util.List;
  * @param session 0 outside of sessions. The operations of one session never overlap
  * @param replicas how many replicas responded to a read or stored a write; 0 if its outcome is
  *     unknown
- * @param value of a put, which no other put has; otherwise empty
+ * @param value of a put, which no other put has; otherwise empty. {@link DataTypeCheck} has its own
+ *     rule
  * @param seen the values that a read showed, or that a write replaces
  */
 public record Access(

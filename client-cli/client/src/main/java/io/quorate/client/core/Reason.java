@@ -116,7 +116,9 @@ public enum Reason {
      * A transaction was aborted, because a group did not vote in time, or others kept changing its
      * keys. A new one may succeed.
      */
-    TXN_ABORTED(RetryAction.NONE);
+    TXN_ABORTED(RetryAction.NONE),
+    /** The sum of a counter does not fit into 64 bits. */
+    OVERFLOW(RetryAction.NONE);
 
     private final RetryAction remedy;
 

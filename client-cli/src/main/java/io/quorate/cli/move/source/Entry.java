@@ -3,14 +3,34 @@ package io.quorate.cli.move.source;
 import io.quorate.client.Bytes;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A key on its way from one store to another.
  *
  * @param value absent if the source has no string there, but for example a list of Redis
+ * @param siblings its further values, if it comes from a quorum keyspace
  */
-public record Entry(Bytes key, Optional<Bytes> value, KeyTtl ttl) {
+public record Entry(Bytes key, Optional<Bytes> value, KeyTtl ttl, List<Entry> siblings) {
+
+    /** A key with one value. */
+    public Entry(Bytes key, Optional<Bytes> value, KeyTtl ttl) {
+        this(key, value, ttl, List.of());
+    }
+
+    /** The key that has the values of all these entries. */
+    public static Entry of(List<Entry> values) {
+        Entry first = values.getFirst();
+        return new Entry(
+                first.key, first.value, first.ttl, List.copyOf(values.subList(1, values.size())));
+    }
+
+    /** An entry for each of its values. */
+    public List<Entry> values() {
+        return Stream.concat(Stream.of(new Entry(key, value, ttl)), siblings.stream()).toList();
+    }
 
     /** Takes one entry after the other. */
     public interface Sink {
@@ -18,6 +38,8 @@ public record Entry(Bytes key, Optional<Bytes> value, KeyTtl ttl) {
     }
 
     public int bytes() {
-        return key.size() + value.orElse(Bytes.EMPTY).size();
+        int bytes = key.size() + value.orElse(Bytes.EMPTY).size();
+        for (Entry sibling : siblings) bytes += sibling.value.orElse(Bytes.EMPTY).size();
+        return bytes;
     }
 }

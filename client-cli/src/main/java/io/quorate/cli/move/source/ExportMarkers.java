@@ -9,6 +9,9 @@ public final class ExportMarkers {
     /** The version of the export format. */
     public static final int FORMAT = 1;
 
+    /** The field of a line whose key has another value on the next line. */
+    public static final String MORE_VALUES = "more_values";
+
     private static final String ON_PURPOSE =
             "; to import it as it is, remove the lines that have the field 'export'";
 

@@ -60,8 +60,13 @@ public final class JsonFields {
         if (texts.put(name, text) != null) throw error(shown(name) + " appears twice");
     }
 
-    boolean has(String name) {
+    public boolean has(String name) {
         return texts.containsKey(name);
+    }
+
+    /** Whether a field is there, and true. */
+    public boolean isTrue(String name) throws JsonParseException {
+        return has(name) && text(name).equals("true");
     }
 
     /** Whether the object has the field, also as null. That still tells who wrote the object. */

@@ -20,7 +20,18 @@ import java.util.Optional;
 final class ObjectDump {
 
     private static final List<String> OF_QUORATE =
-            List.of("key", "key_base64", "value", "value_base64", "ttl_ms", "lease");
+            List.of(
+                    "key",
+                    "key_base64",
+                    "value",
+                    "value_base64",
+                    "ttl_ms",
+                    "lease",
+                    ExportMarkers.MORE_VALUES);
+
+    /** More than the values of a key in a quorum keyspace can have, with some bytes for each. */
+    private static final int SIBLING_BYTES_MAX = 8 << 20;
+
     private static final List<String> OF_ETCD =
             List.of("key", "value", "lease", "create_revision", "mod_revision", "version");
     private static final List<String> OF_ETCD_RESPONSE = List.of("header", "more", "count");
@@ -35,6 +46,10 @@ final class ObjectDump {
     /** Of each key. Consul itself holds all its keys in memory. */
     private final Map<Bytes, String> consulNamespaces = new HashMap<>();
 
+    /** The values so far of a key that has several. */
+    private final List<Entry> siblings = new ArrayList<>();
+
+    private long siblingBytes;
     private long etcdKeys;
     private boolean etcdHasValues;
     private boolean etcdHasMore;
@@ -56,6 +71,7 @@ final class ObjectDump {
             }
         } while (json.nextToken() != null);
         frame.checkEnded(json);
+        if (!siblings.isEmpty()) throw valuesAreMissing();
         checkEtcdIsWhole();
         List<String> warnings = new ArrayList<>();
         if (flagged > 0) {
@@ -81,13 +97,35 @@ final class ObjectDump {
         if (hasKvs || fields.has("header")) {
             fields.allowOnly(OF_ETCD_RESPONSE);
             boolean isCountOnly = !hasKvs && !fields.id("count").isEmpty();
-            etcdHasMore = isCountOnly || (fields.has("more") && fields.text("more").equals("true"));
+            etcdHasMore = isCountOnly || fields.isTrue("more");
         } else if (fields.has("export")) {
             frame.mark(json, fields);
         } else {
-            frame.countKey();
-            sink.accept(entry(fields));
+            add(entry(fields), fields.isTrue(ExportMarkers.MORE_VALUES));
         }
+    }
+
+    private void add(Entry value, boolean hasMore) throws IOException {
+        if (!siblings.isEmpty() && !siblings.getFirst().key().equals(value.key()))
+            throw valuesAreMissing();
+        siblings.add(value);
+        siblingBytes += Integer.SIZE + value.bytes() - value.key().size();
+        if (hasMore && siblingBytes > SIBLING_BYTES_MAX)
+            throw new JsonParseException(json, "the key has more values than any keyspace takes");
+        if (hasMore) return;
+        Entry key = Entry.of(siblings);
+        siblings.clear();
+        siblingBytes = 0;
+        frame.countKey();
+        sink.accept(key);
+    }
+
+    private JsonParseException valuesAreMissing() {
+        return new JsonParseException(
+                json,
+                "a line with '"
+                        + ExportMarkers.MORE_VALUES
+                        + "' is not followed by one with the same key");
     }
 
     private void expectObject() throws JsonParseException {

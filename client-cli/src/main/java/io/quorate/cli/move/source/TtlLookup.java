@@ -1,5 +1,6 @@
 package io.quorate.cli.move.source;
 
+import io.quorate.cli.base.ConcurrentCalls;
 import io.quorate.client.Bytes;
 import io.quorate.client.KeyValue;
 

@@ -32,15 +32,18 @@ final class ChaosRing implements AutoCloseable {
 
     /** Creates the keyspace. Waits until a new cluster has agreed on its version. */
     ChaosRing(KvClient admin, String keyspace, int copies, List<ChaosMember> members) {
+        this(admin, keyspace, QuorumSettings.of(copies, 2, 2), members);
+    }
+
+    ChaosRing(KvClient admin, String keyspace, QuorumSettings settings, List<ChaosMember> members) {
         this.keyspace = keyspace;
         this.members = members;
-        Polling.retry(keyspace + " is created", _ -> create(admin, copies));
+        Polling.retry(keyspace + " is created", _ -> create(admin, settings));
         replicas = admin.keyspaces().describe(keyspace).keyspace().ring().orElseThrow().replicas();
     }
 
-    private boolean create(KvClient admin, int copies) {
+    private boolean create(KvClient admin, QuorumSettings settings) {
         try {
-            var settings = QuorumSettings.of(copies, 2, 2);
             admin.keyspaces().createQuorum(keyspace, KeyspaceLimits.NONE, settings);
             return true;
         } catch (KvException why) {

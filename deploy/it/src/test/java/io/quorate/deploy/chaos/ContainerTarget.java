@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -59,6 +60,11 @@ final class ContainerTarget implements ChaosTarget {
 
     /** A cluster of so many members, all ready. */
     ContainerTarget(String name, int members) {
+        this(name, members, number -> WallClock.ofMember(name, number));
+    }
+
+    /** The same with the given wall clock for each member, from 1. */
+    ContainerTarget(String name, int members, IntFunction<Optional<WallClock>> clocks) {
         logs = Distribution.freshDirectory(name);
         String cluster =
                 IntStream.rangeClosed(1, members)
@@ -66,7 +72,7 @@ final class ContainerTarget implements ChaosTarget {
                         .collect(Collectors.joining(","));
         try {
             for (int i = 1; i <= members; i++) {
-                var clock = WallClock.ofMember(name, i);
+                var clock = clocks.apply(i);
                 var member =
                         new ContainerMember("n" + i, cluster, clock, SmallDisk.ofMember(name, i));
                 containers.add(member);

@@ -54,6 +54,7 @@ class ClientApiIT {
     /** The client and the simulator need these, and are in other packages. */
     private static final String FOR_DRIVERS =
             """
+            CacheLease CacheLease$Moment
             CallKind.SLOW_LOCAL_READ CallMachine.failureSoFar CallMachine.signIn Failure.new
             Failure.receipt Input$NotSignedIn Input$PartArrived
             Input$Refused.clusterId Input$Refused.new Input$Refused.receipt Piped.markAsIndependent

@@ -28,7 +28,7 @@ public final class LocalCluster implements AutoCloseable {
     private static final int OUTCOME_UNKNOWN = 4;
 
     /** The highest cluster version of this release. */
-    public static final int NEWEST_VERSION = 6;
+    public static final int NEWEST_VERSION = 7;
 
     private final Path directory;
     private final List<KvdProcess> nodes = new ArrayList<>();

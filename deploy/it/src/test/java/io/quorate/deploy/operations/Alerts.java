@@ -24,13 +24,13 @@ import java.util.regex.Pattern;
  * metrics. So nobody waits for the minutes of a rule, and rates, which a busy machine would raise,
  * are zero. For one thread.
  */
-final class Alerts {
+public final class Alerts {
 
     /**
      * An alert that fires, without its prefix. The instance is a member's id, or empty for the
      * whole cluster.
      */
-    record Alert(String name, String instance) {}
+    public record Alert(String name, String instance) {}
 
     private static final Path RULES = Distribution.project().resolve("deploy/observe/alerts.yml");
     private static final Pattern SAMPLE = Pattern.compile("(?m)^(\\w+)(?:\\{(.*)})? (\\S+)$");
@@ -39,18 +39,17 @@ final class Alerts {
 
     private final Path promtool = RequiredTools.find("promtool", "prometheus");
     private final Map<String, String> lastScrapes = new HashMap<>();
-    private final PageReader http;
 
-    Alerts(PageReader http) {
-        this.http = http;
-    }
-
-    List<Alert> firing(BalancedCluster cluster) {
+    /**
+     * @param directory for a file of its own
+     * @param scrapes the metrics of each member; empty if it does not answer
+     */
+    public List<Alert> firing(Path directory, Map<String, Optional<String>> scrapes) {
         try {
             String rules = Files.readString(RULES);
             var test = new StringBuilder(head());
-            for (OperatedMember member : cluster.members()) addSeries(test, member, rules);
-            Path file = Files.writeString(cluster.directory.resolve("alerts-test.yml"), test);
+            scrapes.forEach((member, scrape) -> addSeries(test, member, scrape, rules));
+            Path file = Files.writeString(directory.resolve("alerts-test.yml"), test);
             Process judge =
                     new ProcessBuilder(promtool.toString(), "test", "rules", file.toString())
                             .redirectErrorStream(true)
@@ -84,13 +83,13 @@ final class Alerts {
     }
 
     /** The series of a member that does not answer end after a minute, as in Prometheus. */
-    private void addSeries(StringBuilder test, OperatedMember member, String rules) {
-        PageReader.Page scrape = http.get(member, "/metrics");
-        boolean isUp = scrape.status() == 200;
-        if (isUp) lastScrapes.put(member.id, scrape.body());
-        String target = "job=\"quorate\",instance=\"" + member.id + "\"";
+    private void addSeries(
+            StringBuilder test, String member, Optional<String> scrape, String rules) {
+        boolean isUp = scrape.isPresent();
+        scrape.ifPresent(body -> lastScrapes.put(member, body));
+        String target = "job=\"quorate\",instance=\"" + member + "\"";
         addSeries(test, "up", target, isUp ? "1+0x20" : "1 1 0+0x18");
-        Matcher sample = SAMPLE.matcher(lastScrapes.getOrDefault(member.id, ""));
+        Matcher sample = SAMPLE.matcher(lastScrapes.getOrDefault(member, ""));
         while (sample.find()) {
             if (!rules.contains(sample.group(1))) continue;
             String labels = sample.group(2) == null ? target : target + "," + sample.group(2);

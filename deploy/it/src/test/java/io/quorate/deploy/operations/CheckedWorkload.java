@@ -2,6 +2,7 @@ package io.quorate.deploy.operations;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.cli.verify.DataTypeWorkload;
 import io.quorate.client.Bytes;
 import io.quorate.client.DoneException;
 import io.quorate.client.KeyContext;
@@ -16,6 +17,7 @@ import io.quorate.verify.causal.Access;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -39,17 +41,23 @@ final class CheckedWorkload {
 
     private final KeyspaceKind kind;
     private final String prefix;
+    private final Optional<DataTypeWorkload> dataType;
     private final Map<String, List<Access>> history = new ConcurrentSkipListMap<>();
     private final Map<Integer, Integer> keysByCaller = new ConcurrentHashMap<>();
 
     CheckedWorkload(KeyspaceKind kind, String prefix) {
         this.kind = kind;
         this.prefix = prefix;
+        this.dataType = kind.dataType.map(type -> new DataTypeWorkload(type, prefix));
     }
 
     /** Reads a new or an old key of the caller, and then puts or deletes it. */
     void readAndWrite(KvClient client, int caller, RandomGenerator random, CallStats stats) {
         KvClient keyspace = client.keyspace(kind.keyspace());
+        if (dataType.isPresent()) {
+            stats.count(kind, () -> dataType.get().work(keyspace, QUORUM, random));
+            return;
+        }
         String name = prefix + caller + "/" + drawKey(caller, random);
         Bytes key = Bytes.utf8(name);
 
@@ -94,6 +102,14 @@ final class CheckedWorkload {
 
     /** Reads all keys, and judges their whole history. It finds lost and returned values. */
     void audit(KvClient client) {
+        dataType.ifPresent(its -> its.readAll(client.keyspace(kind.keyspace()), QUORUM));
+        Verdict verdict =
+                dataType.map(its -> its.check(ConsistencyModel.COPIES))
+                        .orElseGet(() -> check(client));
+        assertTrue(verdict.holds(), () -> kind.keyspace() + " has wrong data: " + verdict);
+    }
+
+    private Verdict check(KvClient client) {
         long begun = now();
         Map<String, List<String>> shown = new TreeMap<>();
         history.keySet().forEach(key -> shown.put(key, new ArrayList<>()));
@@ -102,13 +118,11 @@ final class CheckedWorkload {
             shown.computeIfAbsent(text(kv.key()), _ -> new ArrayList<>()).add(text(kv.value()));
         }
         shown.forEach((key, values) -> record(Access.Kind.GET, key, QUORUM, begun, "", values));
-        Verdict verdict =
-                history.values().stream()
-                        .map(kind.model::check)
-                        .filter(ofKey -> !ofKey.holds())
-                        .limit(3)
-                        .reduce(new Verdict.Holds(0), Verdict::and);
-        assertTrue(verdict.holds(), () -> kind.keyspace() + " has wrong data: " + verdict);
+        return history.values().stream()
+                .map(kind.model::check)
+                .filter(ofKey -> !ofKey.holds())
+                .limit(3)
+                .reduce(new Verdict.Holds(0), Verdict::and);
     }
 
     private void record(

@@ -33,7 +33,7 @@ final class ClientLoad implements AutoCloseable {
     /** Longer than elections and stalls of a busy machine, so these make no call fail. */
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(20);
 
-    private static final Duration PAUSE = Duration.ofMillis(150);
+    private static final Duration PAUSE = Duration.ofMillis(110);
 
     /** For how many rounds in a row no call of a caller may fail, before the keyspaces serve. */
     private static final int CLEAN_ROUNDS = 2;
@@ -50,6 +50,7 @@ final class ClientLoad implements AutoCloseable {
     private final Map<KeyspaceKind, CheckedWorkload> workloads = new EnumMap<>(KeyspaceKind.class);
     private Optional<TxnLoad> txns = Optional.empty();
     private CallStats stats = new CallStats();
+    private int scratches;
     private volatile boolean isClosed;
 
     /**
@@ -122,13 +123,14 @@ final class ClientLoad implements AutoCloseable {
 
     /** Works on other keys while a task runs, and forgets them: a restore may lack these writes. */
     void onScratchKeys(Runnable task) {
+        String scratch = "scratch" + ++scratches + "/";
         Map<KeyspaceKind, CheckedWorkload> lasting = new EnumMap<>(workloads);
-        paused(() -> workloads.replaceAll((kind, _) -> new CheckedWorkload(kind, "scratch/")));
+        paused(() -> workloads.replaceAll((kind, _) -> new CheckedWorkload(kind, scratch)));
         Optional<TxnLoad> lastingTxns = txns;
         if (lastingTxns.isPresent()) beginTxns();
         task.run();
         try (var client = LongTimeoutClient.of(address)) {
-            txns.ifPresent(scratch -> scratch.auditSum(client));
+            txns.ifPresent(its -> its.auditSum(client));
         }
         paused(
                 () -> {

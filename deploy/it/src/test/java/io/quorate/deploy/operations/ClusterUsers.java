@@ -122,6 +122,12 @@ final class ClusterUsers {
     }
 
     private static void put(KvClient guest, KeyspaceKind kind) {
-        guest.keyspace(kind.keyspace()).put(Bytes.utf8("guest"), Bytes.utf8("was here"));
+        KvClient keyspace = guest.keyspace(kind.keyspace());
+        Bytes key = Bytes.utf8("guest");
+        switch (kind) {
+            case COUNTER -> keyspace.increment(key, 1);
+            case SET -> keyspace.addElement(key, key);
+            default -> keyspace.put(key, key);
+        }
     }
 }

@@ -1,6 +1,9 @@
 package io.quorate.deploy.operations;
 
+import io.quorate.client.QuorumSettings;
+
 import java.util.Locale;
+import java.util.Optional;
 
 /** The table of the kinds of keyspaces. The cluster has one keyspace of each, under load. */
 enum KeyspaceKind {
@@ -8,7 +11,9 @@ enum KeyspaceKind {
     RAFT(ConsistencyModel.REGISTER, "--group new --engine raft", 0),
     PAXOS(ConsistencyModel.REGISTER, "--group new --engine paxos", 2),
     SIBLINGS(ConsistencyModel.SIBLINGS, "--replication quorum --conflict siblings", 0),
-    LWW(ConsistencyModel.REGISTER, "--replication quorum --conflict lww", 0);
+    LWW(ConsistencyModel.REGISTER, "--replication quorum --conflict lww", 0),
+    COUNTER(QuorumSettings.Conflict.COUNTER),
+    SET(QuorumSettings.Conflict.SET);
 
     /** What a read of a key may show. */
     final ConsistencyModel model;
@@ -19,7 +24,28 @@ enum KeyspaceKind {
     /** What the operator sets for its group after a creation or a restore; 0 for nothing. */
     final int writeQuorum;
 
+    /** Counters and sets have a workload and a checker of their own. */
+    @SuppressWarnings("ImmutableEnumChecker")
+    final Optional<QuorumSettings.Conflict> dataType;
+
+    KeyspaceKind(QuorumSettings.Conflict dataType) {
+        this(
+                ConsistencyModel.SIBLINGS,
+                "--replication quorum --conflict " + dataType.name().toLowerCase(Locale.ROOT),
+                0,
+                Optional.of(dataType));
+    }
+
     KeyspaceKind(ConsistencyModel model, String options, int writeQuorum) {
+        this(model, options, writeQuorum, Optional.empty());
+    }
+
+    KeyspaceKind(
+            ConsistencyModel model,
+            String options,
+            int writeQuorum,
+            Optional<QuorumSettings.Conflict> dataType) {
+        this.dataType = dataType;
         this.model = model;
         this.options = options;
         this.writeQuorum = writeQuorum;
@@ -31,5 +57,10 @@ enum KeyspaceKind {
 
     boolean isRing() {
         return options.contains("--replication quorum");
+    }
+
+    /** Whether its keys are counters or sets, which take no puts. */
+    boolean isDataType() {
+        return dataType.isPresent();
     }
 }

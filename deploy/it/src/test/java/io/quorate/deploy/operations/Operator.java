@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -181,6 +182,34 @@ final class Operator {
                 });
     }
 
+    /** Each ring gets a fourth copy and other quorums. It goes back to three, on other members. */
+    void alterRings() {
+        List<KeyspaceKind> rings =
+                Arrays.stream(KeyspaceKind.values()).filter(KeyspaceKind::isRing).toList();
+        assertRefused("keyspace alter siblings --copies 3 --w 4", "INVALID", "w must be 1 to 3");
+        alterAll(rings, _ -> "--copies 4 --r 2 --w 3");
+        load.audit();
+        alterAll(
+                rings,
+                ring -> "--r 2 --w 2 --replicas " + String.join(",", replicas(ring).subList(1, 4)));
+        change("keyspace rebalance --apply");
+        for (KeyspaceKind ring : rings) cluster.query("keyspace repair " + ring.keyspace());
+    }
+
+    private void alterAll(List<KeyspaceKind> rings, Function<KeyspaceKind, String> options) {
+        List<String> commands =
+                rings.stream()
+                        .map(
+                                ring ->
+                                        "keyspace alter "
+                                                + ring.keyspace()
+                                                + " "
+                                                + options.apply(ring))
+                        .toList();
+        commands.forEach(this::change);
+        commands.forEach(command -> change(command + " --wait"));
+    }
+
     void changeRights() {
         cluster.users.changeRights();
     }
@@ -271,7 +300,13 @@ final class Operator {
         for (KeyspaceKind ring :
                 Arrays.stream(KeyspaceKind.values()).filter(KeyspaceKind::isRing).toList()) {
             if (!replicas(ring).contains(victim.id)) continue;
-            String put = "put key value --w 3 --timeout 2s --keyspace " + ring.keyspace();
+            String write =
+                    switch (ring) {
+                        case COUNTER -> "incr key";
+                        case SET -> "sadd key value";
+                        default -> "put key value";
+                    };
+            String put = write + " --w 3 --timeout 2s --keyspace " + ring.keyspace();
             Eventually.holds(() -> assertRefused(put, "TOO_FEW_REPLICAS", ""));
         }
     }

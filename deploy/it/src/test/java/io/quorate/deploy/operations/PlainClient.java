@@ -26,6 +26,7 @@ import io.quorate.v1.KeyRange;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.RequestContext;
+import io.quorate.v1.UpdateRequest;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,6 +39,8 @@ final class PlainClient {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+    private static final ByteString VALUE = ByteString.copyFromUtf8("7");
+
     private PlainClient() {}
 
     /** Writes a new key in each keyspace and reads it, also by etcd's API and by HTTP. */
@@ -48,21 +51,28 @@ final class PlainClient {
             for (KeyspaceKind kind : KeyspaceKind.values()) {
                 var kv = KvGrpc.newBlockingStub(channel).withDeadlineAfter(TIMEOUT);
                 var context = RequestContext.newBuilder().setKeyspace(kind.keyspace());
-                kv.put(
-                        PutRequest.newBuilder()
-                                .setContext(context)
-                                .setKey(key)
-                                .setValue(key)
-                                .build());
+                var update = UpdateRequest.newBuilder().setContext(context).setKey(key);
+                switch (kind) {
+                    case COUNTER -> kv.update(update.setIncrement(7).build());
+                    case SET -> kv.update(update.setAdd(VALUE).build());
+                    default ->
+                            kv.put(
+                                    PutRequest.newBuilder()
+                                            .setContext(context)
+                                            .setKey(key)
+                                            .setValue(VALUE)
+                                            .build());
+                }
                 var get = GetRequest.newBuilder().setContext(context).setKey(key).build();
-                assertEquals(key, kv.get(get).getKv().getValue(), kind::keyspace);
+                assertEquals(VALUE, kv.get(get).getKv().getValue(), kind::keyspace);
             }
             checkEtcd(channel, key.concat(ByteString.copyFromUtf8("/lock")));
             for (KeyspaceKind kind : KeyspaceKind.values()) {
                 String url =
                         "%s/v1/kv/%s/%s".formatted(address, kind.keyspace(), key.toStringUtf8());
                 // Each has a new connection, which the balancer may give to a faulty member.
-                Eventually.holds(() -> assertEquals(key.toStringUtf8(), curl(url), kind::keyspace));
+                Eventually.holds(
+                        () -> assertEquals(VALUE.toStringUtf8(), curl(url), kind::keyspace));
             }
         } catch (StatusRuntimeException | StatusException | InterruptedException failed) {
             throw new AssertionError("a plain client is not served", failed);

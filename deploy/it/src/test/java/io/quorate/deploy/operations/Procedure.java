@@ -25,7 +25,8 @@ enum Procedure {
     FULL_DISK(Operator::fillDisk, Reason.NO_SPACE),
     HUNG_DISK(Operator::hangDisk),
     ROTATE_CA(Operator::rotateCa),
-    CHANGE_RIGHTS(Operator::changeRights);
+    CHANGE_RIGHTS(Operator::changeRights),
+    ALTER(Operator::alterRings);
 
     private static final List<Procedure> OF_SECURITY = List.of(ROTATE_CA, CHANGE_RIGHTS);
 
@@ -45,17 +46,20 @@ enum Procedure {
 
     /**
      * No operation comes twice before all have come. So a cluster keeps four to six members. With
-     * TLS, the CA and some rights change half way, as two more steps.
+     * TLS, the CA and some rights change half way, as two more steps. The rings are always altered
+     * early, so that the other steps meet such rings.
      */
     static List<Procedure> draw(Random random, int steps) {
         List<Procedure> drawn = new ArrayList<>();
         while (drawn.size() < steps) {
             List<Procedure> all = new ArrayList<>(List.of(values()));
             all.removeAll(OF_SECURITY);
+            all.remove(ALTER);
             Collections.shuffle(all, random);
             drawn.addAll(all);
         }
         drawn.subList(steps, drawn.size()).clear();
+        drawn.add(Math.min(1, steps), ALTER);
         if (TestCertificates.isOn()) drawn.addAll(steps / 2, OF_SECURITY);
         return List.copyOf(drawn);
     }

@@ -13,7 +13,9 @@ import tools.jackson.databind.JsonNode;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
@@ -33,7 +35,7 @@ final class StepChecks implements AutoCloseable {
         this.cluster = cluster;
         this.load = load;
         http = new PageReader(cluster.users.guestKey());
-        alerts = new Alerts(http);
+        alerts = new Alerts();
     }
 
     void all() {
@@ -141,7 +143,14 @@ final class StepChecks implements AutoCloseable {
     }
 
     private void alerts() {
-        List<Alert> firing = alerts.firing(cluster);
+        Map<String, Optional<String>> scrapes = new TreeMap<>();
+        for (OperatedMember each : cluster.members())
+            scrapes.put(
+                    each.id,
+                    Optional.of(http.get(each, "/metrics"))
+                            .filter(page -> page.status() == 200)
+                            .map(PageReader.Page::body));
+        List<Alert> firing = alerts.firing(cluster.directory, scrapes);
         if (faultyMember().isEmpty()) {
             assertEquals(List.of(), firing, "alerts of a sound cluster");
             return;

@@ -21,6 +21,7 @@ import io.quorate.v1.RequestContext;
 import io.quorate.v1.ResignRequest;
 import io.quorate.v1.TxnRequest;
 import io.quorate.v1.UnlockRequest;
+import io.quorate.v1.UpdateRequest;
 import io.quorate.v1.WatchRequest;
 
 import java.io.IOException;
@@ -85,6 +86,7 @@ final class SubjectWriter {
         switch (request) {
             case GetRequest get -> key(get.getContext(), get.getKey());
             case PutRequest put -> key(put.getContext(), put.getKey());
+            case UpdateRequest update -> key(update.getContext(), update.getKey());
             case DeleteRequest delete when delete.hasRange() ->
                     range(delete.getContext(), delete.getRange());
             case DeleteRequest delete -> key(delete.getContext(), delete.getKey());

@@ -34,6 +34,7 @@ import io.quorate.v1.TxnPut;
 import io.quorate.v1.TxnRead;
 import io.quorate.v1.TxnRequest;
 import io.quorate.v1.UnlockRequest;
+import io.quorate.v1.UpdateRequest;
 import io.quorate.v1.UserRequest;
 import io.quorate.v1.WatchRequest;
 
@@ -83,6 +84,10 @@ record RequestDemands(Privileges user, KnownRights known, GroupId group) {
                                                     delete.hasRange(),
                                                     delete.getKey(),
                                                     delete.getRange()));
+            case UpdateRequest update ->
+                    changes(
+                            update.hasIncrement(),
+                            right -> covers(right, keyspace(update.getContext()), update.getKey()));
             case TxnRequest txn ->
                     mayFence(txn.getContext())
                             && user.sees(keyspace(txn.getContext()))

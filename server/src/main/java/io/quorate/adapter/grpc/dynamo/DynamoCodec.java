@@ -38,6 +38,7 @@ public final class DynamoCodec {
             case RingChange.Follow() -> RingPetition.newBuilder().setFollow(true);
             case RingChange.Joined(int seat) -> RingPetition.newBuilder().setJoined(seat);
             case RingChange.Left(int seat) -> RingPetition.newBuilder().setLeft(seat);
+            case RingChange.Advance(long version) -> RingPetition.newBuilder().setAdvance(version);
             case RingChange.Adopt _ -> throw new InvariantViolation("only a leader adopts a ring");
         };
     }
@@ -53,6 +54,7 @@ public final class DynamoCodec {
             case FOLLOW -> new RingChange.Follow();
             case JOINED -> new RingChange.Joined(petition.getJoined());
             case LEFT -> new RingChange.Left(petition.getLeft());
+            case ADVANCE -> new RingChange.Advance(petition.getAdvance());
             case CHANGE_NOT_SET -> throw new MalformedMessage("a petition without a change");
         };
     }

@@ -4,119 +4,123 @@ import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
 import io.quorate.adapter.grpc.call.GrpcErrors;
-import io.quorate.adapter.grpc.call.KeyspaceErrors;
 import io.quorate.adapter.grpc.call.ResponseHeaders;
 import io.quorate.adapter.grpc.call.WireKeys;
 import io.quorate.adapter.grpc.transport.Responses;
-import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingSettings;
-import io.quorate.core.command.Route;
 import io.quorate.core.dynamo.api.ReplicaCondition;
+import io.quorate.core.dynamo.api.RingReply;
+import io.quorate.core.dynamo.api.RingRequest;
+import io.quorate.core.dynamo.api.RingSession;
 import io.quorate.core.dynamo.api.RingStatus;
-import io.quorate.core.engine.Members;
-import io.quorate.core.placement.Zones;
-import io.quorate.v1.CreateKeyspaceRequest;
+import io.quorate.v1.DataType;
 import io.quorate.v1.DescribeKeyspaceRequest;
 import io.quorate.v1.Keyspace;
 import io.quorate.v1.KeyspaceResponse;
 import io.quorate.v1.KeyspacesGrpc;
 import io.quorate.v1.QuorumSettings;
+import io.quorate.v1.RepairKeyspaceRequest;
+import io.quorate.v1.RepairKeyspaceResponse;
 import io.quorate.v1.RingDescription;
 
-import java.security.SecureRandom;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
+import java.util.stream.Stream;
 
-/** Creates and describes quorum keyspaces. A ring describes its own, so that needs no majority. */
+/** Describes and repairs a quorum keyspace. Its ring does that, so it needs no majority. */
 public final class RingKeyspaceService implements BindableService {
-
-    private static final int COPIES_DEFAULT = 3;
 
     private final ServedRing ring;
     private final ResponseHeaders headers;
 
-    public RingKeyspaceService(ServedRing ring, ResponseHeaders headers) {
+    private final RingResponses replies;
+
+    public RingKeyspaceService(ServedRing ring, ResponseHeaders headers, GrpcErrors failures) {
         this.ring = ring;
         this.headers = headers;
-    }
-
-    /** The route of a new keyspace. Throws the call's status if the request is invalid. */
-    public static Route newRoute(CreateKeyspaceRequest request, Members cluster, Zones zones) {
-        if (request.getLimits().getKeysMax() != 0 || request.getLimits().getBytesMax() != 0) {
-            throw KeyspaceErrors.needsConsensus("limit on keys or bytes");
-        }
-        QuorumSettings requested = request.getQuorum();
-        int copies =
-                requested.hasCopies()
-                        ? requested.getCopies()
-                        : Math.min(COPIES_DEFAULT, cluster.voters().size());
-        int majority = RingSettings.majority(copies);
-        byte[] secret = new byte[Ring.SECRET_BYTES];
-        new SecureRandom().nextBytes(secret);
-        try {
-            var settings =
-                    new RingSettings(
-                            copies,
-                            requested.hasR() ? requested.getR() : majority,
-                            requested.hasW() ? requested.getW() : majority,
-                            requested.getLastWriterWins()
-                                    ? RingSettings.Conflict.LAST_WRITER_WINS
-                                    : RingSettings.Conflict.SIBLINGS);
-            return new Route.OnRing(
-                    Ring.create(settings, Bytes.wrap(secret), cluster.voters(), zones));
-        } catch (IllegalArgumentException outOfRange) {
-            throw GrpcErrors.invalid(outOfRange.getMessage());
-        }
+        this.replies = new RingResponses(ring, headers, failures);
     }
 
     /** The keyspace of a ring, with what this node holds of it. */
     public static Keyspace toWire(ServedRing held) {
+        return toWire(held, held.keyspace().with(held.limits().get()), Optional.empty());
+    }
+
+    /** The same with what group 1 has applied, which the replica learns a moment later. */
+    public static Keyspace toWire(
+            ServedRing held, io.quorate.core.command.Keyspace keyspace, Optional<Ring> decided) {
         RingStatus status = held.status().get();
-        return WireKeys.keyspace(held.keyspace(), held.id())
+        Ring newest = decided.filter(its -> its.isNewerThan(status.ring())).orElse(status.ring());
+        return WireKeys.keyspace(keyspace, held.id())
                 .setKeys(status.keys())
                 .setBytes(status.bytes())
                 .setRing(
-                        toWire(status.ring())
+                        toWire(newest)
                                 .setConflicts(status.conflicts())
                                 .addAllAwaited(
                                         RingResponses.names(awaited(status, held.up().get()))))
                 .build();
     }
 
-    /** A replica that joins or leaves needs all other holders. */
+    /** A replica that joins or leaves needs all other holders, and so does an alteration. */
     private static List<NodeId> awaited(RingStatus status, Set<NodeId> up) {
         List<NodeId> holders = status.ring().holders();
         boolean isChanging =
                 !holders.equals(status.ring().at(Ring.Stage.FULL))
+                        || status.ring().target().isPresent()
                         || status.condition() == ReplicaCondition.JOINING
                         || status.peers().stream()
                                 .flatMap(peer -> peer.condition().stream())
                                 .anyMatch(ReplicaCondition.JOINING::equals);
-        return holders.stream().filter(holder -> isChanging && !up.contains(holder)).toList();
+        return Stream.concat(
+                        holders.stream(),
+                        status.ring().target().stream().flatMap(its -> its.replicas().stream()))
+                .distinct()
+                .filter(holder -> isChanging && !up.contains(holder))
+                .toList();
     }
 
     /** The wire form of a ring, without its secret. */
     public static RingDescription.Builder toWire(Ring ring) {
-        RingSettings settings = ring.settings();
-        boolean lastWriterWins = settings.conflict() == RingSettings.Conflict.LAST_WRITER_WINS;
-        return RingDescription.newBuilder()
-                .setSettings(
-                        QuorumSettings.newBuilder()
-                                .setCopies(settings.copies())
-                                .setR(settings.r())
-                                .setW(settings.w())
-                                .setLastWriterWins(lastWriterWins))
-                .addAllReplicas(RingResponses.names(ring.replicas()))
-                .addAllJoining(RingResponses.names(ring.at(Ring.Stage.NEW)))
-                .addAllLeaving(RingResponses.names(ring.at(Ring.Stage.LEAVING)));
+        var description =
+                RingDescription.newBuilder()
+                        .setSettings(toWire(ring.settings()))
+                        .setVersion(ring.version())
+                        .addAllReplicas(RingResponses.names(ring.replicas()))
+                        .addAllJoining(RingResponses.names(ring.joining()))
+                        .addAllLeaving(RingResponses.names(ring.at(Ring.Stage.LEAVING)));
+        ring.target()
+                .ifPresent(
+                        its ->
+                                description
+                                        .setTarget(toWire(its.settings()))
+                                        .addAllTargetReplicas(RingResponses.names(its.replicas())));
+        return description;
+    }
+
+    private static QuorumSettings.Builder toWire(RingSettings settings) {
+        var wire =
+                QuorumSettings.newBuilder()
+                        .setCopies(settings.copies())
+                        .setR(settings.r())
+                        .setW(settings.w());
+        return switch (settings.conflict()) {
+            case SIBLINGS -> wire;
+            case LAST_WRITER_WINS -> wire.setLastWriterWins(true);
+            case COUNTER -> wire.setDataType(DataType.DATA_TYPE_COUNTER);
+            case SET -> wire.setDataType(DataType.DATA_TYPE_SET);
+        };
     }
 
     @Override
     public ServerServiceDefinition bindService() {
         return ServerServiceDefinition.builder(KeyspacesGrpc.SERVICE_NAME)
                 .addMethod(KeyspacesGrpc.getDescribeMethod(), RingKvService.unary(this::describe))
+                .addMethod(KeyspacesGrpc.getRepairMethod(), RingKvService.unary(this::repair))
                 .build();
     }
 
@@ -128,5 +132,25 @@ public final class RingKeyspaceService implements BindableService {
                         .setHeader(headers.ofEpoch(ring.epoch()))
                         .setKeyspace(toWire(ring))
                         .build());
+    }
+
+    private void repair(
+            RepairKeyspaceRequest request, StreamObserver<RepairKeyspaceResponse> call) {
+        ring.checkServes(request.getName());
+        replies.submit(
+                new RingRequest.Repair(
+                        new RingRequest.Options(OptionalInt.empty(), 0, RingSession.NONE)),
+                RingReply.Compared.class,
+                call,
+                () -> {},
+                result ->
+                        Responses.send(
+                                call,
+                                RepairKeyspaceResponse.newBuilder()
+                                        .setHeader(headers.ofEpoch(ring.epoch()))
+                                        .addAllReplicas(RingResponses.names(result.replicas()))
+                                        .addAllBehind(RingResponses.names(result.behind()))
+                                        .addAllSilent(RingResponses.names(result.silent()))
+                                        .build()));
     }
 }

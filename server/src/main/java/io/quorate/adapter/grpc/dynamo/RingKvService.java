@@ -15,6 +15,7 @@ import io.quorate.adapter.grpc.memory.CallMeter;
 import io.quorate.adapter.grpc.transport.Responses;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingSettings;
+import io.quorate.core.dynamo.api.Mutation;
 import io.quorate.core.dynamo.api.RingReply;
 import io.quorate.core.dynamo.api.RingRequest;
 import io.quorate.v1.DeleteRequest;
@@ -29,14 +30,15 @@ import io.quorate.v1.PutRequest;
 import io.quorate.v1.PutResponse;
 import io.quorate.v1.RangeRequest;
 import io.quorate.v1.RangeResponse;
+import io.quorate.v1.UpdateRequest;
+import io.quorate.v1.UpdateResponse;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Serves the puts, deletes, gets, ranges and batches of a ring. */
+/** Serves the puts, deletes, updates, gets, ranges and batches of a ring. */
 public final class RingKvService implements BindableService {
 
     private final RingRequestValidator requests;
@@ -66,6 +68,7 @@ public final class RingKvService implements BindableService {
         return ServerServiceDefinition.builder(KvGrpc.SERVICE_NAME)
                 .addMethod(KvGrpc.getPutMethod(), unary(this::put))
                 .addMethod(KvGrpc.getDeleteMethod(), unary(this::delete))
+                .addMethod(KvGrpc.getUpdateMethod(), unary(this::update))
                 .addMethod(KvGrpc.getGetMethod(), unary(this::get))
                 .addMethod(
                         KvGrpc.getRangeMethod(), ServerCalls.asyncServerStreamingCall(this::range))
@@ -86,7 +89,7 @@ public final class RingKvService implements BindableService {
         RingRequest write =
                 asked.write(
                         RingRequestValidator.key(request.getKey()),
-                        Optional.of(Requests.bytes(request.getValue())));
+                        new Mutation.Put(Requests.bytes(request.getValue()), request.getTtlMs()));
         submit(
                 write,
                 RingReply.Done.class,
@@ -94,14 +97,35 @@ public final class RingKvService implements BindableService {
                 done -> PutResponse.newBuilder().setHeader(replies.ofWrite(asked, done)).build());
     }
 
+    private void update(UpdateRequest request, StreamObserver<UpdateResponse> call) {
+        RingRequestOptions asked = requests.update(request);
+        Mutation mutation =
+                switch (request.getUpdateCase()) {
+                    case INCREMENT -> new Mutation.Increment(request.getIncrement());
+                    case ADD ->
+                            new Mutation.Add(Requests.bytes(request.getAdd()), request.getTtlMs());
+                    case REMOVE -> new Mutation.Remove(Requests.bytes(request.getRemove()));
+                    case UPDATE_NOT_SET -> throw GrpcErrors.invalid("the request has no update");
+                };
+        submit(
+                asked.write(RingRequestValidator.key(request.getKey()), mutation),
+                RingReply.Done.class,
+                call,
+                done ->
+                        UpdateResponse.newBuilder()
+                                .setHeader(replies.ofWrite(asked, done))
+                                .setSum(done.sum().orElse(0))
+                                .build());
+    }
+
     void delete(DeleteRequest request, StreamObserver<DeleteResponse> call) {
         RingRequestOptions asked = requests.delete(request);
         RingRequest.Write write =
-                asked.write(RingRequestValidator.key(request.getKey()), Optional.empty());
+                asked.write(RingRequestValidator.key(request.getKey()), new Mutation.Delete());
         RingSettings settings = ring.get().settings();
         if (request.getContext().getQuorum().getContextFirst()
                 && write.context().isEmpty()
-                && settings.conflict() == RingSettings.Conflict.SIBLINGS) {
+                && settings.conflict() != RingSettings.Conflict.LAST_WRITER_WINS) {
             submit(
                     write.read(settings),
                     RingReply.Found.class,

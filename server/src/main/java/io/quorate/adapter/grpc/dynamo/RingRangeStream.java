@@ -51,8 +51,15 @@ final class RingRangeStream {
     /** One pair for each value of a key. */
     static List<KeyValue> values(RingReply.Item item) {
         List<KeyValue> values = new ArrayList<>(item.values().size());
-        for (Sibling sibling : item.values())
-            values.add(key(item).setValue(Payloads.toWire(sibling.value().orElseThrow())).build());
+        for (Sibling sibling : item.values()) {
+            long ttlMillis =
+                    sibling.expiresMillis() == 0 ? 0 : sibling.expiresMillis() - item.readMillis();
+            values.add(
+                    key(item)
+                            .setValue(Payloads.toWire(sibling.value().orElseThrow()))
+                            .setTtlMs(ttlMillis)
+                            .build());
+        }
         return values;
     }
 

@@ -3,6 +3,7 @@ package io.quorate.adapter.grpc.dynamo;
 import io.quorate.adapter.grpc.call.Requests;
 import io.quorate.adapter.grpc.call.SessionTokenState;
 import io.quorate.core.Bytes;
+import io.quorate.core.dynamo.api.Mutation;
 import io.quorate.core.dynamo.api.RingRequest;
 import io.quorate.core.dynamo.api.RingSession;
 import io.quorate.v1.QuorumOptions;
@@ -26,10 +27,7 @@ record RingRequestOptions(
                 : RingRequest.RepairMode.CONFIRMED;
     }
 
-    /**
-     * @param value empty for a delete
-     */
-    RingRequest.Write write(Bytes key, Optional<Bytes> value) {
+    RingRequest.Write write(Bytes key, Mutation mutation) {
         QuorumOptions options = context.getQuorum();
         var quorumMode =
                 options.getSloppy()
@@ -37,7 +35,7 @@ record RingRequestOptions(
                         : RingRequest.QuorumMode.REPLICAS;
         var r = options.hasR() ? OptionalInt.of(options.getR()) : OptionalInt.empty();
         return new RingRequest.Write(
-                key, value, Requests.bytes(options.getContext()), quorumMode, terms, r);
+                key, mutation, Requests.bytes(options.getContext()), quorumMode, terms, r);
     }
 
     /** The same for the next page of a range. */

@@ -24,6 +24,7 @@ import io.quorate.v1.PutRequest;
 import io.quorate.v1.QuorumOptions;
 import io.quorate.v1.RangeRequest;
 import io.quorate.v1.RequestContext;
+import io.quorate.v1.UpdateRequest;
 
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -49,15 +50,29 @@ final class RingRequestValidator {
     RingRequestOptions put(PutRequest request) {
         RingRequestOptions validated = write(request.getContext());
         if (request.getReturnPrevious()) throw KeyspaceErrors.needsConsensus("previous value");
-        if (request.getLease() != 0 || request.getTtlMs() != 0) {
-            throw KeyspaceErrors.needsConsensus("lease or time to live");
-        }
-        long own = ring.keyspace().limits().valueBytesMax();
+        if (request.getLease() != 0) throw KeyspaceErrors.needsConsensus("lease");
+        checkValue(request.getValue(), request.getTtlMs());
+        return validated;
+    }
+
+    RingRequestOptions update(UpdateRequest request) {
+        RingRequestOptions validated = write(request.getContext());
+        if (request.getTtlMs() != 0 && !request.hasAdd())
+            throw GrpcErrors.invalid("only an element that is added has a time to live");
+        checkValue(request.getAdd(), request.getTtlMs());
+        if (request.getRemove().size() > Limits.RING_VALUE_BYTES_MAX)
+            throw RejectionErrors.status(new Rejection.ValueTooLarge(Limits.RING_VALUE_BYTES_MAX));
+        return validated;
+    }
+
+    private void checkValue(ByteString value, long ttlMillis) {
+        if (ttlMillis != 0)
+            Requests.check(Limits.whyInvalidTtl(Requests.nanos(ttlMillis), Limits.TTL_NANOS_MAX));
+        long own = ring.limits().get().valueBytesMax();
         long bytesMax = Math.min(own == 0 ? Long.MAX_VALUE : own, Limits.RING_VALUE_BYTES_MAX);
-        if (request.getValue().size() > bytesMax) {
+        if (value.size() > bytesMax) {
             throw RejectionErrors.status(new Rejection.ValueTooLarge(bytesMax));
         }
-        return validated;
     }
 
     RingRequestOptions delete(DeleteRequest request) {

@@ -63,7 +63,7 @@ final class RingResponses {
                     public void replied(RingReply reply) {
                         releaseMemory.run();
                         switch (reply) {
-                            case RingReply.Done _, RingReply.Found _ ->
+                            case RingReply.Done _, RingReply.Found _, RingReply.Compared _ ->
                                     then.accept(success.cast(reply));
                             case RingReply.Unknown unknown ->
                                     Responses.fail(client, status(unknown));
@@ -91,8 +91,14 @@ final class RingResponses {
                 receipt(found)
                         .setContext(Payloads.toWire(item.context()))
                         .setValues(item.values().size());
-        for (Sibling value : item.values()) receipt.addWrites(ring.ring().get().name(value.dot()));
+        if (!holdsDataType())
+            for (Sibling value : item.values())
+                receipt.addWrites(ring.ring().get().name(value.dot()));
         return header(options, found.session()).setQuorum(receipt).build();
+    }
+
+    private boolean holdsDataType() {
+        return ring.ring().get().settings().conflict().isDataType();
     }
 
     /** Names no write, by which the client knows that its delete is still to be sent. */
@@ -118,13 +124,15 @@ final class RingResponses {
     }
 
     private QuorumReceipt receipt(RingReply.Receipt write) {
-        return QuorumReceipt.newBuilder()
-                .addAllReplicas(names(write.replicas()))
-                .addAllHints(names(write.hints()))
-                .setContext(Payloads.toWire(write.context()))
-                .addWrites(ring.ring().get().name(write.dot()))
-                .setValues(write.siblings())
-                .build();
+        var receipt =
+                QuorumReceipt.newBuilder()
+                        .addAllReplicas(names(write.replicas()))
+                        .addAllHints(names(write.hints()))
+                        .addWrites(ring.ring().get().name(write.dot()));
+        // A delete with the context of an update would remove only a part of the key.
+        if (!holdsDataType())
+            receipt.setContext(Payloads.toWire(write.context())).setValues(write.siblings());
+        return receipt.build();
     }
 
     private QuorumReceipt.Builder receipt(RingReply.Found read) {
@@ -170,10 +178,11 @@ final class RingResponses {
         Code code =
                 switch (refused.reason()) {
                     case INVALID -> Code.INVALID_ARGUMENT;
+                    case UNSUPPORTED -> Code.UNIMPLEMENTED;
                     case TOO_FEW_REPLICAS, NOT_CONFIRMED, BEHIND, SHUTTING_DOWN -> Code.UNAVAILABLE;
                     case SIBLINGS_FULL -> Code.FAILED_PRECONDITION;
-                    case FUTURE_FLOOR -> Code.OUT_OF_RANGE;
-                    case OVERLOADED, NO_SPACE -> Code.RESOURCE_EXHAUSTED;
+                    case FUTURE_FLOOR, OVERFLOW -> Code.OUT_OF_RANGE;
+                    case OVERLOADED, NO_SPACE, KEYSPACE_FULL, TOO_LARGE -> Code.RESOURCE_EXHAUSTED;
                 };
         var detail = GrpcErrors.notDone(ErrorReason.valueOf(refused.reason().name()));
         if (code == Code.UNAVAILABLE || refused.reason() == RingReply.Reason.OVERLOADED) {

@@ -4,6 +4,7 @@ import io.quorate.adapter.grpc.call.KeyspaceErrors;
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.KeyspaceLimits;
 import io.quorate.core.dynamo.api.RingStatus;
 import io.quorate.core.engine.GroupId;
 import io.quorate.replica.node.Mailboxes;
@@ -20,6 +21,7 @@ import java.util.function.Supplier;
  * @param ring as this node knows it now
  * @param up this node, and the peers that seem to be up
  * @param isRemoved whether this node was removed from the cluster
+ * @param limits as they are now
  */
 public record ServedRing(
         GroupId id,
@@ -29,7 +31,8 @@ public record ServedRing(
         Supplier<Ring> ring,
         Supplier<RingStatus> status,
         Supplier<Set<NodeId>> up,
-        BooleanSupplier isRemoved) {
+        BooleanSupplier isRemoved,
+        Supplier<KeyspaceLimits> limits) {
 
     /**
      * Throws the call's status if this node may not read or write keys for clients. A removed node

@@ -26,6 +26,8 @@ import io.quorate.v1.RangeRequest;
 import io.quorate.v1.RangeResponse;
 import io.quorate.v1.TxnRequest;
 import io.quorate.v1.TxnResponse;
+import io.quorate.v1.UpdateRequest;
+import io.quorate.v1.UpdateResponse;
 
 /**
  * Serves puts, gets, deletes, ranges and transactions, as single calls and on streams of batches.
@@ -75,6 +77,18 @@ public final class KvService extends KvGrpc.KvImplBase {
                 request.getContext(),
                 responses,
                 keyspace -> writes.write(permit, requests.delete(keyspace, request), responses));
+    }
+
+    @Override
+    public void update(UpdateRequest request, StreamObserver<UpdateResponse> responses) {
+        names.resolve(
+                request.getContext(),
+                responses,
+                _ -> {
+                    throw GrpcErrors.unsupported(
+                            "a consensus keyspace has no counters or sets that merge: use a"
+                                    + " transaction, or a quorum keyspace; not done");
+                });
     }
 
     @Override

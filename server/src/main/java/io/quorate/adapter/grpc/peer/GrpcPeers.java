@@ -137,8 +137,9 @@ public final class GrpcPeers implements Outbox {
         if (members.find(self.node()).isEmpty()) now.find(self.node()).ifPresent(this::onSelfInLog);
         members = now;
         var others = new ArrayList<>(now.ids());
-        otherMembers = others.remove(self.node()) ? others : List.of();
-        directory.clocks().setPeers(otherMembers);
+        boolean isMember = others.remove(self.node());
+        otherMembers = isMember ? others : List.of();
+        directory.clocks().setPeers(otherMembers, isMember);
         lostDiskGuard.members(now);
         for (Member member : now.members()) {
             if (!member.id().equals(self.node())) link(member.id(), member.address());

@@ -2,6 +2,7 @@ package io.quorate.adapter.grpc.peer;
 
 import io.quorate.core.NodeId;
 import io.quorate.core.clock.ClockOffsets;
+import io.quorate.core.clock.ClockReading;
 import io.quorate.core.clock.Estimate;
 
 import java.time.Instant;
@@ -14,6 +15,7 @@ public final class PeerClocks {
 
     private final ClockOffsets offsets = new ClockOffsets();
     private LongSupplier sinceBoot = System::nanoTime;
+    private boolean isMember;
 
     /**
      * Sets a monotonic clock that goes on while the machine is suspended. Before the first ping.
@@ -32,7 +34,8 @@ public final class PeerClocks {
         return sinceBoot.getAsLong();
     }
 
-    synchronized void setPeers(Collection<NodeId> others) {
+    synchronized void setPeers(Collection<NodeId> others, boolean isSelfAMember) {
+        isMember = isSelfAMember;
         offsets.setPeers(others);
     }
 
@@ -48,8 +51,9 @@ public final class PeerClocks {
         return offsets.offset(peer, nowNanos(), wallMicros());
     }
 
-    /** See {@link ClockOffsets#correctedMicros}. */
-    public synchronized long correctedMillis() {
-        return offsets.correctedMicros(nowNanos(), wallMicros()) / 1_000;
+    public synchronized ClockReading read() {
+        return isMember
+                ? offsets.read(nowNanos(), wallMicros())
+                : ClockReading.unchecked(System.currentTimeMillis());
     }
 }

@@ -14,6 +14,9 @@ public sealed interface ClusterUpdate {
     /** The ring in the node's directory. An older one than the machine knows has no effect. */
     record RingChanged(Ring ring) implements ClusterUpdate {}
 
+    /** The limits of the keyspace. */
+    record QuotaChanged(Quota quota) implements ClusterUpdate {}
+
     /** The cluster's voters. */
     record MembersChanged(List<NodeId> members) implements ClusterUpdate {}
 

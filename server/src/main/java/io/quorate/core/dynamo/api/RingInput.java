@@ -1,6 +1,7 @@
 package io.quorate.core.dynamo.api;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.clock.ClockReading;
 
 /** What can happen to a {@code RingMachine}. */
 public sealed interface RingInput {
@@ -8,12 +9,9 @@ public sealed interface RingInput {
     /**
      * The first input of each turn.
      *
-     * @param wallMillis the time since 1970
-     * @param correctedMillis the same, or the members' common time if this clock is surely wrong
      * @param waitedNanos how long the turn's calls and messages may have waited at this member
      */
-    record TurnBegins(long wallMillis, long correctedMillis, long waitedNanos)
-            implements RingInput {}
+    record TurnBegins(ClockReading time, long waitedNanos) implements RingInput {}
 
     /** A client's call. Exactly one {@link RingEffect.Respond} with this ticket follows. */
     record ClientRequest(long ticket, RingRequest call) implements RingInput {}

@@ -22,13 +22,15 @@ public sealed interface RingMessage {
     /**
      * Give a write its dot. Never sent twice, and to a second replica only after a refusal.
      *
+     * @param observed its context, and the siblings of that context that are to stay
+     * @param w 0 for that of the keyspace, which may change while the write waits
      * @param hasContext whether its client gave a context. That of a new keyspace has no dots
      */
     record Coordinate(
             long id,
             Bytes key,
-            Optional<Bytes> value,
-            DotSet context,
+            Mutation mutation,
+            Row observed,
             int w,
             RingRequest.QuorumMode quorumMode,
             long timeoutNanos,
@@ -50,8 +52,8 @@ public sealed interface RingMessage {
             this(
                     id,
                     key,
-                    value,
-                    context,
+                    Mutation.of(value),
+                    new Row(List.of(), context),
                     w,
                     quorumMode,
                     timeoutNanos,
@@ -60,15 +62,29 @@ public sealed interface RingMessage {
                     !context.isEmpty());
         }
 
-        /** Without what members before cluster version 4 cannot read. */
+        /** Whether members before cluster version 7 can read it. */
+        public boolean isPlain() {
+            return mutation.isPlain() && observed.siblings().isEmpty() && w > 0;
+        }
+
+        /** A plain one without what members before cluster version 4 cannot read. */
         public Coordinate withoutOptions() {
-            return new Coordinate(id, key, value, context, w, quorumMode, timeoutNanos, session);
+            return new Coordinate(
+                    id,
+                    key,
+                    mutation.operand(),
+                    observed.context(),
+                    w,
+                    quorumMode,
+                    timeoutNanos,
+                    session);
         }
 
         public int bytes() {
             return key.size()
-                    + value.orElse(Bytes.EMPTY).size()
-                    + context.bytes()
+                    + mutation.operand().orElse(Bytes.EMPTY).size()
+                    + Long.BYTES
+                    + observed.bytes()
                     + session.bytes();
         }
     }

@@ -32,7 +32,7 @@ public record RingMetadata(
      */
     public static RingMetadata initial(Ring ring, NodeId self) {
         int seat = ring.seatOf(self).orElse(Dot.SEATS_MAX);
-        boolean isFounder = seat < ring.settings().copies();
+        boolean isFounder = seat < ring.founders();
         DataState dataState = isFounder ? new DataState.Joined(seat) : new DataState.Incomplete();
         return new RingMetadata(
                 ring, dataState, NodeClock.NONE, RowTotals.NONE, new RepairBacklog(0, 0, 0));
@@ -70,6 +70,16 @@ public record RingMetadata(
                         && dataState instanceof DataState.Joined
                         && seat < ring.seats().size() + ring.settings().copies();
         return with(next).with(isFounder ? new DataState.Joined(seat) : dataState);
+    }
+
+    /** The metadata of the same store without its rows. */
+    public RingMetadata withoutRows() {
+        return new RingMetadata(
+                ring,
+                new DataState.Incomplete(),
+                NodeClock.NONE,
+                RowTotals.NONE,
+                new RepairBacklog(0, backlog.hints, backlog.hintBytes));
     }
 
     RingMetadata with(Ring next) {

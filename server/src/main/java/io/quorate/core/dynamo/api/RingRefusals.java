@@ -36,6 +36,19 @@ public final class RingRefusals {
     public static final RingReply.Refused DISK_STALLED =
             new RingReply.Refused(RingReply.Reason.TOO_FEW_REPLICAS, "the replica's disk hangs");
 
+    /** No client gets it: the read begins again. */
+    public static final RingReply.Refused ALTERED =
+            new RingReply.Refused(
+                    RingReply.Reason.NOT_CONFIRMED, "the keyspace's quorums have changed");
+
+    public static final RingReply.Refused OVERFLOW =
+            new RingReply.Refused(RingReply.Reason.OVERFLOW, "the sum does not fit into 64 bits");
+
+    public static final RingReply.Refused KEYSPACE_FULL =
+            new RingReply.Refused(
+                    RingReply.Reason.KEYSPACE_FULL,
+                    "the keyspace has reached its limit on keys or bytes");
+
     private RingRefusals() {}
 
     public static RingReply.Refused tooFew(int available, int needed) {
@@ -46,5 +59,9 @@ public final class RingRefusals {
 
     public static RingReply.Refused invalid(String why) {
         return new RingReply.Refused(RingReply.Reason.INVALID, why);
+    }
+
+    public static RingReply.Refused unsupported(String why) {
+        return new RingReply.Refused(RingReply.Reason.UNSUPPORTED, why);
     }
 }

@@ -3,10 +3,12 @@ package io.quorate.core.dynamo.api;
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Dot;
+import io.quorate.core.causal.Row;
 import io.quorate.core.causal.Sibling;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** The one response to a {@link RingRequest}. */
 public sealed interface RingReply {
@@ -31,8 +33,12 @@ public sealed interface RingReply {
             List<NodeId> replicas,
             List<NodeId> hints) {}
 
-    /** W copies of the write are synced. */
-    record Done(Receipt receipt, RingSession session) implements WriteReply {}
+    /**
+     * W copies of the write are synced.
+     *
+     * @param sum of a counter, as far as its coordinator knows
+     */
+    record Done(Receipt receipt, RingSession session, OptionalLong sum) implements WriteReply {}
 
     /**
      * The write may show now, later or never.
@@ -57,14 +63,23 @@ public sealed interface RingReply {
         FUTURE_FLOOR,
         OVERLOADED,
         NO_SPACE,
-        SHUTTING_DOWN
+        SHUTTING_DOWN,
+        /** The keyspace holds another type, or the cluster's version is too low. */
+        UNSUPPORTED,
+        KEYSPACE_FULL,
+        /** A set is at its limit. */
+        TOO_LARGE,
+        OVERFLOW
     }
 
     /**
-     * @param values ascending by dot; at most one where the last writer wins
+     * @param values as clients see them: siblings ascending by dot, the last write, the sum of a
+     *     counter, or the elements of a set in order
      * @param context supersedes all that the read found of this key
+     * @param row the siblings behind the values, also expired ones, and the dots of that context
+     * @param readMillis the time at which none of the values had expired
      */
-    record Item(Bytes key, List<Sibling> values, Bytes context) {}
+    record Item(Bytes key, List<Sibling> values, Bytes context, Row row, long readMillis) {}
 
     /**
      * A read repair: a replica was stale, and was sent the merged row.
@@ -85,5 +100,13 @@ public sealed interface RingReply {
             List<NodeId> responders,
             List<Repaired> repairs,
             RingSession session)
+            implements RingReply {}
+
+    /**
+     * The result of a repair. The replicas agree if none is behind or silent.
+     *
+     * @param behind those that lack writes that another had when it began, or have other rows
+     */
+    record Compared(List<NodeId> replicas, List<NodeId> behind, List<NodeId> silent)
             implements RingReply {}
 }

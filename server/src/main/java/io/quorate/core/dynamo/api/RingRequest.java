@@ -48,33 +48,33 @@ public sealed interface RingRequest {
     }
 
     /**
-     * A put or a delete.
+     * A write of one key.
      *
-     * @param value empty for a delete
      * @param context from an earlier reply for this key, or no bytes. Without one, a put adds a
-     *     sibling, and a delete removes what its {@link #read} finds
-     * @param r how many replicas that read asks; if empty, the lesser of the keyspace's R and W
+     *     sibling, and a delete removes what its {@link #read} finds. Increments and removals of
+     *     elements take none, and always read first
+     * @param r how many replicas that read asks; if empty, the lesser of R and W
      */
     record Write(
             Bytes key,
-            Optional<Bytes> value,
+            Mutation mutation,
             Bytes context,
             QuorumMode quorumMode,
             Options options,
             OptionalInt r)
             implements RingRequest {
 
-        /** One that names no R. */
+        /** A put, or a delete if there is no value, that names no R. */
         public Write(
                 Bytes key,
                 Optional<Bytes> value,
                 Bytes context,
                 QuorumMode quorumMode,
                 Options options) {
-            this(key, value, context, quorumMode, options, OptionalInt.empty());
+            this(key, Mutation.of(value), context, quorumMode, options, OptionalInt.empty());
         }
 
-        /** The read that finds a context for a delete that has none. */
+        /** The read that finds a context for a write that needs one. */
         public Get read(RingSettings settings) {
             RingSession own = options.session();
             var session =
@@ -83,7 +83,15 @@ public sealed interface RingRequest {
                             DotSet.NONE,
                             EnumSet.of(RingSession.Guarantee.MONOTONIC_READS));
             int w = quorumMode == QuorumMode.SLOPPY ? 1 : options.quorum().orElse(settings.w());
-            var quorum = OptionalInt.of(r.orElse(Math.clamp(w, 1, settings.r())));
+            boolean isDefault =
+                    r.isEmpty()
+                            && options.quorum().isEmpty()
+                            && quorumMode == QuorumMode.REPLICAS
+                            && (w >= settings.r() || settings.conflict().isDataType());
+            var quorum =
+                    isDefault
+                            ? OptionalInt.empty()
+                            : OptionalInt.of(r.orElse(Math.clamp(w, 1, settings.r())));
             return new Get(
                     key,
                     RepairMode.BACKGROUND,
@@ -104,4 +112,7 @@ public sealed interface RingRequest {
      */
     record Range(Bytes from, Bytes to, int limit, RepairMode repair, Options options)
             implements RingRequest {}
+
+    /** Runs anti-entropy now. Its reply comes when the replicas agree, or its time is over. */
+    record Repair(Options options) implements RingRequest {}
 }

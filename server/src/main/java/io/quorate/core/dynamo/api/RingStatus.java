@@ -13,7 +13,7 @@ import java.util.Optional;
  * What one member knows of a ring. Immutable.
  *
  * @param keys the keys with a value on this member
- * @param conflicts those of them with more than one value
+ * @param conflicts those of them with more than one value, unless they are counters or sets
  * @param bytes of those keys and their values
  * @param changes the writes that it lists because a replica may lack them
  * @param changesBytes about the size of that list
@@ -47,7 +47,7 @@ public record RingStatus(
                 metadata.ring(),
                 condition,
                 totals.keys(),
-                totals.conflicts(),
+                metadata.ring().settings().conflict().isDataType() ? 0 : totals.conflicts(),
                 totals.bytes(),
                 metadata.clock().listed().size(),
                 backlog.changesBytes(),

@@ -55,6 +55,9 @@ public interface RowStore {
      */
     List<Bytes> tombstones(Bytes from);
 
+    /** The first entries of the index of times to live, from this one on. */
+    List<Expiry> expiries(Expiry from);
+
     /** Drops the rows that it has cached, so that {@link #row} shows what the disk has. */
     void clearCache();
 

@@ -17,6 +17,13 @@ public sealed interface StoreEdit {
     /** Removes a row that cannot be read. */
     record DropRow(Bytes key) implements StoreEdit {}
 
+    /** Removes all rows, with their changes and expiries. Hints stay. */
+    record DropAllRows() implements StoreEdit {}
+
+    record SetExpiry(Expiry expiry) implements StoreEdit {}
+
+    record DropExpiry(Expiry expiry) implements StoreEdit {}
+
     record ListChange(Dot dot, Bytes key) implements StoreEdit {}
 
     record DropChanges(DotSet dots) implements StoreEdit {}

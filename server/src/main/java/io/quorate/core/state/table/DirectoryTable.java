@@ -52,6 +52,14 @@ public final class DirectoryTable implements StateTable {
         return outcome;
     }
 
+    /** Rings learn their limits from the directory, so it has them too. */
+    public Outcome alter(Command.AlterRing command, LongSupplier nextRevision) {
+        Outcome outcome = keyspaces.alter(command.keyspace(), nextRevision);
+        if (outcome instanceof Outcome.OfKeyspace altered)
+            pending = pending.altered(altered.keyspace(), command.target());
+        return outcome;
+    }
+
     public Outcome change(Command.ChangeRing command, Members cluster) {
         pending = pending.after(command, cluster);
         return new Outcome.Nothing();

@@ -12,6 +12,7 @@ import io.quorate.adapter.grpc.transport.FakeCall;
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Dot;
+import io.quorate.core.causal.Row;
 import io.quorate.core.causal.Sibling;
 import io.quorate.core.dynamo.api.RingReply;
 import io.quorate.core.dynamo.api.RingRequest;
@@ -57,7 +58,8 @@ class RingRangeStreamTest {
                 };
         // A page needs only the mailboxes.
         var ring =
-                new ServedRing(new GroupId(2), null, 0, mailboxes, null, null, null, () -> false);
+                new ServedRing(
+                        new GroupId(2), null, 0, mailboxes, null, null, null, () -> false, null);
         var headers =
                 new ResponseHeaders(
                         new LocalNodeInfo(7, new NodeId("n1"), 11, "", "", "", "raft", ""));
@@ -77,7 +79,7 @@ class RingRangeStreamTest {
 
     private void respond(int valueBytes) {
         var value = new Sibling(Dot.first(0, 1), 0, Optional.of(Bytes.wrap(new byte[valueBytes])));
-        var item = new RingReply.Item(Bytes.utf8("k"), List.of(value), Bytes.EMPTY);
+        var item = new RingReply.Item(Bytes.utf8("k"), List.of(value), Bytes.EMPTY, Row.NONE, 0);
         pages.remove()
                 .callback()
                 .replied(

@@ -41,7 +41,8 @@ final class RingRequestValidatorTest {
                             null,
                             null,
                             null,
-                            () -> isRemoved),
+                            () -> isRemoved,
+                            () -> KeyspaceLimits.NONE),
                     new ResponseHeaders(
                             new LocalNodeInfo(7, new NodeId("n1"), 11, "", "", "", "raft", ""),
                             RING));

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.core.Bytes;
 import io.quorate.core.causal.Dot;
 import io.quorate.core.causal.DotSet;
+import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingSettings;
 import io.quorate.core.causal.Row;
 import io.quorate.core.causal.Sibling;
@@ -33,6 +34,9 @@ final class CausalOracle implements RingObserver {
 
     static final List<Bytes> KEYS = Stream.of("a", "b", "c", "d", "e").map(Bytes::utf8).toList();
 
+    /** How far the right clocks are off. */
+    static final int SKEW_MILLIS_MAX = 100;
+
     private static final long DISK_WAIT_MILLIS_MIN = 100;
 
     final List<ModelWrite> writes = new ArrayList<>();
@@ -58,6 +62,12 @@ final class CausalOracle implements RingObserver {
     /** The writes after a backup are lost. */
     boolean isRestored;
 
+    /** The time of the member that has answered the read under check. */
+    long readerMillis;
+
+    /** How many deletes of expired values there were. */
+    int expiries;
+
     private final RingView<?> cluster;
     private final Map<Bytes, List<ModelWrite>> byKey = new TreeMap<>();
     private final Map<Dot, ModelWrite> byDot = new TreeMap<>();
@@ -76,6 +86,18 @@ final class CausalOracle implements RingObserver {
 
     boolean hasLosses() {
         return isRestored || cluster.nodes.stream().anyMatch(node -> node.losses > 0);
+    }
+
+    /** Whether puts of a key may expire. No client deletes it, so each delete is a replica's. */
+    boolean hasTtls(Bytes key) {
+        return cluster.hasAllFeatures && KEYS.indexOf(key) >= 3;
+    }
+
+    /** Whether a read may hide a write, or a replica may have deleted it. */
+    private boolean mayBeExpired(ModelWrite write) {
+        return write.expiresMillis != 0
+                && write.expiresMillis
+                        <= Math.max(readerMillis, cluster.wallMillis() + SKEW_MILLIS_MAX);
     }
 
     List<ModelWrite> of(Bytes key) {
@@ -132,7 +154,7 @@ final class CausalOracle implements RingObserver {
                 redo,
                 (key, row) -> {
                     for (Sibling sibling : row.siblings()) {
-                        if (!byDot.containsKey(sibling.dot())) assignDot(node, key, sibling);
+                        if (!byDot.containsKey(sibling.dot())) assignDot(node, key, sibling, row);
                         ModelWrite write = byDot.get(sibling.dot());
                         assertTrue(
                                 write.key.equals(key) && write.value.equals(sibling.value()),
@@ -142,7 +164,9 @@ final class CausalOracle implements RingObserver {
                 });
     }
 
-    private void assignDot(RingMember coordinator, Bytes key, Sibling sibling) {
+    private void assignDot(RingMember coordinator, Bytes key, Sibling sibling, Row after) {
+        boolean isExpiry = sibling.isDelete() && hasTtls(key);
+        if (isExpiry) openDeletes.put(key, add(key, Optional.empty()));
         ModelWrite write =
                 sibling.isDelete()
                         ? openDeletes.remove(key)
@@ -150,6 +174,7 @@ final class CausalOracle implements RingObserver {
         assertTrue(write.dot.isEmpty() && !write.isRefused, () -> write + " gets " + sibling.dot());
         write.dot = Optional.of(sibling.dot());
         write.stamp = sibling.stamp();
+        write.expiresMillis = sibling.expiresMillis();
         write.dotAssignedMillis = cluster.time.millis();
         write.unsyncedAt = Optional.of(coordinator);
         assertTrue(
@@ -160,11 +185,15 @@ final class CausalOracle implements RingObserver {
                 coordinator.losses
                         - (cluster.members.contains(coordinator.id) && !hasCorruption ? 0 : 1));
         byDot.put(sibling.dot(), write);
-        if (keepsSiblings()) return;
-        Row held =
+        if (keepsSiblings() && !isExpiry) return;
+        Optional<Row> readable =
                 Optional.ofNullable(buffered.get(coordinator).get(key))
-                        .or(() -> coordinator.row(key))
-                        .orElseThrow();
+                        .or(() -> coordinator.row(key));
+        // Only the coordinator's cache knows what was in a row that is corrupt on its disk.
+        if (readable.isEmpty())
+            of(key).stream().filter(it -> it != write).forEach(it -> superseded.set(it.number));
+        Row held = readable.orElse(Row.NONE);
+        if (isExpiry) held = removedByExpiry(held, after);
         for (Sibling old : held.siblings()) {
             write.past.set(byDot.get(old.dot()).number);
             write.past.or(byDot.get(old.dot()).past);
@@ -172,6 +201,41 @@ final class CausalOracle implements RingObserver {
         for (ModelWrite other : of(key)) {
             if (other.value.isEmpty() && other.visibleAt.contains(coordinator))
                 write.seenDeletes.set(other.number);
+        }
+    }
+
+    /** No value goes before its time, unless it had lost to one that does expire. */
+    private Row removedByExpiry(Row held, Row after) {
+        expiries++;
+        Row removed = held.filter(old -> !after.dots().covers(old.dot()));
+        long now = cluster.wallMillis() + SKEW_MILLIS_MAX;
+        for (Sibling value : removed.values()) {
+            assertTrue(
+                    removed.values().stream()
+                            .anyMatch(
+                                    it ->
+                                            it.isExpiredAt(now)
+                                                    && (it.equals(value)
+                                                            || (!keepsSiblings()
+                                                                    && it.stamp()
+                                                                            >= value.stamp()))),
+                    () -> value + " expires early, at " + now);
+        }
+        return removed;
+    }
+
+    /** No replica has a value that should have been deleted some time ago. */
+    void requireExpired(long millis) {
+        for (RingMember replica : cluster.replicas()) {
+            for (Bytes key : KEYS)
+                replica.rows()
+                        .row(key)
+                        .values()
+                        .forEach(
+                                value ->
+                                        assertFalse(
+                                                value.isExpiredAt(cluster.wallMillis() - millis),
+                                                () -> replica + " keeps " + value));
         }
     }
 
@@ -267,6 +331,7 @@ final class CausalOracle implements RingObserver {
     public void applied(RingMember node) {
         NodeClock clock = node.clock();
         cluster.time.trace(() -> node + " has " + clock + KEYS.stream().map(node::row).toList());
+        if (hasDroppedItsRows(node, clock)) forget(node);
         DotSet before = clocks.put(node, clock.seen());
         assertTrue(
                 hasCorruption || before == null || clock.seen().covers(before), "a clock shrinks");
@@ -278,6 +343,32 @@ final class CausalOracle implements RingObserver {
             if (!write.isClosed && write.isIn(clock.closed())) close(write);
         }
         for (Bytes key : KEYS) node.row(key).ifPresent(row -> checkRow(node, key, row, clock));
+    }
+
+    /** A node that an alteration has taken out of the ring may give up all that it has. */
+    private static boolean hasDroppedItsRows(RingMember node, NodeClock clock) {
+        if (!clock.equals(NodeClock.NONE)) return false;
+        Ring ring = node.rows().metadata().orElseThrow().ring();
+        return ring.isAltered() && !ring.holders().contains(node.id);
+    }
+
+    private void forget(RingMember former) {
+        clocks.remove(former);
+        buffered.remove(former);
+        for (ModelWrite write : writes) write.visibleAt.remove(former);
+    }
+
+    /** From now on, only the disks of the replicas keep the writes of a leaver safe. */
+    @Override
+    public void left(RingMember leaver) {
+        for (ModelWrite write : writes) {
+            Integer losses = write.syncedBy.remove(leaver);
+            if (losses == null || losses != leaver.losses || !write.isSynced) continue;
+            List<? extends RingMember> heirs =
+                    cluster.replicas().stream().filter(it -> hasSynced(it, write)).toList();
+            assertTrue(!heirs.isEmpty() || hasLosses(), () -> leaver + " leaves with " + write);
+            for (RingMember heir : heirs) if (heir.losses == 0) write.syncedBy.putIfAbsent(heir, 0);
+        }
     }
 
     private void close(ModelWrite write) {
@@ -331,7 +422,10 @@ final class CausalOracle implements RingObserver {
                 write.value.isEmpty()
                         || superseded.get(write.number)
                         || isDeletedByTime(write)
-                        || (!keepsSiblings() && !values.isEmpty());
+                        || mayBeExpired(write)
+                        || (!keepsSiblings()
+                                && (!values.isEmpty()
+                                        || of(write.key).stream().anyMatch(this::mayBeExpired)));
         assertTrue(
                 !write.past.intersects(values) && (mayLack || values.get(write.number)),
                 () -> promise + ": " + values + " after " + write);

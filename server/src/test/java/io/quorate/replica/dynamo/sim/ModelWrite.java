@@ -35,6 +35,12 @@ final class ModelWrite {
     /** Its time, where the last writer wins. */
     long stamp;
 
+    /** When its value expires; 0 for never. */
+    long expiresMillis;
+
+    /** Whether it was done with the W of the keyspace. */
+    boolean hasDefaultQuorum;
+
     /** When its caller gives up, and when it got its dot. */
     long dueMillis = Long.MAX_VALUE;
 

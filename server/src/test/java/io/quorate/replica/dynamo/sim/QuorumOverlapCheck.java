@@ -10,6 +10,7 @@ import io.quorate.core.dynamo.api.RingRequest;
 
 import java.util.BitSet;
 import java.util.List;
+import java.util.OptionalInt;
 
 /** What one read must show because its R meets the quorums of calls that had ended before it. */
 final class QuorumOverlapCheck {
@@ -17,19 +18,30 @@ final class QuorumOverlapCheck {
     private final RingView<?> cluster;
     private final CausalOracle oracle;
     private final int confirmedCopies;
+    private final int copies;
     private final BitSet written = new BitSet();
+    private final BitSet byDefaults = new BitSet();
     private final BitSet shown = new BitSet();
     private final BitSet gone = new BitSet();
 
+    /**
+     * @param quorum empty for the R of the keyspace
+     */
     QuorumOverlapCheck(
-            RingView<?> cluster, CausalOracle oracle, int r, RingRequest.RepairMode repair) {
+            RingView<?> cluster,
+            CausalOracle oracle,
+            OptionalInt quorum,
+            RingRequest.RepairMode repair) {
         this.cluster = cluster;
         this.oracle = oracle;
-        int n = cluster.ring.settings().copies();
+        int n = cluster.copiesMax();
+        int r = quorum.orElse(1);
+        this.copies = n;
         this.confirmedCopies =
                 repair == RingRequest.RepairMode.CONFIRMED && 2 * r > n ? n - r + 1 : 0;
         for (ModelWrite write : oracle.writes) {
             written.set(write.number, r + write.copies > n);
+            byDefaults.set(write.number, quorum.isEmpty() && write.hasDefaultQuorum);
             shown.set(write.number, r + write.shownCopies > n);
             gone.set(write.number, r + write.goneCopies > n);
         }
@@ -41,7 +53,7 @@ final class QuorumOverlapCheck {
      */
     static void requireOfEveryRead(RingView<?> cluster, CausalOracle oracle) {
         if (oracle.hasSilentLoss || oracle.hasCorruption) return;
-        int n = cluster.ring.settings().copies();
+        int n = cluster.copiesMax();
         List<? extends RingMember> serving =
                 cluster.replicas().stream().filter(RingMember::serves).toList();
         for (ModelWrite write : oracle.writes) {
@@ -49,14 +61,30 @@ final class QuorumOverlapCheck {
             int lacking = 0;
             for (RingMember replica : serving) if (!oracle.hasSynced(replica, write)) lacking++;
             assertTrue(lacking <= n - write.copies, () -> "a read quorum can miss " + write);
+            if (write.hasDefaultQuorum && lacking >= cluster.ring.settings().r()) {
+                long readers =
+                        serving.stream()
+                                .filter(
+                                        it ->
+                                                cluster.ring.readers().contains(it.id)
+                                                        && !oracle.hasSynced(it, write))
+                                .count();
+                assertTrue(
+                        readers < cluster.ring.settings().r(),
+                        () -> "the keyspace's R can miss " + write);
+            }
         }
     }
 
     void check(Bytes key, BitSet values, List<NodeId> answered) {
         boolean isFromFormerMembers = answered.stream().noneMatch(cluster.members::contains);
         if (oracle.hasSilentLoss || oracle.hasCorruption || isFromFormerMembers) return;
+        if (cluster.copiesMax() > copies) written.clear();
+        written.or(byDefaults);
         boolean confirmsAll =
                 !oracle.hasLosses()
+                        && !cluster.ring.isAltered()
+                        && !oracle.hasTtls(key)
                         && cluster.limits.changesBytesMax()
                                 == RingLimits.defaults().changesBytesMax();
         for (ModelWrite write : oracle.of(key)) {

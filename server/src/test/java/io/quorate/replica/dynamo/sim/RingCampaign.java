@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * Many seeds of the simulator of rings. No build runs it. System properties:
  *
  * <pre>
- *   quorum.firstSeed  1 if nothing is said
+ *   quorum.firstSeed  1 if nothing is said. From 1,000,000 on, seeds have all features
  *   quorum.seeds      50,000 if nothing is said
  *   quorum.progress   a file with the first seed that has not passed; a run goes on from there
  *   quorum.trace      true: prints every message, reply, fault and store

@@ -1,6 +1,7 @@
 package io.quorate.replica.dynamo.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,6 +10,8 @@ import io.quorate.core.NodeId;
 import io.quorate.core.causal.ContextSigner;
 import io.quorate.core.causal.DotSet;
 import io.quorate.core.causal.RingSettings;
+import io.quorate.core.causal.Sibling;
+import io.quorate.core.dynamo.api.Mutation;
 import io.quorate.core.dynamo.api.RingReply;
 import io.quorate.core.dynamo.api.RingRequest;
 import io.quorate.core.dynamo.api.RingSession;
@@ -45,11 +48,13 @@ final class RingClient {
     /** A context, and the writes that the client knows it to supersede. */
     private record Context(Bytes signed, BitSet writes) {}
 
+    private static final int TTL_MILLIS_MAX = 2_000;
+
     private final RingView<?> cluster;
     private final Timeline time;
     private final CausalOracle oracle;
     private final Consumer<String> tally;
-    private final int copies;
+
     private final Load load;
     private final Map<Bytes, Context> contexts = new TreeMap<>();
     private final BitSet written = new BitSet();
@@ -57,12 +62,15 @@ final class RingClient {
     private final BitSet gone = new BitSet();
     private RingSession session = RingSession.NONE;
 
+    /** The time of the member during the last call, or before it. */
+    private long earliestMillis;
+
     RingClient(RingView<?> cluster, CausalOracle oracle, Consumer<String> tally, Load load) {
         this.cluster = cluster;
         this.time = cluster.time;
         this.oracle = oracle;
         this.tally = tally;
-        this.copies = cluster.ring.settings().copies();
+
         this.load = load;
     }
 
@@ -88,29 +96,39 @@ final class RingClient {
         int quorum = load.quorum.orElseGet(this::anyQuorum);
         var options =
                 new RingRequest.Options(
-                        OptionalInt.of(quorum), time.oneIn(2) ? 0 : 300_000_000, session);
+                        cluster.hasAllFeatures && !time.oneIn(3)
+                                ? OptionalInt.empty()
+                                : OptionalInt.of(quorum),
+                        time.oneIn(2) ? 0 : 300_000_000,
+                        session);
         if (time.oneIn(2)) write(key, options);
         else read(key, options);
     }
 
     private int anyQuorum() {
+        int copies = cluster.ring.settings().copies();
         return time.any(List.of(1, RingSettings.majority(copies), 1 + time.random.nextInt(copies)));
     }
 
     private void call(RingRequest call, Consumer<RingReply> check) {
-        cluster.node(time.any(load.members))
-                .call(
-                        call,
-                        reply -> {
-                            check.accept(reply);
-                            ended(reply);
-                        });
+        RingMember member = cluster.node(time.any(load.members));
+        long begunMillis = member.correctedMillis();
+        member.call(
+                call,
+                reply -> {
+                    earliestMillis = Math.min(begunMillis, member.correctedMillis());
+                    oracle.readerMillis = Math.max(begunMillis, member.correctedMillis());
+                    check.accept(reply);
+                    oracle.readerMillis = 0;
+                    ended(reply);
+                });
     }
 
     private void ended(RingReply reply) {
         if (reply instanceof RingReply.Refused(RingReply.Reason reason, String why)) {
             tally.accept(reason.name());
-            assertNotEquals(RingReply.Reason.INVALID, reason, why);
+            if (!cluster.ring.isAltered() || !why.contains(" must be 1 to "))
+                assertNotEquals(RingReply.Reason.INVALID, reason, why);
             assertTrue(
                     reason != RingReply.Reason.FUTURE_FLOOR
                             || oracle.hasLosses()
@@ -130,7 +148,7 @@ final class RingClient {
         boolean isBlind = !contexts.containsKey(key) || time.oneIn(6);
         Context context = isBlind ? new Context(Bytes.EMPTY, new BitSet()) : contexts.get(key);
         ModelWrite write =
-                !isBlind && time.oneIn(3)
+                !isBlind && !oracle.hasTtls(key) && time.oneIn(3)
                         ? oracle.delete(key).orElseGet(() -> oracle.put(key))
                         : oracle.put(key);
         write.past.or(context.writes);
@@ -144,10 +162,15 @@ final class RingClient {
         var call =
                 new RingRequest.Write(
                         key,
-                        write.value,
+                        oracle.hasTtls(key) && !time.oneIn(4)
+                                ? new Mutation.Put(
+                                        write.value.orElseThrow(),
+                                        1 + time.random.nextInt(TTL_MILLIS_MAX))
+                                : Mutation.of(write.value),
                         context.signed,
                         time.any(List.of(RingRequest.QuorumMode.values())),
-                        options);
+                        options,
+                        OptionalInt.empty());
         call(
                 call,
                 reply -> {
@@ -167,7 +190,8 @@ final class RingClient {
         RingReply.Receipt receipt = done.receipt();
         int hints = call.quorumMode() == RingRequest.QuorumMode.SLOPPY ? receipt.hints().size() : 0;
         write.copies = receipt.replicas().size();
-        assertTrue(write.copies + hints >= call.options().quorum().orElseThrow(), "fewer than W");
+        assertTrue(write.copies + hints >= call.options().quorum().orElse(1), "fewer than W");
+        write.hasDefaultQuorum = call.options().quorum().isEmpty() && hints == 0;
         for (NodeId id : receipt.replicas()) {
             RingMember replica = cluster.node(id);
             if (replica.losses > 0) continue;
@@ -191,8 +215,7 @@ final class RingClient {
                 time.oneIn(4)
                         ? RingRequest.RepairMode.BACKGROUND
                         : RingRequest.RepairMode.CONFIRMED;
-        var promise =
-                new QuorumOverlapCheck(cluster, oracle, options.quorum().orElseThrow(), repair);
+        var promise = new QuorumOverlapCheck(cluster, oracle, options.quorum(), repair);
         boolean isRange = time.oneIn(4);
         RingRequest call =
                 isRange
@@ -220,6 +243,8 @@ final class RingClient {
             Optional<RingReply.Item> item =
                     found.items().stream().filter(each -> each.key().equals(key)).findAny();
             BitSet values = oracle.numbers(item.map(RingReply.Item::values).orElse(List.of()));
+            for (Sibling value : item.map(RingReply.Item::values).orElse(List.of()))
+                assertFalse(value.isExpiredAt(earliestMillis), () -> "a read shows " + value);
             if (!oracle.hasCorruption) checkSession(key, values);
             promise.check(key, values, found.responders());
             item.ifPresent(each -> contexts.put(key, new Context(each.context(), history(each))));
@@ -230,12 +255,12 @@ final class RingClient {
         session = found.session();
     }
 
-    /** Where the last writer wins, a client also supersedes the losers that it was not shown. */
+    /** A client also supersedes what it was not shown: expired values, and those that have lost. */
     private BitSet history(RingReply.Item item) {
         BitSet history = oracle.numbers(item.values());
         oracle.numbers(item.values()).stream()
                 .forEach(number -> history.or(oracle.writes.get(number).past));
-        if (oracle.keepsSiblings()) return history;
+        if (oracle.keepsSiblings() && !oracle.hasTtls(item.key())) return history;
         DotSet covered =
                 new ContextSigner(cluster.ring).verify(item.key(), item.context()).orElseThrow();
         for (ModelWrite write : oracle.of(item.key())) {
@@ -252,7 +277,8 @@ final class RingClient {
             }
             if (asks(Guarantee.MONOTONIC_READS) && read.get(write.number)) {
                 oracle.requireReflected(write, values, "monotonic reads, or the order of writes");
-                if (oracle.keepsSiblings() && !values.get(write.number)) gone.set(write.number);
+                if (oracle.keepsSiblings() && write.expiresMillis == 0 && !values.get(write.number))
+                    gone.set(write.number);
             }
         }
         assertTrue(oracle.hasLosses() || !gone.intersects(values), "a value returns to a session");

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
+import io.quorate.core.causal.RingAlteration;
 import io.quorate.core.causal.RingChange;
 import io.quorate.core.causal.RingSettings;
 import io.quorate.core.command.ClusterVersion;
@@ -88,9 +89,20 @@ public final class RingCluster extends RingView<RingNode> {
                 networkMillis,
                 () -> {
                     Ring before = ring;
-                    ring = ring.after(change, members, Zones.NONE);
+                    setRing(ring.after(change, members, Zones.NONE));
+                    for (NodeId leaver : before.at(Ring.Stage.LEAVING)) {
+                        if (members.contains(leaver) && !ring.holders().contains(leaver))
+                            observer.left(node(leaver));
+                    }
                     if (!ring.equals(before)) announce();
                 });
+    }
+
+    /** Begins to lead the ring to these settings, on these members. */
+    public void alter(int copies, int r, int w, List<NodeId> replicas) {
+        var settings = new RingSettings(copies, r, w, ring.settings().conflict());
+        setRing(RingAlteration.begin(ring, new Ring.Target(settings, replicas)));
+        announce();
     }
 
     /** Removes a member, which goes on running and is not told, and adds a new one. */

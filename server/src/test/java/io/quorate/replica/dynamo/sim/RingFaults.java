@@ -41,7 +41,7 @@ final class RingFaults {
     private final List<Kind> kinds = new ArrayList<>(List.of(Kind.PARTITION));
     private final List<RingNode> destroyed = new ArrayList<>();
     private boolean hasHarmedADisk;
-    private boolean isHealed;
+    private int round;
 
     RingFaults(RingCluster cluster, CausalOracle oracle, Consumer<String> tally) {
         this.cluster = cluster;
@@ -55,7 +55,13 @@ final class RingFaults {
         }
     }
 
-    void scheduleNext() {
+    /** Begins a round of faults. Nothing of an earlier one goes on. */
+    void begin() {
+        round++;
+        scheduleNext();
+    }
+
+    private void scheduleNext() {
         later(
                 time.oneIn(12) ? 9_000 : 800,
                 () -> {
@@ -65,10 +71,11 @@ final class RingFaults {
     }
 
     private void later(long millis, Runnable work) {
+        int now = round;
         time.within(
                 millis,
                 () -> {
-                    if (!isHealed) work.run();
+                    if (round == now) work.run();
                 });
     }
 
@@ -139,7 +146,7 @@ final class RingFaults {
 
     void heal() {
         time.trace(() -> "healed");
-        isHealed = true;
+        round++;
         cluster.heal();
         cluster.networkMillis = 2;
         cluster.hasDirectory = true;

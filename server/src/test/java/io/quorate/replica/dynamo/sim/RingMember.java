@@ -21,8 +21,6 @@ import java.util.function.Consumer;
 /** One node as the checks and the clients of a ring see it, whichever simulator runs it. */
 public abstract class RingMember {
 
-    private static final long FIRST_WALL_MILLIS = 1_798_000_000_000L;
-
     public final NodeId id;
     public long wallAheadMillis;
 
@@ -49,14 +47,20 @@ public abstract class RingMember {
     protected abstract void call(RingRequest call, Consumer<RingReply> then);
 
     public final long wallMillis() {
-        return FIRST_WALL_MILLIS + view.time.millis() + wallAheadMillis;
+        return view.wallMillis() + wallAheadMillis;
+    }
+
+    /** The time by which its reads hide values. */
+    long correctedMillis() {
+        return wallMillis();
     }
 
     /** Its disk has less than it had. To start it again takes an operator a minute. */
     public final void lostData() {
         losses++;
         hasLostData = true;
-        wallAheadMillis += 60_000;
+        if (view.hasAllFeatures) view.skippedMillis += 60_000;
+        else wallAheadMillis += 60_000;
     }
 
     public final RingStatus status() {

@@ -55,6 +55,12 @@ public final class RingNode extends RingMember {
         return process.map(alive -> alive.replica);
     }
 
+    @Override
+    long correctedMillis() {
+        return process.map(alive -> alive.clocks.read().correctedMillis())
+                .orElseGet(this::wallMillis);
+    }
+
     public void start() {
         if (process.isPresent()) return;
         process = Optional.of(new RingProcess(cluster, this));

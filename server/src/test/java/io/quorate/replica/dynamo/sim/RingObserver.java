@@ -16,4 +16,7 @@ public interface RingObserver {
     default void sent(RingMember from, RingMessage message) {}
 
     default void crashed(RingMember node) {}
+
+    /** The directory has taken the seat of a node that stays a member. */
+    default void left(RingMember node) {}
 }

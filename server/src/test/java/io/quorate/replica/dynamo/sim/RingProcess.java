@@ -40,6 +40,7 @@ final class RingProcess implements JournalPort, Outbox {
     private static final int CACHE_BYTES = 4 << 10;
 
     final RingReplica replica;
+    final MeasuredClocks clocks;
 
     private final RingCluster cluster;
     private final Timeline time;
@@ -59,14 +60,15 @@ final class RingProcess implements JournalPort, Outbox {
         this.time = cluster.time;
         this.node = node;
         this.clockOffset = time.random.nextLong() / 2;
+        this.clocks = new MeasuredClocks(cluster, node);
+        if (cluster.hasAllFeatures) within(300, this::ping);
         var ports =
                 new RingPorts(
                         this,
                         this,
                         _ -> within(20, this::flushStore),
                         cluster::propose,
-                        node::wallMillis,
-                        node::wallMillis,
+                        clocks::read,
                         () -> pausedSinceNanos < 0 ? 0 : time.nanos() - pausedSinceNanos,
                         note -> time.trace(() -> node + " " + note));
         RecoveredState recovered = node.disk.recovered(time.random.nextInt(FETCHED_MAX));
@@ -82,6 +84,11 @@ final class RingProcess implements JournalPort, Outbox {
                         cluster.memory.get(),
                         cache,
                         time.random.nextLong());
+    }
+
+    private void ping() {
+        clocks.measure();
+        within(2_000, this::ping);
     }
 
     /** The rows of another group take the whole cache. */

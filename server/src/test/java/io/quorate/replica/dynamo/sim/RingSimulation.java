@@ -26,7 +26,7 @@ final class RingSimulation {
 
     private static final long FAULTY_MILLIS = 12_000;
     private static final long CONVERGENCE_MILLIS = 10_000;
-    private static final long IDLE_MILLIS = 40_000;
+    static final long IDLE_MILLIS = 40_000;
     private static final long HOUR_MILLIS = 3_600_000;
     private static final int CLIENTS = 3;
 
@@ -85,7 +85,9 @@ final class RingSimulation {
      */
     static long run(long seed, Map<String, Long> tally) {
         try {
-            return new RingSimulation(seed, tally).run();
+            return seed >= RingFeatureSimulation.SEEDS_FROM
+                    ? new RingFeatureSimulation(seed, tally).run()
+                    : new RingSimulation(seed, tally).run();
         } catch (AssertionError | InvariantViolation | RuntimeException failed) {
             throw new AssertionError(
                     "seed " + seed + ": " + failed + "; " + RingCampaign.replay(seed), failed);
@@ -105,15 +107,15 @@ final class RingSimulation {
             new RingClient(cluster, oracle, count, load).beginSession();
         new BackupClient(cluster, oracle, count, load).scheduleNext();
         var faults = new RingFaults(cluster, oracle, count);
-        faults.scheduleNext();
+        faults.begin();
         passWhileQuorumsMeet(FAULTY_MILLIS);
         faults.heal();
-        if (oracle.hasCorruption) exposeCorruption();
+        if (oracle.hasCorruption) exposeCorruption(cluster);
         passWhileQuorumsMeet(CONVERGENCE_MILLIS);
         oracle.requireConverged();
         time.advance(IDLE_MILLIS);
         oracle.requireConverged();
-        requireIdle();
+        requireIdle(cluster, tally);
         return cluster.hash;
     }
 
@@ -121,20 +123,21 @@ final class RingSimulation {
         time.advance(millis, () -> QuorumOverlapCheck.requireOfEveryRead(cluster, oracle));
     }
 
-    /** A corrupt row that nobody reads would wait hours for its scrub. */
-    private void exposeCorruption() {
-        time.advance(CONVERGENCE_MILLIS);
+    /** A corrupt row that nobody reads would wait hours for its scrub. A range passes the cache. */
+    static void exposeCorruption(RingCluster cluster) {
+        cluster.time.advance(CONVERGENCE_MILLIS);
         var alone = new RingRequest.Options(OptionalInt.of(1), 0, RingSession.NONE);
         for (RingNode replica : cluster.replicas()) {
             for (Bytes key : CausalOracle.KEYS) {
                 replica.call(
-                        new RingRequest.Get(key, RingRequest.RepairMode.BACKGROUND, alone),
+                        new RingRequest.Range(
+                                key, Bytes.EMPTY, 1, RingRequest.RepairMode.BACKGROUND, alone),
                         _ -> {});
             }
         }
     }
 
-    private void requireIdle() {
+    static void requireIdle(RingCluster cluster, Map<String, Long> tally) {
         assertTrue(cluster.ring.matchesVoters(cluster.members), cluster.ring::toString);
         for (RingNode replica : cluster.replicas()) {
             assertEquals(ReplicaCondition.SERVING, replica.status().condition());
@@ -147,7 +150,7 @@ final class RingSimulation {
         }
         List<RingNode> members = cluster.members.stream().map(cluster::node).toList();
         members.forEach(member -> member.turns = 0);
-        time.advance(IDLE_MILLIS);
+        cluster.time.advance(IDLE_MILLIS);
         for (RingNode member : members) {
             assertTrue(member.turns <= 1, () -> member + " does not rest");
             assertEquals(0, member.openCalls());

@@ -24,7 +24,15 @@ class RingSimulationTest {
     private static final int SEEDS = Integer.getInteger("quorum.fixedSeeds", 150);
 
     private static final List<String> LEFT_TO_OTHER_TESTS =
-            List.of("INVALID", "SIBLINGS_FULL", "FUTURE_FLOOR", "ROWS_TOO_LARGE");
+            List.of(
+                    "INVALID",
+                    "SIBLINGS_FULL",
+                    "FUTURE_FLOOR",
+                    "ROWS_TOO_LARGE",
+                    "UNSUPPORTED",
+                    "KEYSPACE_FULL",
+                    "TOO_LARGE",
+                    "OVERFLOW");
 
     @Test
     void everySeedKeepsEveryPromise() {

@@ -14,6 +14,8 @@ import java.util.List;
  */
 public abstract class RingView<N extends RingMember> {
 
+    private static final long FIRST_WALL_MILLIS = 1_798_000_000_000L;
+
     final Timeline time;
     final RingLimits limits;
 
@@ -26,6 +28,17 @@ public abstract class RingView<N extends RingMember> {
     /** As the directory has decided it. */
     public Ring ring;
 
+    /** The most copies that the ring has had while it was altered. */
+    private int alteredCopiesMax;
+
+    /**
+     * Whether members measure their clocks, values expire, and calls use the keyspace's quorums.
+     */
+    boolean hasAllFeatures;
+
+    /** How far all clocks have jumped together. */
+    long skippedMillis;
+
     RingView(Timeline time, RingLimits limits) {
         this.time = time;
         this.limits = limits;
@@ -37,5 +50,20 @@ public abstract class RingView<N extends RingMember> {
 
     public final List<N> replicas() {
         return ring.replicas().stream().map(this::node).toList();
+    }
+
+    /** The most copies that the ring has had. Quorums that a call names meet only beyond these. */
+    final int copiesMax() {
+        return Math.max(alteredCopiesMax, ring.settings().copies());
+    }
+
+    final void setRing(Ring next) {
+        alteredCopiesMax = copiesMax();
+        ring = next;
+    }
+
+    /** The true time. */
+    final long wallMillis() {
+        return FIRST_WALL_MILLIS + time.millis() + skippedMillis;
     }
 }

@@ -1,4 +1,4 @@
-package io.quorate.cli.move.source;
+package io.quorate.cli.base;
 
 import java.util.Collection;
 import java.util.Map;
@@ -6,7 +6,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 
-/** Makes many blocking calls at once. Each key may have a lease, and each lease costs a call. */
+/** Makes many blocking calls at once, where each key costs one. */
 public final class ConcurrentCalls {
 
     /** Enough to share fsyncs, and far from overloading a member. */

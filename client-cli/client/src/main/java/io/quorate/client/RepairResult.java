@@ -1,0 +1,19 @@
+package io.quorate.client;
+
+import java.util.List;
+
+/**
+ * How the replicas of a quorum keyspace compare.
+ *
+ * @param behind those that still lack writes of another, or have other rows
+ * @param silent those that did not answer
+ */
+public record RepairResult(
+        Header header, List<String> replicas, List<String> behind, List<String> silent)
+        implements CallResult {
+
+    /** Whether each replica has every write that any of them had when the repair began. */
+    public boolean agree() {
+        return behind.isEmpty() && silent.isEmpty();
+    }
+}

@@ -1,0 +1,44 @@
+package io.quorate.client;
+
+import java.util.List;
+import java.util.OptionalInt;
+
+/**
+ * A change of a quorum keyspace. An empty number stays as it is, and an R or W that is a majority
+ * stays a majority.
+ *
+ * @param replicas the voting members that should hold the copies; none: the cluster chooses
+ */
+public record RingAlteration(
+        OptionalInt copies, OptionalInt r, OptionalInt w, List<String> replicas) {
+
+    /** Changes nothing. */
+    public static final RingAlteration NONE =
+            new RingAlteration(
+                    OptionalInt.empty(), OptionalInt.empty(), OptionalInt.empty(), List.of());
+
+    /** Copies the list. */
+    public RingAlteration {
+        replicas = List.copyOf(replicas);
+    }
+
+    /** The same with this number of replicas. */
+    public RingAlteration withCopies(int number) {
+        return new RingAlteration(OptionalInt.of(number), r, w, replicas);
+    }
+
+    /** The same with this R. */
+    public RingAlteration withR(int number) {
+        return new RingAlteration(copies, OptionalInt.of(number), w, replicas);
+    }
+
+    /** The same with this W. */
+    public RingAlteration withW(int number) {
+        return new RingAlteration(copies, r, OptionalInt.of(number), replicas);
+    }
+
+    /** The same on these members. */
+    public RingAlteration withReplicas(List<String> members) {
+        return new RingAlteration(copies, r, w, members);
+    }
+}

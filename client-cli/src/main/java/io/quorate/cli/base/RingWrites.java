@@ -1,0 +1,175 @@
+package io.quorate.cli.base;
+
+import io.quorate.client.Bytes;
+import io.quorate.client.DoneException;
+import io.quorate.client.KeyContext;
+import io.quorate.client.Kv;
+import io.quorate.client.KvException;
+import io.quorate.client.OutcomeUnknownException;
+import io.quorate.client.QuorumSettings;
+import io.quorate.client.Ring;
+import io.quorate.client.Update;
+
+import java.math.BigInteger;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Replaces or deletes many keys of a quorum keyspace, which has no transactions. Each key takes
+ * calls of its own, and many are under way at once.
+ */
+public final class RingWrites {
+
+    /** How many keys a caller should gather for one call. */
+    public static final int KEYS_MAX = 2_048;
+
+    /** How many bytes of them. */
+    public static final int BYTES_MAX = 4 << 20;
+
+    private static final int ATTEMPTS_MAX = 3;
+
+    /**
+     * @param ttl zero for none
+     */
+    public record Value(Bytes bytes, Duration ttl) {}
+
+    private final Kv store;
+    private final QuorumSettings.Conflict type;
+    private final AtomicLong count = new AtomicLong();
+    private final AtomicReference<KvException> failure = new AtomicReference<>();
+    private volatile boolean mayHaveWritten;
+
+    public RingWrites(Kv store, Ring ring) {
+        this.store = store;
+        this.type = ring.conflict();
+    }
+
+    /** Whether a key of such a keyspace can have several values. */
+    public static boolean takesSeveralValues(Ring ring) {
+        return ring.conflict() == QuorumSettings.Conflict.SIBLINGS
+                || ring.conflict() == QuorumSettings.Conflict.SET;
+    }
+
+    /** The number that a value gives to a counter, if it is one. */
+    public static OptionalLong number(Bytes value) {
+        try {
+            return OptionalLong.of(Long.parseLong(value.text().orElse("").strip()));
+        } catch (NumberFormatException other) {
+            return OptionalLong.empty();
+        }
+    }
+
+    /** How many keys are stored or deleted so far. May be called from any thread. */
+    public long count() {
+        return count.get();
+    }
+
+    /** Whether the keyspace may have changed, also if no key is complete. */
+    public boolean mayHaveWritten() {
+        return mayHaveWritten;
+    }
+
+    /**
+     * Gives keys exactly these values. Only siblings and sets may have several, and those of
+     * counters are numbers.
+     *
+     * @throws KvException after which any of the keys may be stored
+     */
+    public void replace(Map<Bytes, List<Value>> keys) {
+        forEach(keys.keySet(), key -> replace(key, keys.get(key)));
+    }
+
+    /**
+     * Deletes the values that the keys have now.
+     *
+     * @throws KvException after which any of the keys may be deleted
+     */
+    public void delete(Collection<Bytes> keys) {
+        forEach(keys, key -> written(() -> store.delete(key)).deleted());
+    }
+
+    /** No call is cancelled, so that all outcomes are known. */
+    private void forEach(Collection<Bytes> keys, Predicate<Bytes> changes) {
+        var _ = ConcurrentCalls.call(keys, key -> failure.get() == null && attempt(key, changes));
+        if (failure.get() != null) throw failure.get();
+    }
+
+    /** Each attempt reads first. That does not make a second increment safe. */
+    private boolean attempt(Bytes key, Predicate<Bytes> changes) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                if (changes.test(key)) count.incrementAndGet();
+                return true;
+            } catch (KvException why) {
+                boolean repeats =
+                        why instanceof OutcomeUnknownException
+                                && type != QuorumSettings.Conflict.COUNTER
+                                && attempt < ATTEMPTS_MAX;
+                if (repeats) continue;
+                failure.compareAndSet(null, why);
+                return false;
+            }
+        }
+    }
+
+    private <T> T written(Supplier<T> write) {
+        try {
+            T result = write.get();
+            mayHaveWritten = true;
+            return result;
+        } catch (OutcomeUnknownException | DoneException unsure) {
+            mayHaveWritten = true;
+            throw unsure;
+        }
+    }
+
+    private boolean replace(Bytes key, List<Value> values) {
+        switch (type) {
+            case LAST_WRITER_WINS -> put(key, values.getLast(), KeyContext.NONE);
+            case SIBLINGS -> {
+                KeyContext old = store.siblings(key).context();
+                values.forEach(value -> put(key, value, old));
+            }
+            case SET -> replaceElements(key, values);
+            case COUNTER -> replaceCounter(key, number(values.getLast().bytes()).orElseThrow());
+        }
+        return true;
+    }
+
+    private void put(Bytes key, Value value, KeyContext old) {
+        written(
+                () ->
+                        value.ttl().isZero()
+                                ? store.put(key, value.bytes(), old)
+                                : store.put(key, value.bytes(), old, value.ttl()));
+    }
+
+    private void replaceElements(Bytes key, List<Value> elements) {
+        Set<Bytes> unwanted = new HashSet<>(store.siblings(key).values());
+        elements.forEach(element -> unwanted.remove(element.bytes()));
+        for (Bytes element : unwanted) written(() -> store.removeElement(key, element));
+        for (Value element : elements)
+            written(() -> store.update(key, new Update.Add(element.bytes(), element.ttl())));
+    }
+
+    private void replaceCounter(Bytes key, long wanted) {
+        BigInteger now =
+                store.get(key)
+                        .kv()
+                        .map(kv -> new BigInteger(kv.value().text().orElseThrow()))
+                        .orElse(BigInteger.ZERO);
+        BigInteger amount = BigInteger.valueOf(wanted).subtract(now);
+        boolean fits = amount.bitLength() < Long.SIZE;
+        if (!fits) written(() -> store.delete(key));
+        written(() -> store.increment(key, fits ? amount.longValue() : wanted));
+    }
+}

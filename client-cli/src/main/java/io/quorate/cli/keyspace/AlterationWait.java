@@ -1,0 +1,61 @@
+package io.quorate.cli.keyspace;
+
+import io.quorate.cli.base.Subcommand;
+import io.quorate.cli.output.QuorumFormatter;
+import io.quorate.cli.output.Streams;
+import io.quorate.client.Keyspace;
+import io.quorate.client.KeyspaceResult;
+import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
+import io.quorate.client.Ring;
+
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+
+/** Waits until a ring has reached its target, and says meanwhile for which members it waits. */
+record AlterationWait(Subcommand command, KvClient client, Streams streams) {
+
+    private static final long PAUSE_NANOS = 200_000_000;
+
+    static boolean isUnderWay(Keyspace keyspace) {
+        return keyspace.ring().flatMap(Ring::target).isPresent();
+    }
+
+    /** The keyspace at the end of a change that has begun; or earlier, after an interrupt. */
+    KeyspaceResult until(KeyspaceResult begun) {
+        KeyspaceResult latest = begun;
+        List<String> awaited = List.of();
+        while (isUnderWay(latest.keyspace()) && !command.wasInterrupted()) {
+            LockSupport.parkNanos(PAUSE_NANOS);
+            latest = newer(latest);
+            List<String> now = latest.keyspace().ring().map(Ring::awaited).orElse(List.of());
+            if (!now.isEmpty() && !now.equals(awaited) && !command.wantsJson())
+                streams.err()
+                        .println(
+                                latest.keyspace().name()
+                                        + " waits for "
+                                        + QuorumFormatter.all(now)
+                                        + ".");
+            awaited = now;
+        }
+        return latest;
+    }
+
+    /** The member that answers may lag behind. */
+    private KeyspaceResult newer(KeyspaceResult known) {
+        try {
+            KeyspaceResult shown = client.keyspaces().describe(known.keyspace().name());
+            boolean isOlder =
+                    shown.keyspace().id() == known.keyspace().id()
+                            && version(shown) < version(known);
+            return isOlder ? known : shown;
+        } catch (KvException why) {
+            if (why.reason().mayPass() || command.wasInterrupted()) return known;
+            throw why;
+        }
+    }
+
+    private static long version(KeyspaceResult result) {
+        return result.keyspace().ring().map(Ring::version).orElse(0L);
+    }
+}

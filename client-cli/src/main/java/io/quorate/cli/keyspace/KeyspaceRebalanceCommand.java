@@ -1,0 +1,125 @@
+package io.quorate.cli.keyspace;
+
+import io.quorate.cli.base.Interruption;
+import io.quorate.cli.base.Subcommand;
+import io.quorate.cli.output.ExitCode;
+import io.quorate.cli.output.Json;
+import io.quorate.cli.output.QuorumFormatter;
+import io.quorate.cli.output.Streams;
+import io.quorate.cli.status.MemberStatuses;
+import io.quorate.client.Keyspace;
+import io.quorate.client.KeyspaceLimits;
+import io.quorate.client.KeyspaceResult;
+import io.quorate.client.KvClient;
+import io.quorate.client.MemberStatus;
+import io.quorate.client.Ring;
+import io.quorate.client.RingAlteration;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+import java.io.IOException;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+@Command(
+        name = "rebalance",
+        description = "Spreads the copies of all quorum keyspaces over the zones and members.",
+        footer = {
+            "",
+            "Run it after you have added a member or a zone. Without --apply it only shows its",
+            "plan. It moves one keyspace after the other, and all go on serving.",
+            "",
+            "Examples:",
+            "  kvctl keyspace rebalance",
+            "  kvctl keyspace rebalance --apply"
+        })
+final class KeyspaceRebalanceCommand extends Subcommand {
+
+    @Option(names = "--apply", description = "Move the copies, and return when all have moved.")
+    private boolean applies;
+
+    @Override
+    protected int run(KvClient client, Streams streams) throws IOException {
+        List<Keyspace> rings =
+                client.keyspaces().list().keyspaces().stream()
+                        .filter(its -> its.ring().isPresent())
+                        .toList();
+        Map<String, String> zones = zonesOfVoters(client);
+        for (Keyspace keyspace : rings) {
+            Ring ring = keyspace.ring().orElseThrow();
+            if (ring.target().isEmpty()
+                    && ring.joining().isEmpty()
+                    && ring.leaving().isEmpty()
+                    && zones.keySet().containsAll(ring.replicas())) continue;
+            printError(
+                    "CHANGE_IN_PROGRESS",
+                    "the replicas of "
+                            + keyspace.name()
+                            + " are still changing; nothing was changed",
+                    streams);
+            return ExitCode.NOT_FOUND_OR_REFUSED;
+        }
+        List<RebalancePlan.Move> plan = RebalancePlan.of(rings, zones);
+        if (!wantsJson()) print(plan, streams);
+        for (RebalancePlan.Move move : applies ? plan : List.<RebalancePlan.Move>of()) {
+            KeyspaceResult begun =
+                    client.keyspaces()
+                            .alter(
+                                    move.keyspace().name(),
+                                    KeyspaceLimits.NONE,
+                                    RingAlteration.NONE.withReplicas(move.to()));
+            KeyspaceResult moved = new AlterationWait(this, client, streams).until(begun);
+            if (wasInterrupted()) return Interruption.EXIT_CODE;
+            if (!wantsJson()) streams.line(KeyspaceFormatter.describe(moved.keyspace()));
+            streams.flush();
+        }
+        if (wantsJson()) streams.line(json(plan));
+        return ExitCode.DONE;
+    }
+
+    private Map<String, String> zonesOfVoters(KvClient client) {
+        Map<String, String> zones = new TreeMap<>();
+        MemberStatus newest =
+                Collections.max(
+                        MemberStatuses.require(client, globals().endpoints()).statuses(),
+                        Comparator.comparingLong(MemberStatus::appliedIndex));
+        for (MemberStatus.Peer member : newest.members()) {
+            if (member.standing() == MemberStatus.Standing.VOTER)
+                zones.put(member.id(), member.zone());
+        }
+        return zones;
+    }
+
+    private void print(List<RebalancePlan.Move> plan, Streams streams) throws IOException {
+        for (RebalancePlan.Move move : plan) {
+            streams.line(
+                    "%s: from %s to %s"
+                            .formatted(
+                                    move.keyspace().name(),
+                                    QuorumFormatter.all(without(move.from(), move.to())),
+                                    QuorumFormatter.all(without(move.to(), move.from()))));
+        }
+        if (plan.isEmpty()) streams.line("The quorum keyspaces are balanced.");
+        else if (!applies) streams.line("Nothing was changed. To go on, add --apply.");
+        streams.flush();
+    }
+
+    private static List<String> without(List<String> members, List<String> others) {
+        return members.stream().filter(member -> !others.contains(member)).toList();
+    }
+
+    private String json(List<RebalancePlan.Move> plan) {
+        var json = new Json().object().field("applied", applies).list("moves");
+        for (RebalancePlan.Move move : plan)
+            json.object()
+                    .field("keyspace", move.keyspace().name())
+                    .field("from", move.from())
+                    .field("to", move.to())
+                    .end();
+        return json.endList().end().toString();
+    }
+}

@@ -1,0 +1,93 @@
+package io.quorate.cli.keyspace;
+
+import io.quorate.client.Keyspace;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Chooses which copies of quorum keyspaces move. Each keyspace is first spread over the zones. Then
+ * the members get as equal numbers of copies as that allows.
+ */
+final class RebalancePlan {
+
+    /** The replicas of one keyspace, before and after. */
+    record Move(Keyspace keyspace, List<String> from, List<String> to) {}
+
+    private final Map<String, String> zones;
+    private final Map<String, Integer> copies = new TreeMap<>();
+
+    private RebalancePlan(Map<String, String> zones) {
+        this.zones = zones;
+        zones.keySet().forEach(voter -> copies.put(voter, 0));
+    }
+
+    /**
+     * @param rings keyspaces whose replicas are all voters
+     * @param zones of each voter
+     */
+    static List<Move> of(List<Keyspace> rings, Map<String, String> zones) {
+        var plan = new RebalancePlan(zones);
+        Map<Keyspace, SortedSet<String>> placed = new LinkedHashMap<>();
+        rings.forEach(ring -> placed.put(ring, new TreeSet<>(replicas(ring))));
+        placed.values()
+                .forEach(
+                        replicas ->
+                                replicas.forEach(
+                                        member -> plan.copies.merge(member, 1, Integer::sum)));
+        while (plan.moveOne(placed.values(), true) || plan.moveOne(placed.values(), false)) {
+            // Each move lowers the crowding of a zone, or else that of a member, so this ends.
+        }
+        return placed.entrySet().stream()
+                .map(
+                        each ->
+                                new Move(
+                                        each.getKey(),
+                                        replicas(each.getKey()),
+                                        List.copyOf(each.getValue())))
+                .filter(move -> !move.to.containsAll(move.from))
+                .toList();
+    }
+
+    private static List<String> replicas(Keyspace ring) {
+        return ring.ring().orElseThrow().replicas();
+    }
+
+    /** Moves a copy from the fullest to the emptiest member that it can, and says if it did. */
+    private boolean moveOne(Collection<SortedSet<String>> rings, boolean isForZones) {
+        List<String> emptiestFirst =
+                copies.keySet().stream().sorted(Comparator.comparing(copies::get)).toList();
+        for (String from : emptiestFirst.reversed()) {
+            for (String to : emptiestFirst) {
+                for (SortedSet<String> replicas : rings) {
+                    if (!replicas.contains(from) || replicas.contains(to)) continue;
+                    long gain = neighbours(replicas, from, from) - neighbours(replicas, from, to);
+                    boolean helps =
+                            isForZones
+                                    ? gain > 0
+                                    : gain == 0 && copies.get(from) - copies.get(to) > 1;
+                    if (!helps) continue;
+                    replicas.remove(from);
+                    replicas.add(to);
+                    copies.merge(from, -1, Integer::sum);
+                    copies.merge(to, 1, Integer::sum);
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** How many replicas, beside the one that moves, are in the zone of a member. */
+    private long neighbours(SortedSet<String> replicas, String moved, String member) {
+        return replicas.stream()
+                .filter(other -> !other.equals(moved) && zones.get(other).equals(zones.get(member)))
+                .count();
+    }
+}

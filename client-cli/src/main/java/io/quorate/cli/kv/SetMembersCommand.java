@@ -1,0 +1,53 @@
+package io.quorate.cli.kv;
+
+import io.quorate.cli.base.ReadQuorumOptions;
+import io.quorate.cli.output.ExitCode;
+import io.quorate.cli.output.Json;
+import io.quorate.cli.output.Streams;
+import io.quorate.cli.output.Text;
+import io.quorate.client.Bytes;
+import io.quorate.client.Kv;
+import io.quorate.client.QuorumOptions;
+import io.quorate.client.Siblings;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+import java.io.IOException;
+
+@Command(
+        name = "smembers",
+        description = "Prints the elements of a set in a quorum keyspace, one a line.",
+        footer = {
+            "",
+            "They come in the order of their bytes. A key that does not exist is an empty set.",
+            "",
+            "Examples:",
+            "  kvctl smembers --keyspace carts anna"
+        })
+public final class SetMembersCommand extends KvCommand {
+
+    @Parameters(index = "0", paramLabel = "KEY", description = "The key of the set.")
+    private String key;
+
+    @Mixin private ReadQuorumOptions readQuorum;
+
+    @Override
+    protected QuorumOptions quorum() {
+        return readQuorum.over(QuorumOptions.DEFAULT);
+    }
+
+    @Override
+    protected int run(Kv store, Streams streams) throws IOException {
+        Siblings set = store.siblings(bytes(key));
+        if (wantsJson()) {
+            var json = new Json().object().list("elements");
+            set.values().forEach(element -> json.object().field("value", element).end());
+            streams.line(json.endList().header(set.header()).end().toString());
+        } else {
+            for (Bytes element : set.values()) streams.line(Text.escaped(element));
+        }
+        return ExitCode.DONE;
+    }
+}

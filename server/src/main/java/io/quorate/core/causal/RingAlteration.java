@@ -1,0 +1,168 @@
+package io.quorate.core.causal;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.placement.Zones;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/**
+ * Leads a ring to other quorums or replicas in steps. The reads of each step meet the writes of the
+ * steps before and after it. A step is taken when all replicas have the one before, and all earlier
+ * writes. So R + W > N holds throughout, if it holds at both ends.
+ */
+public final class RingAlteration {
+
+    private RingAlteration() {}
+
+    /** The ring with a new target; the same ring if it is there, or on its way. */
+    public static Ring begin(Ring ring, Ring.Target requested) {
+        RingSettings now = ring.settings();
+        RingSettings goal =
+                now.with(
+                        requested.settings().copies(),
+                        requested.settings().r(),
+                        requested.settings().w());
+        var target = new Ring.Target(goal, requested.replicas());
+        boolean isThere = goal.equals(now) && ring.replicas().containsAll(target.replicas());
+        if (ring.target().map(target::equals).orElse(isThere)) return ring;
+        List<Ring.Seat> seats = retiring(ring, List.of());
+        // Writes wait for added replicas, so one that has died must be easy to take back.
+        seats.replaceAll(
+                seat ->
+                        seat.stage() == Ring.Stage.ADDED && !target.replicas().contains(seat.node())
+                                ? new Ring.Seat(seat.node(), Ring.Stage.LEAVING)
+                                : seat);
+        int cancelled =
+                (int)
+                        ring.at(Ring.Stage.ADDED).stream()
+                                .filter(node -> !target.replicas().contains(node))
+                                .count();
+        int copies = now.copies() - cancelled;
+        RingSettings first =
+                now.with(copies, Math.min(now.r(), copies), Math.max(1, now.w() - cancelled));
+        return next(
+                ring, needsNoSteps(ring, first, goal) ? goal : first, seats, Optional.of(target));
+    }
+
+    /** Such quorums hold at once, also while a replica is down. */
+    private static boolean needsNoSteps(Ring ring, RingSettings now, RingSettings goal) {
+        boolean meetsBothWays =
+                ring.target().isEmpty()
+                        && now.readsMeetWritesOf(goal)
+                        && goal.readsMeetWritesOf(now);
+        return goal.copies() == now.copies() && (meetsBothWays || !goal.readsMeetWritesOf(goal));
+    }
+
+    /** The ring after the next step; the same ring if it must wait. */
+    static Ring advance(Ring ring, Collection<NodeId> members, Zones zones) {
+        boolean isSettled =
+                !ring.isChangedBy(new RingChange.Follow(), members)
+                        && ring.joining().isEmpty()
+                        && ring.at(Ring.Stage.LEAVING).isEmpty();
+        if (ring.target().isEmpty() || !isSettled) return ring;
+        RingSettings now = ring.settings();
+        RingSettings goal = ring.target().orElseThrow().settings();
+        int needed = Math.max(ring.replicas().size(), goal.copies());
+        if (now.copies() > needed) return withoutVacancies(ring, needed);
+        List<NodeId> newcomers = newcomers(ring, members, zones);
+        if (now.copies() + newcomers.size() < goal.copies()) return ring;
+        return newcomers.isEmpty() ? narrow(ring) : widen(ring, newcomers);
+    }
+
+    private static Ring withoutVacancies(Ring ring, int copies) {
+        RingSettings now = ring.settings();
+        return next(
+                ring,
+                now.with(copies, Math.min(now.r(), copies), Math.min(now.w(), copies)),
+                ring.seats(),
+                ring.target());
+    }
+
+    private static List<NodeId> newcomers(Ring ring, Collection<NodeId> members, Zones zones) {
+        Ring.Target target = ring.target().orElseThrow();
+        List<NodeId> free = new ArrayList<>(members);
+        free.removeAll(ring.holders());
+        List<NodeId> all = new ArrayList<>(ring.replicas());
+        target.replicas().stream().filter(free::contains).forEach(all::add);
+        free.removeAll(all);
+        all.addAll(ring.placement(zones).add(target.settings().copies(), all, free));
+        return all.stream()
+                .limit(RingSettings.COPIES_MAX_WHILE_ALTERED)
+                .skip(ring.replicas().size())
+                .limit(Dot.SEATS_MAX - ring.seats().size())
+                .toList();
+    }
+
+    /** W grows with N, so that a write is still on as many of the old replicas. */
+    private static Ring widen(Ring ring, List<NodeId> newcomers) {
+        RingSettings now = ring.settings();
+        List<Ring.Seat> seats = new ArrayList<>(ring.seats());
+        newcomers.forEach(node -> seats.add(new Ring.Seat(node, Ring.Stage.ADDED)));
+        int added = newcomers.size();
+        return next(
+                ring,
+                now.with(now.copies() + added, now.r(), now.w() + added),
+                seats,
+                ring.target());
+    }
+
+    /** Raises the quorums, lowers them, lets the surplus replicas leave, and ends. */
+    private static Ring narrow(Ring ring) {
+        Ring.Target target = ring.target().orElseThrow();
+        RingSettings now = ring.settings();
+        RingSettings goal = target.settings();
+        int surplus = now.copies() - goal.copies();
+        RingSettings lowered = now.with(now.copies(), goal.r(), goal.w() + surplus);
+        RingSettings raised =
+                now.with(
+                        now.copies(),
+                        Math.max(now.r(), lowered.r()),
+                        Math.max(now.w(), lowered.w()));
+        if (!raised.equals(now)) return next(ring, raised, ring.seats(), ring.target());
+        List<Ring.Seat> seats =
+                retiring(
+                        ring,
+                        ring.replicas().stream()
+                                .filter(node -> !target.replicas().contains(node))
+                                .limit(surplus)
+                                .toList());
+        if (!lowered.equals(now) || !seats.equals(ring.seats()))
+            return next(ring, lowered, seats, ring.target());
+        if (surplus == 0) return next(ring, goal, seats, Optional.empty());
+        seats.replaceAll(
+                seat ->
+                        seat.stage() == Ring.Stage.RETIRING
+                                ? new Ring.Seat(seat.node(), Ring.Stage.LEAVING)
+                                : seat);
+        return next(ring, goal, seats, ring.target());
+    }
+
+    /** The seats, of which just those of some nodes are retiring. */
+    private static List<Ring.Seat> retiring(Ring ring, List<NodeId> nodes) {
+        List<Ring.Seat> seats = new ArrayList<>(ring.seats());
+        seats.replaceAll(
+                seat -> {
+                    if (seat.stage() != Ring.Stage.FULL && seat.stage() != Ring.Stage.RETIRING)
+                        return seat;
+                    return new Ring.Seat(
+                            seat.node(),
+                            nodes.contains(seat.node()) ? Ring.Stage.RETIRING : Ring.Stage.FULL);
+                });
+        return seats;
+    }
+
+    private static Ring next(
+            Ring ring, RingSettings settings, List<Ring.Seat> seats, Optional<Ring.Target> target) {
+        return new Ring(
+                settings,
+                ring.secret(),
+                ring.version() + 1,
+                seats,
+                OptionalInt.of(ring.founders()),
+                target);
+    }
+}

@@ -1,0 +1,69 @@
+package io.quorate.core.dynamo;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.causal.Dot;
+import io.quorate.core.causal.DotSet;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.causal.Sibling;
+
+import java.math.BigInteger;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Counters whose siblings are shares: each holds what one incarnation of one replica has counted.
+ * Only that incarnation replaces its share, so no increment is in two of them.
+ */
+final class Counters {
+
+    private Counters() {}
+
+    /** The sum of some shares, which ascend by dot. Of one incarnation only the last counts. */
+    static BigInteger sum(List<Sibling> shares) {
+        BigInteger sum = BigInteger.ZERO;
+        for (int i = 0; i < shares.size(); i++) {
+            boolean isOutdated =
+                    i + 1 < shares.size()
+                            && DotSet.of(shares.get(i + 1).dot())
+                                    .gapless()
+                                    .covers(shares.get(i).dot());
+            Bytes share = shares.get(i).value().orElseThrow();
+            if (!isOutdated && !share.isEmpty()) sum = sum.add(new BigInteger(share.toArray()));
+        }
+        return sum;
+    }
+
+    static Bytes share(BigInteger amount) {
+        return Bytes.wrap(amount.toByteArray());
+    }
+
+    /** The counter as clients see it: one value in decimal, or none. */
+    static List<Sibling> visibleValues(List<Sibling> shares) {
+        if (shares.isEmpty()) return shares;
+        return List.of(
+                new Sibling(
+                        shares.getLast().dot(),
+                        0,
+                        Optional.of(Bytes.utf8(sum(shares).toString()))));
+    }
+
+    /**
+     * The dots of the shares that a write takes into its own. Those of past incarnations and former
+     * seats go too, which keeps a row small. That needs all their writes, and only one taker: their
+     * own seat, or else the lowest one.
+     *
+     * @param seen the clock of the write's coordinator
+     */
+    static DotSet takenOverBy(Dot write, Ring ring, DotSet seen) {
+        DotSet own = DotSet.of(write).gapless();
+        DotSet past = DotSet.before(write.seat(), write.incarnation());
+        if (!seen.covers(past)) return own;
+        DotSet former = DotSet.NONE;
+        for (int seat = 0; seat < ring.seats().size(); seat++) {
+            if (ring.stage(seat) == Ring.Stage.GONE && seen.covers(DotSet.ofSeat(seat)))
+                former = former.with(DotSet.ofSeat(seat));
+            else if (seat < write.seat()) return own.with(past);
+        }
+        return own.with(past).with(former);
+    }
+}

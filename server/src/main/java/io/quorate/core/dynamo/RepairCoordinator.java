@@ -1,0 +1,99 @@
+package io.quorate.core.dynamo;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.dynamo.api.ClockReport;
+import io.quorate.core.dynamo.api.RingRefusals;
+import io.quorate.core.dynamo.api.RingReply;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Makes the replicas compare their clocks now, and waits until they agree. Any member can do it.
+ */
+final class RepairCoordinator {
+
+    /** What an open repair is taken to cost. This also bounds their number. */
+    private static final int REPAIR_BYTES = 256 << 10;
+
+    private final RingContext ctx;
+    private final ClockExchange clockExchange;
+    private final List<Repair> repairs = new ArrayList<>();
+
+    RepairCoordinator(RingContext ctx, ClockExchange clockExchange) {
+        this.ctx = ctx;
+        this.clockExchange = clockExchange;
+    }
+
+    void begin(CallContext callContext) {
+        if (ctx.isOverMemoryLimit()) callContext.complete(RingRefusals.OVERLOADED);
+        else new Repair(callContext).begin();
+    }
+
+    void onReport(NodeId from, ClockReport report) {
+        List.copyOf(repairs).forEach(repair -> repair.onReport(from, report));
+    }
+
+    private final class Repair {
+
+        private final CallContext callContext;
+        private final SyncBarrier barrier = new SyncBarrier();
+        private final Map<NodeId, ClockReport> reports = new TreeMap<>();
+        private final Timers.Timer retryTimer = ctx.timers.timer();
+        private final Timers.Timer deadline = ctx.timers.timer();
+
+        Repair(CallContext callContext) {
+            this.callContext = callContext;
+        }
+
+        void begin() {
+            repairs.add(this);
+            ctx.reserve(REPAIR_BYTES);
+            deadline.set(callContext.nanosLeft(ctx.timers), () -> end(result()));
+            ask();
+        }
+
+        private void ask() {
+            retryTimer.set(RingContext.RESEND_NANOS, this::ask);
+            ctx.peerSelector.others(ctx.ring().replicas()).forEach(clockExchange::sendCompare);
+            onReport(ctx.self, clockExchange.ownReport(ctx.self));
+        }
+
+        void onReport(NodeId from, ClockReport report) {
+            reports.put(from, report);
+            RingReply.Compared result = result();
+            if (!reports.isEmpty() && result.behind().isEmpty() && result.silent().isEmpty())
+                end(result);
+        }
+
+        private RingReply.Compared result() {
+            List<NodeId> replicas = ctx.ring().replicas();
+            reports.keySet().retainAll(replicas);
+            List<NodeId> silent =
+                    replicas.stream().filter(replica -> !reports.containsKey(replica)).toList();
+            List<NodeId> behind = silent.isEmpty() ? barrier.behind(reports) : List.of();
+            if (behind.isEmpty()) behind = reports.keySet().stream().filter(this::differs).toList();
+            return new RingReply.Compared(replicas, behind, silent);
+        }
+
+        /** Whether another replica has the same writes, and other values. */
+        private boolean differs(NodeId replica) {
+            ClockReport its = reports.get(replica);
+            return reports.values().stream()
+                    .anyMatch(
+                            other ->
+                                    other.seen().equals(its.seen())
+                                            && other.digest() != its.digest());
+        }
+
+        private void end(RingReply.Compared result) {
+            repairs.remove(this);
+            ctx.reserve(-REPAIR_BYTES);
+            retryTimer.cancel();
+            deadline.cancel();
+            callContext.complete(result);
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package io.quorate.core.dynamo.api;
+
+import io.quorate.core.Bytes;
+
+import java.util.Optional;
+
+/** What a write does to its key. A time to live of 0 has no end. */
+public sealed interface Mutation {
+
+    record Put(Bytes value, long ttlMillis) implements Mutation {}
+
+    record Delete() implements Mutation {}
+
+    record Increment(long amount) implements Mutation {}
+
+    record Add(Bytes element, long ttlMillis) implements Mutation {}
+
+    record Remove(Bytes element) implements Mutation {}
+
+    /** Deletes the values whose time is surely over. Replicas do that by themselves. */
+    record Expire() implements Mutation {}
+
+    /** A put that never expires, or a delete if there is no value. */
+    static Mutation of(Optional<Bytes> value) {
+        return value.<Mutation>map(its -> new Put(its, 0)).orElseGet(Delete::new);
+    }
+
+    default long ttlMillis() {
+        return 0;
+    }
+
+    /** Whether it adds no value. */
+    default boolean isDelete() {
+        return this instanceof Delete || this instanceof Remove || this instanceof Expire;
+    }
+
+    /** Whether members before cluster version 7 know it. */
+    default boolean isPlain() {
+        return this instanceof Delete || (this instanceof Put && ttlMillis() == 0);
+    }
+
+    /** The value or element that it names. */
+    default Optional<Bytes> operand() {
+        return switch (this) {
+            case Put put -> Optional.of(put.value);
+            case Add add -> Optional.of(add.element);
+            case Remove remove -> Optional.of(remove.element);
+            case Delete _, Increment _, Expire _ -> Optional.empty();
+        };
+    }
+}

@@ -1,0 +1,263 @@
+package io.quorate.replica.dynamo.sim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.causal.ContextSigner;
+import io.quorate.core.causal.Dot;
+import io.quorate.core.causal.DotSet;
+import io.quorate.core.causal.RingSettings;
+import io.quorate.core.dynamo.api.Mutation;
+import io.quorate.core.dynamo.api.RingReply;
+import io.quorate.core.dynamo.api.RingRequest;
+import io.quorate.core.dynamo.api.RingSession;
+import io.quorate.verify.Verdict;
+import io.quorate.verify.causal.Access;
+import io.quorate.verify.causal.DataTypeCheck;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Clients of a ring of counters or of sets. The public {@link DataTypeCheck} judges their history.
+ * For it, the keyspace's quorums count as two of three copies, and R = W = 1 as one.
+ */
+final class DataTypeClients {
+
+    private static final int CLIENTS = 3;
+    private static final int COPIES = 3;
+    private static final List<String> ELEMENTS = List.of("x", "y", "z");
+
+    /** A write that is done, with what it has observed. */
+    private record Done(Access access, Dot dot, DotSet context) {}
+
+    private final RingCluster cluster;
+    private final Timeline time;
+    private final CausalOracle faults;
+    private final Consumer<String> tally;
+    private final boolean isCounter;
+    private final List<Access> history = new ArrayList<>();
+    private final List<Done> done = new ArrayList<>();
+    private final Map<Bytes, Integer> increments = new TreeMap<>();
+
+    /**
+     * @param faults only says which faults there were
+     */
+    DataTypeClients(RingCluster cluster, CausalOracle faults, Consumer<String> tally) {
+        this.cluster = cluster;
+        this.time = cluster.time;
+        this.faults = faults;
+        this.tally = tally;
+        isCounter = cluster.ring.settings().conflict() == RingSettings.Conflict.COUNTER;
+    }
+
+    void start(BooleanSupplier continues) {
+        for (int i = 0; i < CLIENTS; i++) scheduleNext(continues);
+    }
+
+    private void scheduleNext(BooleanSupplier continues) {
+        if (continues.getAsBoolean())
+            time.within(time.oneIn(5) ? 2_500 : 10, () -> act(() -> scheduleNext(continues)));
+    }
+
+    private void act(Runnable then) {
+        Bytes key = time.any(CausalOracle.KEYS);
+        RingNode member = cluster.node(time.any(cluster.members));
+        int replicas = time.oneIn(2) ? 1 : 2;
+        String element = time.any(ELEMENTS);
+        if (time.oneIn(3) || increments.getOrDefault(key, 0) == DataTypeCheck.AMOUNTS) {
+            read(member, key, replicas, then);
+        } else if (time.oneIn(30)) {
+            write(member, key, new Mutation.Delete(), "", replicas, then);
+        } else if (isCounter) {
+            long amount = DataTypeCheck.amount(increments.merge(key, 1, Integer::sum) - 1);
+            write(
+                    member,
+                    key,
+                    new Mutation.Increment(amount),
+                    Long.toString(amount),
+                    replicas,
+                    then);
+        } else {
+            write(
+                    member,
+                    key,
+                    time.oneIn(2)
+                            ? new Mutation.Add(Bytes.utf8(element), 0)
+                            : new Mutation.Remove(Bytes.utf8(element)),
+                    element,
+                    replicas,
+                    then);
+        }
+    }
+
+    private static RingRequest.Options options(int replicas) {
+        return new RingRequest.Options(
+                replicas == 2 ? OptionalInt.empty() : OptionalInt.of(1), 0, RingSession.NONE);
+    }
+
+    private void read(RingNode member, Bytes key, int replicas, Runnable then) {
+        long begun = time.nanos();
+        member.call(
+                new RingRequest.Get(key, RingRequest.RepairMode.BACKGROUND, options(replicas)),
+                reply -> {
+                    if (reply instanceof RingReply.Found found) {
+                        List<String> shown =
+                                found.items().getFirst().values().stream()
+                                        .map(
+                                                it ->
+                                                        new String(
+                                                                it.value().orElseThrow().toArray(),
+                                                                StandardCharsets.UTF_8))
+                                        .toList();
+                        history.add(
+                                new Access(
+                                        Access.Kind.GET,
+                                        key.toString(),
+                                        0,
+                                        replicas,
+                                        begun,
+                                        time.nanos(),
+                                        "",
+                                        shown));
+                    }
+                    then.run();
+                });
+    }
+
+    private void write(
+            RingNode member,
+            Bytes key,
+            Mutation mutation,
+            String value,
+            int replicas,
+            Runnable then) {
+        long begun = time.nanos();
+        member.call(
+                request(key, mutation, replicas),
+                reply -> {
+                    var access =
+                            new Access(
+                                    mutation.isDelete() ? Access.Kind.DELETE : Access.Kind.PUT,
+                                    key.toString(),
+                                    0,
+                                    reply instanceof RingReply.Done ? replicas : 0,
+                                    begun,
+                                    time.nanos(),
+                                    value,
+                                    List.of());
+                    if (!(reply instanceof RingReply.Refused)) history.add(access);
+                    if (reply instanceof RingReply.Done(RingReply.Receipt receipt, _, _)) {
+                        tally.accept(mutation.getClass().getSimpleName());
+                        done.add(
+                                new Done(
+                                        access,
+                                        receipt.dot(),
+                                        new ContextSigner(cluster.ring)
+                                                .verify(key, receipt.context())
+                                                .orElseThrow()));
+                    }
+                    then.run();
+                });
+    }
+
+    private static RingRequest request(Bytes key, Mutation mutation, int replicas) {
+        return new RingRequest.Write(
+                key,
+                mutation,
+                Bytes.EMPTY,
+                RingRequest.QuorumMode.REPLICAS,
+                options(replicas),
+                OptionalInt.empty());
+    }
+
+    /** After healing, each replica alone shows the same, and that is what the history demands. */
+    void requireConverged() {
+        int first = history.size();
+        for (RingNode replica : cluster.replicas()) {
+            for (Bytes key : CausalOracle.KEYS) read(replica, key, COPIES, () -> {});
+        }
+        time.advance(1_000);
+        List<Access> last = history.subList(first, history.size());
+        assertEquals(cluster.replicas().size() * CausalOracle.KEYS.size(), last.size());
+        assertEquals(
+                CausalOracle.KEYS.size(),
+                last.stream().map(it -> List.of(it.key(), it.seen())).distinct().count(),
+                () -> "the replicas differ: " + last);
+        if (faults.hasCorruption) return; // Superseded shares and elements may show again.
+        List<Access> judged =
+                faults.hasLosses()
+                        ? history.stream().map(DataTypeClients::mayBeLost).toList()
+                        : history;
+        Verdict verdict =
+                isCounter
+                        ? DataTypeCheck.ofCounters(judged, COPIES)
+                        : DataTypeCheck.ofSets(judged, COPIES);
+        assertTrue(verdict.holds(), verdict::toString);
+        if (!isCounter && !faults.hasLosses()) last.forEach(this::requireObservedRemove);
+    }
+
+    private static Access mayBeLost(Access access) {
+        if (access.kind() == Access.Kind.GET) return access;
+        return new Access(
+                access.kind(),
+                access.key(),
+                0,
+                0,
+                access.begunNanos(),
+                access.endedNanos(),
+                access.value(),
+                access.seen());
+    }
+
+    /**
+     * By contexts, and so also where no quorums meet: just the additions that nobody observed stay.
+     */
+    private void requireObservedRemove(Access read) {
+        for (String element : ELEMENTS) {
+            Predicate<Access> isMeant =
+                    it ->
+                            it.kind() != Access.Kind.GET
+                                    && it.key().equals(read.key())
+                                    && (it.value().isEmpty() || it.value().equals(element));
+            if (history.stream().filter(isMeant).anyMatch(it -> it.replicas() == 0)) continue;
+            List<Done> writes = done.stream().filter(it -> isMeant.test(it.access)).toList();
+            boolean stays =
+                    writes.stream()
+                            .filter(add -> add.access.kind() == Access.Kind.PUT)
+                            .anyMatch(
+                                    add ->
+                                            writes.stream()
+                                                    .noneMatch(
+                                                            it ->
+                                                                    it.access.kind()
+                                                                                    == Access.Kind
+                                                                                            .DELETE
+                                                                            && it.context.covers(
+                                                                                    add.dot)));
+            assertEquals(stays, read.seen().contains(element), () -> read + " after " + writes);
+        }
+    }
+
+    /** One increment at each replica of a ring at rest leaves one share for each. */
+    void requireBoundedState() {
+        if (!isCounter) return;
+        for (RingNode replica : cluster.replicas()) {
+            for (Bytes key : CausalOracle.KEYS)
+                replica.call(request(key, new Mutation.Increment(0), 1), _ -> {});
+        }
+        time.advance(3_000);
+        for (Bytes key : CausalOracle.KEYS)
+            assertEquals(
+                    cluster.replicas().size(),
+                    cluster.replicas().getFirst().rows().row(key).values().size());
+    }
+}
