@@ -18,6 +18,7 @@ import java.util.SplittableRandom;
  * @param hasUsers whether users come and rights change. A negative seed has them, and several
  *     groups
  * @param hasTxns whether transactions span groups. Such a run has three to five groups, and no ring
+ * @param hasCaches whether clients read through caches. Such a run has one group
  */
 public record RunPlan(
         EngineKind engine,
@@ -27,14 +28,18 @@ public record RunPlan(
         OptionalInt backupAtOperation,
         Set<Guarantee> switchedOff,
         boolean hasUsers,
-        boolean hasTxns) {
+        boolean hasTxns,
+        boolean hasCaches) {
 
     /** The first seed with transactions across groups. */
     public static final long TXN_SEEDS_FROM = 1_000_000_000_000_000L;
 
+    /** The first seed with caches, which has no such transactions. */
+    public static final long CACHE_SEEDS_FROM = 2 * TXN_SEEDS_FROM;
+
     private static final int OPERATIONS_MIN = 500;
 
-    /** A transaction across groups takes many entries. */
+    /** A transaction across groups takes many entries, and a hit in a cache none. */
     private static final int TXN_OPERATIONS_MIN = 100;
 
     /** One seed of this many restores a backup. That doubles its cost. */
@@ -46,16 +51,17 @@ public record RunPlan(
     public static RunPlan of(EngineKind engine, long seed) {
         var randomness = new Randomness(seed);
         boolean hasUsers = seed < 0;
-        boolean hasTxns = seed >= TXN_SEEDS_FROM;
+        boolean hasCaches = seed >= CACHE_SEEDS_FROM;
+        boolean hasTxns = seed >= TXN_SEEDS_FROM && !hasCaches;
         int groups =
-                hasUsers || hasTxns || seed % SEEDS_PER_GROUPED_RUN == 0
+                hasUsers || hasTxns || (seed % SEEDS_PER_GROUPED_RUN == 0 && !hasCaches)
                         ? randomness.of("groups").nextInt(hasTxns ? 3 : 2, 6)
                         : 1;
         SwarmConfig swarm =
                 SwarmConfig.draw(
                         randomness.of("swarm"),
                         groups,
-                        hasTxns ? TXN_OPERATIONS_MIN : OPERATIONS_MIN);
+                        hasTxns || hasCaches ? TXN_OPERATIONS_MIN : OPERATIONS_MIN);
         SplittableRandom random = randomness.of("plan");
         OptionalInt backup =
                 random.nextInt(SEEDS_PER_RESTORE) == 0
@@ -69,7 +75,8 @@ public record RunPlan(
                 backup,
                 Set.of(),
                 hasUsers,
-                hasTxns);
+                hasTxns,
+                hasCaches);
     }
 
     /** The restored cluster has the same settings and kinds of faults, but other luck. */
@@ -83,7 +90,8 @@ public record RunPlan(
                 OptionalInt.empty(),
                 switchedOff,
                 hasUsers,
-                hasTxns);
+                hasTxns,
+                hasCaches);
     }
 
     /** A control: one run whose sessions do not ask for a guarantee. */
@@ -96,7 +104,8 @@ public record RunPlan(
                 OptionalInt.empty(),
                 Set.of(guarantee),
                 hasUsers,
-                hasTxns);
+                hasTxns,
+                hasCaches);
     }
 
     /** A control: one run with suspensions of this kind. */
@@ -109,7 +118,8 @@ public record RunPlan(
                 OptionalInt.empty(),
                 switchedOff,
                 hasUsers,
-                hasTxns);
+                hasTxns,
+                hasCaches);
     }
 
     /** The lowest rate of a node's clock that the checks excuse. */

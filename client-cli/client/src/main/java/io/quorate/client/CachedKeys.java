@@ -1,5 +1,7 @@
 package io.quorate.client;
 
+import io.quorate.client.core.CacheLease;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -33,6 +35,10 @@ final class CachedKeys {
 
     CachedKeys(Duration bound) {
         this.bound = bound;
+    }
+
+    static CacheLease.Moment now() {
+        return new CacheLease.Moment(System.nanoTime(), System.currentTimeMillis());
     }
 
     long bytes() {
@@ -73,7 +79,7 @@ final class CachedKeys {
                     page.kvs().forEach(this::put);
                     if (!page.last()) return;
                     header = at(page.header(), page.header().node(), page.header().revision());
-                    lease = Optional.of(new CacheLease(bound, sent, header.revision()));
+                    lease = Optional.of(new CacheLease(bound.toNanos(), sent, header.revision()));
                 });
     }
 
@@ -108,14 +114,14 @@ final class CachedKeys {
 
     /** See {@link CacheLease#lagNanos}. On the event loop. */
     long lagNanos() {
-        return lease.map(its -> its.lagNanos(CacheLease.Moment.now())).orElse(0L);
+        return lease.map(its -> its.lagNanos(now())).orElse(0L);
     }
 
     /** Empty without a valid lease. */
     private <T> Optional<T> read(Supplier<T> read) {
         lock.readLock().lock();
         try {
-            return lease.isPresent() && lease.get().isValid(CacheLease.Moment.now())
+            return lease.isPresent() && lease.get().isValid(now())
                     ? Optional.of(read.get())
                     : Optional.empty();
         } finally {

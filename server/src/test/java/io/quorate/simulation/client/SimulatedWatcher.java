@@ -47,6 +47,17 @@ public final class SimulatedWatcher implements SimulatedWatchStream.Owner {
     private static final List<Reason> IS_FINAL =
             List.of(Reason.INVALID, Reason.FUTURE_REVISION, Reason.PROTOCOL_BROKEN);
 
+    /** Follows all keys of the default keyspace. */
+    public interface Listener {
+
+        /** It has all changes up to a revision, of which these are new. */
+        void advanced(long through, List<KeyEvent> events);
+
+        /** A compaction has overtaken the watch. */
+        void missedChanges();
+    }
+
+    private final Optional<Listener> listener;
     private final SimulatedClient client;
     private final World world;
     private final SplittableRandom random;
@@ -68,6 +79,7 @@ public final class SimulatedWatcher implements SimulatedWatchStream.Owner {
     private long timerNanos = Long.MAX_VALUE;
     private boolean isStopped;
     private boolean isOver;
+    private boolean isClosed;
     private long begunFrom;
     private boolean hasSeenLostChanges;
 
@@ -80,7 +92,7 @@ public final class SimulatedWatcher implements SimulatedWatchStream.Owner {
      * @param floor the highest revision that anybody was answered
      */
     public SimulatedWatcher(SimulatedClient client, World world, int number, long floor) {
-        this(client, world, number, Keyspaces.DEFAULT, world.swarm().keys());
+        this(client, world, number, Keyspaces.DEFAULT, world.swarm().keys(), Optional.empty());
         long made = world.history().revisionAt(world.history().applied());
         from = random.nextBoolean() ? 0 : 1 + world.history().gap().anyRevision(random, 0, made);
         this.floor = level == ReplicaInput.ReadLevel.LINEARIZABLE ? floor : 0;
@@ -93,22 +105,36 @@ public final class SimulatedWatcher implements SimulatedWatchStream.Owner {
      */
     public SimulatedWatcher(
             SimulatedClient client, World world, int number, Keyspace keyspace, int keys) {
-        this(client, world, number, keyspace.id(), keys);
+        this(client, world, number, keyspace.id(), keys, Optional.empty());
         long made = world.history().revisionAt(world.history().applied());
         from = 1 + world.history().gap().anyRevision(random, keyspace.createdRevision(), made);
     }
 
+    /** One that passes every change from a revision on to a listener. */
+    public SimulatedWatcher(
+            SimulatedClient client, World world, int number, long from, Listener listener) {
+        this(client, world, number, Keyspaces.DEFAULT, world.swarm().keys(), Optional.of(listener));
+        this.from = from;
+    }
+
     private SimulatedWatcher(
-            SimulatedClient client, World world, int number, int keyspace, int keys) {
+            SimulatedClient client,
+            World world,
+            int number,
+            int keyspace,
+            int keys,
+            Optional<Listener> listener) {
+        this.listener = listener;
         this.client = client;
         this.world = world;
         this.number = number;
         this.keyspace = keyspace;
         random = world.randomness().of("watcher", number);
-        boolean isOne = random.nextInt(3) == 0;
-        start = random.nextInt(4) == 0 ? "" : "k" + random.nextInt(keys);
+        boolean isWhole = listener.isPresent();
+        boolean isOne = !isWhole && random.nextInt(3) == 0;
+        start = isWhole || random.nextInt(4) == 0 ? "" : "k" + random.nextInt(keys);
         String key = start.isEmpty() ? "k0" : start;
-        end = isOne ? key + "\0" : random.nextBoolean() ? "" : "l";
+        end = isOne ? key + "\0" : isWhole || random.nextBoolean() ? "" : "l";
         KeySpan span =
                 isOne
                         ? KeySpan.ofKey(keyspace, Bytes.utf8(key))
@@ -116,7 +142,7 @@ public final class SimulatedWatcher implements SimulatedWatchStream.Owner {
         selector =
                 new WatchSelector(
                         span,
-                        random.nextInt(3) > 0
+                        isWhole || random.nextInt(3) > 0
                                 ? WatchSelector.Kinds.ALL
                                 : WatchSelector.Kinds.values()[random.nextInt(3)],
                         WatchSelector.Previous.values()[random.nextInt(2)]);
@@ -141,6 +167,7 @@ public final class SimulatedWatcher implements SimulatedWatchStream.Owner {
     }
 
     private void beginFrom(long revision) {
+        if (isClosed) return;
         attempt = Optional.empty();
         begunFrom = revision;
         long now = world.nowNanos();
@@ -164,6 +191,13 @@ public final class SimulatedWatcher implements SimulatedWatchStream.Owner {
     /** From now on he stays. */
     public void stop() {
         isStopped = true;
+    }
+
+    /** Ends the watch for good. */
+    public void close() {
+        isStopped = true;
+        isClosed = true;
+        if (machine != null) step(new WatchInput.Cancelled<>());
     }
 
     private void step(WatchInput<KeyEvent> input) {
@@ -192,8 +226,12 @@ public final class SimulatedWatcher implements SimulatedWatchStream.Owner {
                 var seen = new Shown.Revision(revision, events.stream().map(this::event).toList());
                 world.event("shown", Trace.CLIENTS + number, revision, seen);
                 shown.add(seen);
+                listener.ifPresent(its -> its.advanced(revision, events));
             }
-            case WatchEffect.Progress<KeyEvent>(long through) -> shown.add(new Shown.Mark(through));
+            case WatchEffect.Progress<KeyEvent>(long through) -> {
+                shown.add(new Shown.Mark(through));
+                listener.ifPresent(its -> its.advanced(through, List.of()));
+            }
             case WatchEffect.Fail<KeyEvent>(Failure failure) -> failed(failure);
         }
     }
@@ -240,6 +278,7 @@ public final class SimulatedWatcher implements SimulatedWatchStream.Owner {
                 machine.next(),
                 compacted);
         world.hit(Situation.WATCH_COMPACTED);
+        listener.ifPresent(Listener::missedChanges);
         before.add(watched());
         shown.clear();
         from = compacted;

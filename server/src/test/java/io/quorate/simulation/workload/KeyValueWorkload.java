@@ -40,6 +40,7 @@ public final class KeyValueWorkload implements Participant, SimulatedCaller.List
     private final double writing;
     private final double eventual;
     private final SessionPool sessions;
+    private final Optional<SimulatedCache> cache;
     private final SplittableRandom freshness;
     private final Optional<SimulatedSession> own;
     private Optional<CounterOperation> counting = Optional.empty();
@@ -55,9 +56,11 @@ public final class KeyValueWorkload implements Participant, SimulatedCaller.List
             ResponseCheck responseCheck,
             SessionPool sessions,
             Optional<ExactlyOnceClient> registrant,
+            Optional<SimulatedCache> cache,
             LeaseRegistry leases,
             int number) {
         this.world = world;
+        this.cache = cache;
         this.responseCheck = responseCheck;
         random = world.randomness().of("workload", number);
         caller = new SimulatedCaller(client, world, responseCheck, number, registrant, this);
@@ -100,6 +103,12 @@ public final class KeyValueWorkload implements Participant, SimulatedCaller.List
         if (isStopped) return;
         Optional<SimulatedSession> session = own.map(sessions::next);
         Operation.Request request = keepsList ? readList() : counts ? count() : anything(session);
+        if (!keepsList
+                && !counts
+                && cache.filter(its -> its.serves(caller.number(), request, session)).isPresent()) {
+            world.scheduler().after(think(), this::next);
+            return;
+        }
         caller.call(request, session.filter(_ -> !isBounded(request)), timeout());
     }
 

@@ -28,6 +28,7 @@ import io.quorate.simulation.workload.LeaseWorkload;
 import io.quorate.simulation.workload.LockWorkload;
 import io.quorate.simulation.workload.Participant;
 import io.quorate.simulation.workload.PipelineWorkload;
+import io.quorate.simulation.workload.SimulatedCache;
 import io.quorate.simulation.workload.WatchWorkload;
 
 import java.util.ArrayList;
@@ -211,6 +212,13 @@ public final class SimulatedGroup {
         var sessions = new SessionPool(world, historyCheck, switchedOff);
         for (SimulatedClient client : clients) {
             Optional<ExactlyOnceClient> registrant = registrant(client, switchedOff);
+            Optional<SimulatedCache> cache =
+                    plan.hasCaches()
+                                    && world.swarm().diskLosses()
+                                            != SwarmConfig.DiskLosses.UNBOUNDED
+                            ? Optional.of(new SimulatedCache(client, world, responseCheck))
+                            : Optional.empty();
+            cache.ifPresent(participants::add);
             for (int i = 0; i < world.swarm().sessions(); i++) {
                 int number = participants.size();
                 participants.add(
@@ -220,6 +228,7 @@ public final class SimulatedGroup {
                                 responseCheck,
                                 sessions,
                                 registrant,
+                                cache,
                                 leases,
                                 number));
             }

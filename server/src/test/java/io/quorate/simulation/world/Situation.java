@@ -280,7 +280,13 @@ public enum Situation {
     BACKUP_WAS_WHOLE_IN_A_PAUSE(false),
     WHOLE_BACKUP_RESTORED(false),
     TORN_BACKUP_RESTORED(false),
-    SOLE_SURVIVOR_ENDED_TXNS(false);
+    SOLE_SURVIVOR_ENDED_TXNS(false),
+
+    CACHE_HIT(false),
+    CACHE_HIT_WAS_STALE(false),
+    CACHE_HAD_NO_LEASE(false),
+    CACHE_WAS_BEHIND_A_SESSION(false),
+    CACHE_LOADED_AGAIN(false);
 
     private final boolean isWanted;
     private final Optional<EngineKind> onlyUnder;
@@ -307,6 +313,11 @@ public enum Situation {
     /** Those that only seeds with transactions across groups meet. */
     public static Set<Situation> ofTxns() {
         return EnumSet.range(TXN_COMMITTED, SOLE_SURVIVOR_ENDED_TXNS);
+    }
+
+    /** Those that only seeds with caches meet. */
+    public static Set<Situation> ofCaches() {
+        return EnumSet.range(CACHE_HIT, CACHE_LOADED_AGAIN);
     }
 
     /** Whether a large campaign must meet it. */

@@ -1,6 +1,5 @@
-package io.quorate.client;
+package io.quorate.client.core;
 
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 
@@ -9,17 +8,13 @@ import java.util.concurrent.TimeUnit;
  * names a revision that includes all writes before it was sent. Once the copy has reached that
  * revision, it is valid until the bound has passed since then.
  */
-final class CacheLease {
+public final class CacheLease {
 
     /**
      * A time by two clocks. The first one stops while the machine is suspended, and the second one
-     * may be set back. {@link SuspendAwareClock} would cost more than a hit.
+     * may be set back. Reading the time since boot would cost more than a hit.
      */
-    record Moment(long nanos, long wallMillis) {
-
-        static Moment now() {
-            return new Moment(System.nanoTime(), System.currentTimeMillis());
-        }
+    public record Moment(long nanos, long wallMillis) {
 
         long nanosSince(Moment earlier) {
             return Math.max(
@@ -36,31 +31,32 @@ final class CacheLease {
     private long reached;
 
     /** Begins with a copy that a linearizable read has made. */
-    CacheLease(Duration bound, Moment sent, long revision) {
-        this.boundNanos = bound.toNanos();
+    public CacheLease(long boundNanos, Moment sent, long revision) {
+        this.boundNanos = boundNanos;
         this.since = sent;
         this.reached = revision;
     }
 
     /** A linearizable read has shown a revision. Each was sent after the one before. */
-    void renew(Moment sent, long revision) {
+    public void renew(Moment sent, long revision) {
         ahead.add(new Renewal(sent, revision));
         reach(reached);
     }
 
     /** The copy has all changes up to a revision. */
-    void reach(long revision) {
+    public void reach(long revision) {
         reached = revision;
         while (!ahead.isEmpty() && ahead.peek().revision() <= reached)
             since = ahead.remove().sent();
     }
 
-    boolean isValid(Moment now) {
+    /** Whether the copy has every write that is older than the bound. */
+    public boolean isValid(Moment now) {
         return now.nanosSince(since) < boundNanos;
     }
 
     /** For how long the copy has missed a revision that the cluster has. */
-    long lagNanos(Moment now) {
+    public long lagNanos(Moment now) {
         return ahead.isEmpty() ? 0 : now.nanosSince(ahead.peek().sent());
     }
 }

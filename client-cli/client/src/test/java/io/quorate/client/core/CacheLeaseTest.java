@@ -1,4 +1,4 @@
-package io.quorate.client;
+package io.quorate.client.core;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -6,11 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
-import java.time.Duration;
-
 final class CacheLeaseTest {
 
-    private final CacheLease lease = new CacheLease(Duration.ofSeconds(1), at(0), 10);
+    private final CacheLease lease = new CacheLease(1_000_000_000, at(0), 10);
 
     private static CacheLease.Moment at(long millis) {
         return new CacheLease.Moment(millis * 1_000_000, millis);
