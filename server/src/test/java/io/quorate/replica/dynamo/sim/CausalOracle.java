@@ -13,6 +13,7 @@ import io.quorate.core.causal.Row;
 import io.quorate.core.causal.Sibling;
 import io.quorate.core.dynamo.api.NodeClock;
 import io.quorate.core.dynamo.api.RingMessage;
+import io.quorate.core.dynamo.api.RingMetadata;
 import io.quorate.core.store.BigEndian;
 import io.quorate.replica.dynamo.RingStoreLayout;
 
@@ -47,6 +48,9 @@ final class CausalOracle implements RingObserver {
     /** A corrupt replica forgets what its writes superseded, so stale siblings may show. */
     boolean hasCorruption;
 
+    /** The ring has shrunk to one copy after a row became corrupt. That row may be lost. */
+    private boolean hadOneCorruptCopy;
+
     /** A replica that does not know of its loss gives stale answers. */
     boolean hasSilentLoss;
 
@@ -74,6 +78,7 @@ final class CausalOracle implements RingObserver {
     private final Map<Bytes, ModelWrite> openDeletes = new TreeMap<>();
     private final Map<RingMember, Map<Bytes, Row>> buffered = new LinkedHashMap<>();
     private final Map<RingMember, DotSet> clocks = new LinkedHashMap<>();
+    private final Map<RingMember, Integer> seats = new LinkedHashMap<>();
 
     CausalOracle(RingView<?> cluster) {
         this.cluster = cluster;
@@ -332,6 +337,7 @@ final class CausalOracle implements RingObserver {
         NodeClock clock = node.clock();
         cluster.time.trace(() -> node + " has " + clock + KEYS.stream().map(node::row).toList());
         if (hasDroppedItsRows(node, clock)) forget(node);
+        hadOneCorruptCopy |= hasCorruption && cluster.ring.settings().copies() == 1;
         DotSet before = clocks.put(node, clock.seen());
         assertTrue(
                 hasCorruption || before == null || clock.seen().covers(before), "a clock shrinks");
@@ -346,10 +352,14 @@ final class CausalOracle implements RingObserver {
     }
 
     /** A node that an alteration has taken out of the ring may give up all that it has. */
-    private static boolean hasDroppedItsRows(RingMember node, NodeClock clock) {
-        if (!clock.equals(NodeClock.NONE)) return false;
-        Ring ring = node.rows().metadata().orElseThrow().ring();
-        return ring.isAltered() && !ring.holders().contains(node.id);
+    private boolean hasDroppedItsRows(RingMember node, NodeClock clock) {
+        Optional<Ring> ring = node.rows().metadata().map(RingMetadata::ring);
+        Optional<Integer> seat =
+                ring.flatMap(its -> its.seatOf(node.id).stream().boxed().findAny());
+        Integer before = seat.map(its -> seats.put(node, its)).orElse(null);
+        if (ring.filter(Ring::isAltered).isEmpty()) return false;
+        if (seat.isEmpty()) return clock.equals(NodeClock.NONE);
+        return before != null && !before.equals(seat.get());
     }
 
     private void forget(RingMember former) {
@@ -402,7 +412,10 @@ final class CausalOracle implements RingObserver {
         for (ModelWrite write : of(key)) {
             if (write.value.isEmpty() || write.isClosed || !write.isIn(known)) continue;
             assertTrue(
-                    live.get(write.number) || excused.get(write.number) || isDeletedByTime(write),
+                    live.get(write.number)
+                            || excused.get(write.number)
+                            || isDeletedByTime(write)
+                            || hadOneCorruptCopy,
                     () -> node + " has dropped " + write);
         }
     }
