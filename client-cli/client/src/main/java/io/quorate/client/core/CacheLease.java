@@ -1,7 +1,6 @@
 package io.quorate.client.core;
 
 import java.util.ArrayDeque;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Until when a copy of some keys has every write that is older than a bound. A linearizable read
@@ -19,7 +18,7 @@ public final class CacheLease {
         long nanosSince(Moment earlier) {
             return Math.max(
                     nanos - earlier.nanos,
-                    TimeUnit.MILLISECONDS.toNanos(wallMillis - earlier.wallMillis));
+                    (wallMillis - earlier.wallMillis) * 1_000_000);
         }
     }
 
