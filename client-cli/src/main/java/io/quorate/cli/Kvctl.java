@@ -38,6 +38,7 @@ import io.quorate.cli.maintenance.DigestCommand;
 import io.quorate.cli.member.MemberCommand;
 import io.quorate.cli.move.ExportCommand;
 import io.quorate.cli.move.ImportCommand;
+import io.quorate.cli.move.RewindCommand;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.OutputPipe;
 import io.quorate.cli.output.Streams;
@@ -226,6 +227,7 @@ public final class Kvctl implements Callable<Integer>, CommandContext {
         all.put("snapshot", SnapshotCommand::new);
         all.put("export", ExportCommand::new);
         all.put("import", ImportCommand::new);
+        all.put("rewind", RewindCommand::new);
         all.put("digest", DigestCommand::new);
         all.put("auth", AuthCommand::new);
         all.put("user", UserCommand::new);

@@ -87,6 +87,7 @@ final class UnusedOptionsTest {
         example("snapshot", "save FILE", "status FILE");
         example("export", "");
         example("import", "FILE");
+        example("rewind", "--to-revision 1 --prefix k");
         example("digest", "");
         example(
                 "bench",

@@ -19,7 +19,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;
 
-/** What export and import share: which keys they move, and how they report. */
+/** What export, import and rewind share: which keys they move, and how they report. */
 abstract class MoveCommand extends Subcommand {
 
     /** As a file's name: standard input or output. */

@@ -1,0 +1,157 @@
+package io.quorate.cli.move;
+
+import io.quorate.cli.base.SharedOption;
+import io.quorate.cli.move.Rewind.Action;
+import io.quorate.cli.output.ExitCode;
+import io.quorate.cli.output.Json;
+import io.quorate.cli.output.ProgressLine;
+import io.quorate.cli.output.Streams;
+import io.quorate.cli.output.Text;
+import io.quorate.client.Bytes;
+import io.quorate.client.Consistency;
+import io.quorate.client.Groups;
+import io.quorate.client.Keyspace;
+import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
+import io.quorate.client.RangeQuery;
+import io.quorate.client.core.Outcome;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Locale;
+import java.util.Set;
+
+@Command(
+        name = "rewind",
+        description = "Gives the keys of a prefix the values of an earlier revision.",
+        footer = {
+            "",
+            "It puts and deletes keys in batches, at new revisions, so a rewind can be undone too.",
+            "It needs --prefix; for all keys, give --prefix ''. Keys of leases stay as they are.",
+            "So do keys that others write meanwhile, and the exit code is then 1. It is 4 if kvctl",
+            "stopped after a part of the keys. --timeout limits each request.",
+            "",
+            "Examples:",
+            "  kvctl rewind --to-revision 4711 --prefix config/ --dry-run",
+            "  kvctl rewind --to-revision 4711 --prefix config/"
+        })
+public final class RewindCommand extends MoveCommand {
+
+    @Option(
+            names = "--to-revision",
+            paramLabel = "REVISION",
+            required = true,
+            description = "The last revision that was right.")
+    private long revision;
+
+    @Option(names = "--dry-run", description = "List the keys that would change, and change none.")
+    private boolean isDry;
+
+    @Override
+    public Set<SharedOption> uses() {
+        return SharedOption.ofRequests(SharedOption.KEYSPACE);
+    }
+
+    @Override
+    protected int run(KvClient client, Streams streams) throws IOException {
+        if (revision < 1) throw usageError("--to-revision must be 1 or more, not " + revision);
+        if (!isGiven("--prefix")) throw usageError("give --prefix; for all keys, --prefix ''");
+        Keyspace keyspace = client.keyspaces().describe(keyspace()).keyspace();
+        if (keyspace.ring().isPresent()) {
+            printError(
+                    "UNSUPPORTED", "a quorum keyspace has no history: restore a backup", streams);
+            return ExitCode.NOT_FOUND_OR_REFUSED;
+        }
+        // Other groups count from their keyspace's creation.
+        if (keyspace.group() == Groups.FIRST && revision < keyspace.createdRevision()) {
+            String why = "the keyspace was created at revision " + keyspace.createdRevision();
+            printError("KEYSPACE_NOT_FOUND", why + "; nothing was changed", streams);
+            return ExitCode.NOT_FOUND_OR_REFUSED;
+        }
+        long latest =
+                client.with(client.options().withConsistency(Consistency.LINEARIZABLE))
+                        .range(RangeQuery.prefix(prefix()).keysOnly().limitedTo(1))
+                        .header()
+                        .revision();
+        if (revision > latest) {
+            printError(
+                    "FUTURE_REVISION",
+                    "the newest revision is " + latest + "; nothing was changed",
+                    streams);
+            return ExitCode.NOT_FOUND_OR_REFUSED;
+        }
+        return rewind(client, new Rewind.Span(prefix(), latest, revision), streams);
+    }
+
+    private int rewind(KvClient client, Rewind.Span span, Streams streams) throws IOException {
+        var run = new Rewind(client, span, isDry, (action, key) -> print(action, key, streams));
+        try {
+            if (isDry) {
+                run.run();
+            } else {
+                try (var _ = ProgressLine.show(streams, "rewind", run::progress)) {
+                    run.run();
+                }
+            }
+        } catch (UncheckedIOException broken) {
+            throw broken.getCause();
+        } catch (KvException why) {
+            if (!run.mayHaveChangedKeys())
+                return failed(streams, why, Outcome.NOT_DONE, "nothing was changed");
+            String state = "some keys may have changed. Run it again, or rewind to revision ";
+            return failed(streams, why, Outcome.UNKNOWN, state + span.from());
+        }
+        streams.line(wantsJson() ? json(run, span) : summary(run, span));
+        return run.count(Action.CONFLICT) == 0 ? ExitCode.DONE : ExitCode.NOT_FOUND_OR_REFUSED;
+    }
+
+    /** A dry run lists all keys. A real one names those that it leaves, on standard error. */
+    private void print(Action action, Bytes key, Streams streams) {
+        if (!isDry && (action == Action.PUT || action == Action.DELETE)) return;
+        String line =
+                wantsJson()
+                        ? new Json()
+                                .object()
+                                .field("action", name(action))
+                                .field("key", key)
+                                .end()
+                                .toString()
+                        : name(action) + " " + Text.escaped(key);
+        try {
+            if (isDry) streams.line(line);
+            else printToStderr(streams, line);
+        } catch (IOException broken) {
+            throw new UncheckedIOException(broken);
+        }
+    }
+
+    private static String name(Action action) {
+        return action.name().toLowerCase(Locale.ROOT);
+    }
+
+    private String json(Rewind run, Rewind.Span span) {
+        var json = new Json().object().field("dry_run", isDry);
+        json.field("from_revision", span.from()).field("to_revision", span.to());
+        for (Action action : Action.values()) json.field(name(action), run.count(action));
+        return json.end().toString();
+    }
+
+    private String summary(Rewind run, Rewind.Span span) {
+        var text = new StringBuilder(isDry ? "would rewind" : "rewound");
+        text.append(
+                " from revision %s to %s: %s put, %s deleted"
+                        .formatted(
+                                span.from(),
+                                span.to(),
+                                keys(run.count(Action.PUT)),
+                                run.count(Action.DELETE)));
+        if (run.count(Action.LEASED) > 0)
+            text.append(", ").append(run.count(Action.LEASED)).append(" left to their leases");
+        if (run.count(Action.CONFLICT) > 0)
+            text.append(", ").append(run.count(Action.CONFLICT)).append(" written by others");
+        return text.toString();
+    }
+}
