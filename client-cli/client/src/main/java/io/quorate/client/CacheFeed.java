@@ -41,6 +41,7 @@ final class CacheFeed {
     private final Duration period;
     private final long bytesMax;
     private final CachedKeys keys;
+    private final Session session;
     private Optional<Copy> copy = Optional.empty();
     private long pauseNanos = PAUSE_NANOS_MIN;
     private long lastRenewal;
@@ -48,8 +49,16 @@ final class CacheFeed {
 
     /**
      * @param client reads linearizably
+     * @param session the cache's own
      */
-    CacheFeed(KvClient client, Bytes prefix, Duration bound, long bytesMax, CachedKeys keys) {
+    CacheFeed(
+            KvClient client,
+            Bytes prefix,
+            Duration bound,
+            long bytesMax,
+            CachedKeys keys,
+            Session session) {
+        this.session = session;
         this.client = client;
         this.prefix = prefix;
         this.period = bound.dividedBy(RENEWALS_PER_BOUND);
@@ -89,15 +98,20 @@ final class CacheFeed {
     private void described(CacheLease.Moment sent, KeyspaceResult described) {
         renewAfter(period.toNanos() - (System.nanoTime() - sent.nanos()));
         Origin origin = Origin.of(described);
+        long revision = described.header().revision();
+        session.beginAnewIfForeignTo(described.header());
         if (copy.isEmpty()) {
             copy = Optional.of(new Copy(origin));
             copy.get().load();
         } else if (!copy.get().origin.equals(origin)) {
-            restart("its keyspace is a new one");
+            restart("its keyspace was restored or created again");
+        } else if (revision < copy.get().renewedRevision) {
+            restart("the cluster has lost writes");
         } else if (keys.lagNanos() > client.options().timeoutNanos() + period.toNanos()) {
             restart("its watch lags behind the cluster");
         } else {
-            keys.renew(sent, described.header().revision());
+            copy.get().renewedRevision = revision;
+            keys.renew(sent, revision);
         }
     }
 
@@ -105,9 +119,9 @@ final class CacheFeed {
         drop();
         if (client.isClosed()) return;
         Log.warn(
-                "The cache of the prefix "
-                        + prefix
-                        + " loads again, and its reads go to the cluster meanwhile: "
+                "The cache of the prefix '"
+                        + prefix.text().orElseGet(prefix::toString)
+                        + "' loads again, and its reads go to the cluster meanwhile: "
                         + why);
         renewAfter(ThreadLocalRandom.current().nextLong(pauseNanos / 2, pauseNanos));
         pauseNanos = Math.min(2 * pauseNanos, PAUSE_NANOS_MAX);
@@ -133,6 +147,8 @@ final class CacheFeed {
         private final CacheLease.Moment sent = CachedKeys.now();
         private LoopTask call;
         private Header loaded;
+        private Optional<String> watchedMember = Optional.empty();
+        private long renewedRevision;
 
         Copy(Origin origin) {
             this.origin = origin;
@@ -187,6 +203,12 @@ final class CacheFeed {
         @Override
         public void updated(WatchUpdate update) {
             if (!isCurrent()) return;
+            // A sole survivor gives the revisions of lost writes again, and nothing tells of that.
+            if (!watchedMember.orElse(update.node()).equals(update.node())) {
+                restart("its watch has moved to another member");
+                return;
+            }
+            watchedMember = Optional.of(update.node());
             pauseNanos = PAUSE_NANOS_MIN;
             keys.apply(update);
             checkSize();

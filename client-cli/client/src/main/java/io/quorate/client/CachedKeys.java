@@ -32,6 +32,7 @@ final class CachedKeys {
 
     private Header header;
     private volatile long bytes;
+    private volatile boolean isClosed;
 
     CachedKeys(Duration bound) {
         this.bound = bound;
@@ -61,6 +62,11 @@ final class CachedKeys {
         } finally {
             lock.writeLock().unlock();
         }
+    }
+
+    /** Ends all hits at once. From any thread. */
+    void close() {
+        isClosed = true;
     }
 
     void clear() {
@@ -121,7 +127,7 @@ final class CachedKeys {
     private <T> Optional<T> read(Supplier<T> read) {
         lock.readLock().lock();
         try {
-            return lease.isPresent() && lease.get().isValid(now())
+            return !isClosed && lease.isPresent() && lease.get().isValid(now())
                     ? Optional.of(read.get())
                     : Optional.empty();
         } finally {

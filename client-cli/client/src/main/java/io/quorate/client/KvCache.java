@@ -74,12 +74,13 @@ public final class KvCache implements AutoCloseable {
             throw KvException.notDone(
                     Reason.UNSUPPORTED, "a quorum keyspace has no watches, and so no cache");
         var keys = new CachedKeys(staleness);
-        var feed = new CacheFeed(latest, prefix, staleness, bytesMax, keys);
+        Session session = client.session();
+        var feed = new CacheFeed(latest, prefix, staleness, bytesMax, keys, session);
         client.core.execute(feed::renew);
         var range = new Keys.Range(prefix, prefix.prefixEnd());
         return new KvCache(
                 new Shared(latest, range, keys, feed, new LongAdder(), new LongAdder()),
-                client.session(),
+                session,
                 false);
     }
 
@@ -131,6 +132,7 @@ public final class KvCache implements AutoCloseable {
         Bytes end = query.end();
         boolean isForward = end.isEmpty() || query.start().compareTo(end) < 0;
         return isForward
+                && Math.max(query.start().size(), end.size()) <= Limits.KEY_BYTES_MAX
                 && hasStart(query.start())
                 && (end.equals(shared.prefix().end()) || (!end.isEmpty() && isBelowEnd(end)))
                 && query.order().by() == RangeQuery.SortBy.KEY
@@ -156,6 +158,7 @@ public final class KvCache implements AutoCloseable {
                         .orElseGet(() -> read.apply(shared.client()));
         // A member says why a caller's session cannot go on. The cache's own begins anew.
         if (isView && session.isForeignTo(result.header())) return read.apply(session);
+        session.beginAnewIfForeignTo(result.header());
         session.hasRead(result.header());
         return result;
     }
@@ -176,12 +179,24 @@ public final class KvCache implements AutoCloseable {
             return header.group() == fresh.group()
                             && header.epoch() == fresh.epoch()
                             && header.clusterId() == fresh.clusterId()
+                            && !predatesItsKeyspace(result)
                     ? Optional.of(result)
                     : Optional.empty();
         } catch (KvException why) {
             if (REVISION_IS_GONE.contains(why.reason())) return Optional.empty();
             throw why;
         }
+    }
+
+    /** A keyspace that was created again in group 1 is empty at the revisions of the old one. */
+    private boolean predatesItsKeyspace(CallResult result) {
+        boolean isEmpty =
+                (result instanceof GetResult found && found.kv().isEmpty())
+                        || (result instanceof RangeResult range && range.kvs().isEmpty());
+        if (!isEmpty || result.header().group() != Groups.FIRST) return false;
+        KvClient client = shared.client();
+        return client.await(client.keyspaces()::describeOwn).keyspace().createdRevision()
+                > result.header().revision();
     }
 
     /** The counts of all sessions. */
@@ -196,6 +211,8 @@ public final class KvCache implements AutoCloseable {
     /** Frees the keys. Later reads go to the cluster. */
     @Override
     public void close() {
-        if (!isView) shared.client().core.execute(shared.feed()::close);
+        if (isView) return;
+        shared.keys().close();
+        shared.client().core.execute(shared.feed()::close);
     }
 }

@@ -136,6 +136,13 @@ public final class Session implements Kv {
     }
 
     /**
+     * Forgets what it has seen if that is of another cluster than a response, or before a restore.
+     */
+    void beginAnewIfForeignTo(Header header) {
+        if (isForeignTo(header)) floors.set(Floors.NONE);
+    }
+
+    /**
      * The lowest revision at which a cached keyspace keeps this session's guarantees; empty if the
      * session has met another one.
      */
@@ -149,6 +156,7 @@ public final class Session implements Kv {
 
     /** Records a read from a cache. That allocates nothing unless it has shown a new revision. */
     void hasReadCached(Header cached) {
+        groups.putIfAbsent(MultiTxn.nameOf(client.options().keyspace()), cached.group());
         Floors.Floor floor = floors.get().groups().get(cached.group());
         if (floor == null || floor.read() < cached.revision()) readAt(cached);
     }

@@ -15,6 +15,8 @@ import io.quorate.client.QuorumSettings;
 import io.quorate.client.RangeQuery;
 import io.quorate.client.RangeResult;
 import io.quorate.client.Session;
+import io.quorate.client.Token;
+import io.quorate.client.core.Floors;
 import io.quorate.client.core.Guarantee;
 import io.quorate.client.core.Reason;
 import io.quorate.deploy.chaos.Polling;
@@ -130,7 +132,17 @@ class CacheIT {
                             .getFirst()
                             .key());
             assertEquals(3, cache.stats().misses());
+            RangeQuery tooLong = RangeQuery.between(PREFIX, Bytes.utf8("p/" + "x".repeat(9_000)));
+            assertThrows(NotDoneException.class, () -> cache.range(tooLong));
         }
+    }
+
+    @Test
+    void aClosedCacheHasNoHits() {
+        KvCache cache = serving(client, Duration.ofHours(1));
+        cache.close();
+        cache.get(KEY);
+        assertEquals(0, cache.stats().hits());
     }
 
     @Test
@@ -212,6 +224,17 @@ class CacheIT {
                 Eventually.holds(
                         () -> assertEquals(expected, number(hit(cache, () -> cache.get(KEY)))));
             }
+        }
+    }
+
+    @Test
+    void itsOwnSessionBeginsAnewInAnotherCluster() {
+        try (KvCache cache = serving(client, BOUND)) {
+            Token foreign = Token.of(Floors.NONE.afterRead(new Floors.Place(1, 7, 1)));
+            cache.session().merge(foreign);
+            Eventually.holds(() -> assertTrue(cache.session().token().floors().isNone()));
+            cache.session().put(KEY, number(1));
+            assertEquals(1, number(Eventually.get(() -> hit(cache, () -> cache.get(KEY)))));
         }
     }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.client.Bytes;
 import io.quorate.client.KeyspaceLimits;
+import io.quorate.client.KvCache;
 import io.quorate.client.QuorumOptions;
 import io.quorate.client.QuorumSettings;
 import io.quorate.client.Ring;
@@ -19,6 +20,7 @@ import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.NodeHttpClient;
 import io.quorate.deploy.harness.PartitionableCluster;
 import io.quorate.deploy.harness.ProgramResult;
+import io.quorate.deploy.operations.Eventually;
 import io.quorate.testkit.process.Orphans;
 
 import org.junit.jupiter.api.Test;
@@ -69,6 +71,39 @@ class LostMajorityIT {
             lost.forEach(KvdProcess::wipe);
             recover(survivor, lost);
         }
+    }
+
+    @Test
+    @Timeout(600)
+    void aCacheForgetsTheWritesThatTheSurvivorHasLost() {
+        try (var cluster = LocalCluster.started("survivor-cache", 3);
+                var client = LongTimeoutClient.of(cluster.endpoints());
+                KvCache cache = client.cache(KEPT, Duration.ofSeconds(30), 1 << 20)) {
+            KvdProcess survivor = cluster.node("n3");
+            long kept = client.put(KEPT, KEPT).header().revision();
+            DataAssertions.awaitRevision(survivor, kept);
+            survivor.kill();
+            survivor.awaitEnd();
+            Bytes lost = Bytes.utf8("lost");
+            client.put(KEPT, lost);
+            awaitHit(cache, lost);
+            cluster.nodes().forEach(KvdProcess::kill);
+            cluster.nodes().forEach(KvdProcess::awaitEnd);
+            cluster.start(survivor, "--sole-survivor");
+            assertEquals(0, survivor.awaitEnd());
+            cluster.start(survivor);
+            for (int i = 0; i < 10; i++) client.put(lost, lost);
+            awaitHit(cache, KEPT);
+        }
+    }
+
+    private static void awaitHit(KvCache cache, Bytes value) {
+        Eventually.holds(
+                () -> {
+                    long hits = cache.stats().hits();
+                    assertEquals(value, cache.get(KEPT).kv().orElseThrow().value());
+                    assertEquals(hits + 1, cache.stats().hits());
+                });
     }
 
     /** n3 hears of a change of the ring from other replicas, and nothing from the leader. */
