@@ -17,6 +17,7 @@ import io.quorate.v1.PutRequest;
 import io.quorate.v1.RequestContext;
 import io.quorate.v1.ResponseHeader;
 import io.quorate.v1.TxnRequest;
+import io.quorate.v1.UpdateRequest;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -120,6 +121,14 @@ public final class RequestRecorder implements AutoCloseable {
                 case "quorate.v1.Kv/Txn" -> {
                     var txn = TxnRequest.parseFrom(message).toBuilder();
                     yield txn.setContext(withoutLevel(txn.getContext())).build().toByteArray();
+                }
+                case "quorate.v1.Kv/Update" -> {
+                    var update = UpdateRequest.parseFrom(message).toBuilder();
+                    // What is left of the timeout differs by chance.
+                    update.getContextBuilder().getQuorumBuilder().clearTimeoutMs();
+                    yield update.setContext(withoutLevel(update.getContext()))
+                            .build()
+                            .toByteArray();
                 }
                 default -> message;
             };

@@ -24,7 +24,8 @@ import java.util.Optional;
         footer = {
             "",
             "A quorum keyspace changes in steps while it serves, and needs all its replicas for",
-            "that. An R or W that is a majority stays a majority.",
+            "that. An R or W that is a majority stays a majority. --timeout limits each request,",
+            "not the wait.",
             "",
             "Examples:",
             "  kvctl keyspace alter orders --max-bytes 0     no limit on bytes",
@@ -80,7 +81,7 @@ final class KeyspaceAlterCommand extends Subcommand {
             rejectOptions("without --copies, --r, --w or --replicas", "--wait");
         KeyspaceResult result = client.keyspaces().alter(name, options.limits(), ring);
         if (waits) result = new AlterationWait(this, client, streams).until(result);
-        streams.line(KeyspaceFormatter.text(result, wantsJson()));
+        KeyspaceFormatter.print(this, result, streams);
         return waits && AlterationWait.isUnderWay(result.keyspace())
                 ? Interruption.EXIT_CODE
                 : ExitCode.DONE;

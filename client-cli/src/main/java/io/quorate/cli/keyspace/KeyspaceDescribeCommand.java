@@ -5,11 +5,13 @@ import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Streams;
 import io.quorate.client.KeyspaceResult;
 import io.quorate.client.KvClient;
+import io.quorate.client.Ring;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
+import java.util.Optional;
 
 @Command(
         name = "describe",
@@ -23,28 +25,15 @@ final class KeyspaceDescribeCommand extends Subcommand {
     @Override
     protected int run(KvClient client, Streams streams) throws IOException {
         KeyspaceResult result = client.keyspaces().describe(name);
-        streams.line(KeyspaceFormatter.text(result, wantsJson()));
-        String node = result.header().node();
-        if (!wantsJson()
-                && result.keyspace()
-                        .ring()
-                        .filter(it -> !it.replicas().contains(node))
-                        .isPresent()) {
-            streams.flush();
-            streams.err()
-                    .println(
-                            "kvctl keyspace describe: the keys and bytes are those on "
-                                    + node
-                                    + ", which is not a replica. 'kvctl range --count' counts"
-                                    + " the keyspace's keys.");
-        }
-        boolean waits = result.keyspace().ring().filter(it -> !it.awaited().isEmpty()).isPresent();
-        if (waits && !wantsJson()) {
+        KeyspaceFormatter.print(this, result, streams);
+        Optional<Ring> waiting = result.keyspace().ring().filter(it -> !it.awaited().isEmpty());
+        if (waiting.isPresent() && !wantsJson()) {
             streams.line(
-                    "Start the nodes that it waits for. If they are lost, see 'kvctl keyspace"
-                            + " recover "
-                            + name
-                            + "'.");
+                    "Start the nodes that it waits for. If they are lost, "
+                            + (waiting.get().target().isPresent()
+                                            && waiting.get().leaving().isEmpty()
+                                    ? "replace them, or alter the keyspace to do without them."
+                                    : "see 'kvctl keyspace recover " + name + "'."));
         }
         return ExitCode.DONE;
     }

@@ -1,10 +1,14 @@
 package io.quorate.cli.keyspace;
 
+import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.QuorumFormatter;
+import io.quorate.cli.output.Streams;
 import io.quorate.client.Groups;
 import io.quorate.client.Keyspace;
 import io.quorate.client.KeyspaceResult;
+
+import java.io.IOException;
 
 /** Prints keyspaces. */
 final class KeyspaceFormatter {
@@ -47,6 +51,24 @@ final class KeyspaceFormatter {
     /** One keyspace, for people or for scripts. */
     static String text(KeyspaceResult result, boolean isJson) {
         return isJson ? json(result) : describe(result.keyspace());
+    }
+
+    /** Prints one keyspace, and says if its counts are those of a member without its keys. */
+    static void print(Subcommand command, KeyspaceResult result, Streams streams)
+            throws IOException {
+        streams.line(text(result, command.wantsJson()));
+        String node = result.header().node();
+        if (command.wantsJson()
+                || result.keyspace().ring().filter(it -> !it.replicas().contains(node)).isEmpty())
+            return;
+        streams.flush();
+        streams.err()
+                .println(
+                        command.spec().qualifiedName()
+                                + ": the keys and bytes are those on "
+                                + node
+                                + ", which is not a replica. 'kvctl range --count' counts"
+                                + " the keyspace's keys.");
     }
 
     static String json(KeyspaceResult result) {

@@ -31,7 +31,8 @@ import java.util.TreeMap;
         footer = {
             "",
             "Run it after you have added a member or a zone. Without --apply it only shows its",
-            "plan. It moves one keyspace after the other, and all go on serving.",
+            "plan. It moves one keyspace after the other, and all go on serving. --timeout limits",
+            "each request, not the whole command.",
             "",
             "Examples:",
             "  kvctl keyspace rebalance",
@@ -74,7 +75,7 @@ final class KeyspaceRebalanceCommand extends Subcommand {
                                     RingAlteration.NONE.withReplicas(move.to()));
             KeyspaceResult moved = new AlterationWait(this, client, streams).until(begun);
             if (wasInterrupted()) return Interruption.EXIT_CODE;
-            if (!wantsJson()) streams.line(KeyspaceFormatter.describe(moved.keyspace()));
+            if (!wantsJson()) KeyspaceFormatter.print(this, moved, streams);
             streams.flush();
         }
         if (wantsJson()) streams.line(json(plan));

@@ -30,6 +30,11 @@ record SpecialErrorMessage(Reason reason, String marker, String description, Str
                             "See docs/users/quorum.md"),
                     new SpecialErrorMessage(
                             Reason.UNSUPPORTED,
+                            "this keyspace holds",
+                            "the keyspace is of another type",
+                            "Check --keyspace"),
+                    new SpecialErrorMessage(
+                            Reason.UNSUPPORTED,
                             "the lock of the fence",
                             "the fence is from another group",
                             "Give the lock and the write the same --keyspace"),

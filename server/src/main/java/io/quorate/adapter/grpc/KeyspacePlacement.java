@@ -73,6 +73,11 @@ final class KeyspacePlacement {
         return Members.settled(members.target().voters(), members.target().learners());
     }
 
+    /** Whether a member seems to be up. */
+    boolean isUp(NodeId member) {
+        return !peers.isDisconnected(member);
+    }
+
     /**
      * Reserves capacity for a new group or ring until its call is answered. Throws the call's
      * status if the limits of a member leave none, because each member holds every group and ring.

@@ -201,7 +201,8 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
                                                     request,
                                                     ring,
                                                     placement::placementMembers,
-                                                    placement.zones()))
+                                                    placement.zones(),
+                                                    placement::isUp))
                                     : Optional.empty();
                     change(
                             permit,

@@ -176,11 +176,16 @@ public record Ring(
         return next;
     }
 
-    /** The ring of a restored cluster. Its members take new seats, and merge what they have. */
+    /**
+     * The ring of a restored cluster. Its members take new seats, and merge what they have. An
+     * alteration is at its end, or is dropped if it still waited for more copies.
+     */
     public Ring restored() {
         List<Seat> gone = seats.stream().map(seat -> new Seat(seat.node, Stage.GONE)).toList();
         return new Ring(
-                target.map(Target::settings).orElse(settings),
+                target.map(Target::settings)
+                        .filter(goal -> goal.copies() <= settings.copies())
+                        .orElse(settings),
                 secret,
                 version + RESTORE_VERSION_JUMP,
                 gone,

@@ -54,6 +54,16 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
      */
     public AvailabilityImpact ofChange(Members cluster, TargetMembership target, Zones zones) {
         Set<NodeId> voters = target.voters().keySet();
+        int neededInTheEnd =
+                ring.target()
+                        .map(Ring.Target::settings)
+                        .map(goal -> Math.max(goal.r(), goal.w()))
+                        .orElse(0);
+        if (voters.size() < Math.min(neededInTheEnd, cluster.nextVoters().size()))
+            return AvailabilityImpact.unsafe(
+                    "is being altered to need "
+                            + neededInTheEnd
+                            + " replicas; too few voters would be left");
         // Nobody becomes a voter before it has caught up.
         SortedSet<NodeId> present = without(voters, cluster.voters());
         present.addAll(up);

@@ -16,6 +16,7 @@ import io.quorate.core.dynamo.api.RingReply;
 import io.quorate.core.dynamo.api.RowTotals;
 
 import java.math.BigInteger;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -187,20 +188,29 @@ final class LocalWriter {
         return deletes.size() < SIBLINGS_MAX ? DotSet.NONE : deletes;
     }
 
-    /** The values of former replicas count against every coordinator. */
+    /**
+     * The values of former replicas count against every coordinator. So does what a replica holds
+     * beyond its share, from a time when the ring had fewer copies.
+     */
     private boolean hasTooManySiblings(Row row, RingMessage.Coordinate write) {
         Ring ring = ctx.ring();
+        int copies = Math.min(ring.settings().copies(), RingSettings.COPIES_MAX);
+        int countShare = WRITERS_MAX / copies;
+        int bytesShare = SIBLING_BYTES_MAX / copies;
+        List<Sibling> values = row.values();
         int count = 0;
         long bytes = 0;
-        for (Sibling value : row.values()) {
-            int seat = value.dot().seat();
-            if (seat != ctx.seat() && ring.stage(seat).isReplica()) continue;
-            count++;
-            bytes += value.bytes();
+        for (int next = 0; next < values.size(); ) {
+            int first = next;
+            int seat = values.get(first).dot().seat();
+            long held = 0;
+            while (next < values.size() && values.get(next).dot().seat() == seat)
+                held += values.get(next++).bytes();
+            boolean hasOwnShare = seat != ctx.seat() && ring.stage(seat).isReplica();
+            count += Math.max(0, next - first - (hasOwnShare ? countShare : 0));
+            bytes += Math.max(0, held - (hasOwnShare ? bytesShare : 0));
         }
-        int copies = Math.min(ring.settings().copies(), RingSettings.COPIES_MAX);
-        int countMax = write.hasContext() ? WRITERS_MAX / copies : SIBLINGS_MAX;
-        return count > countMax || bytes > SIBLING_BYTES_MAX / copies;
+        return count > (write.hasContext() ? countShare : SIBLINGS_MAX) || bytes > bytesShare;
     }
 
     /** Covers no sibling that the writer has not seen. */

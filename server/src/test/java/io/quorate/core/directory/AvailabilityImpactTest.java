@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
+import io.quorate.core.causal.RingAlteration;
 import io.quorate.core.causal.RingSettings;
 import io.quorate.core.engine.Members;
 import io.quorate.core.placement.Zones;
@@ -44,6 +45,20 @@ final class AvailabilityImpactTest {
     @Test
     void aRingWithoutAQuorumDoesNotBlockTheStopOfAnOutsider() {
         assertEquals(NOT_CONCERNED, new RingAvailability(RING, ids(1, 4), ids(1)).ofStop(ids(4)));
+    }
+
+    @Test
+    void aRemovalMustLeaveTheQuorumsThatAnAlterationLeadsTo() {
+        var goal = new RingSettings(3, 1, 3, RingSettings.Conflict.SIBLINGS);
+        Ring altered = RingAlteration.begin(RING, new Ring.Target(goal, RING.replicas()));
+        assertEquals(
+                AvailabilityImpact.unsafe(
+                        "is being altered to need 3 replicas; too few voters would be left"),
+                new RingAvailability(altered, ids(1, 2), ids(1, 2))
+                        .ofChange(
+                                Members.withoutAddresses(ids(1, 2, 3), List.of()),
+                                Members.withoutAddresses(ids(1, 2), List.of()).target(),
+                                Zones.NONE));
     }
 
     @Test

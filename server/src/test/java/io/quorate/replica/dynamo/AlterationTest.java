@@ -80,6 +80,26 @@ class AlterationTest extends RingFixture {
     }
 
     @Test
+    void moreCopiesTakeNoSiblingsThatWouldNotFitTheOldOnes() {
+        begin(3, new RingSettings(1, 1, 1, RingSettings.Conflict.SIBLINGS), RingLimits.defaults());
+        String large = "x".repeat(1_000_000);
+        for (int i = 0; i < 5; i++) put(a, 1, large);
+        alter(2, 2, a, b, c);
+        await(() -> cluster.ring.target().isEmpty());
+        assertRefused(RingReply.Reason.SIBLINGS_FULL, tryPut(b, 1, large));
+    }
+
+    @Test
+    void aBackupOfARingThatWaitsForMoreCopiesHasTheOldSettings() {
+        begin(3, new RingSettings(1, 1, 1, RingSettings.Conflict.SIBLINGS), RingLimits.defaults());
+        RingSettings before = cluster.ring.settings();
+        c.crash();
+        alter(2, 2, a, b, c);
+        settle();
+        assertEquals(before, cluster.ring.restored().settings());
+    }
+
+    @Test
     void aLowerRWaitsUntilAllHaveTheWritesOfTheLowerW() {
         lose(RingMessage.Merge.class, RingMessage.Missing.class);
         put(a, 1, "milk");

@@ -1,8 +1,9 @@
 package io.quorate.deploy.api;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.client.Bytes;
 import io.quorate.client.KeyValue;
@@ -11,9 +12,11 @@ import io.quorate.client.KvClient;
 import io.quorate.client.Limits;
 import io.quorate.client.RangeQuery;
 import io.quorate.client.Txn;
+import io.quorate.deploy.harness.InProcessKvctl;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.ProgramResult;
+import io.quorate.deploy.operations.Eventually;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -112,7 +115,11 @@ class RewindIT {
         assertEquals(
                 "c/changed=good c/deleted=good c/expiring=good c/lock=mine c/same=good other=new",
                 app.range(RangeQuery.prefix(Bytes.EMPTY)).kvs().stream()
-                        .map(kv -> new String(kv.key().toArray(), UTF_8) + "=" + new String(kv.value().toArray(), UTF_8))
+                        .map(
+                                kv ->
+                                        new String(kv.key().toArray(), UTF_8)
+                                                + "="
+                                                + new String(kv.value().toArray(), UTF_8))
                         .collect(Collectors.joining(" ")));
         assertEquals(0, app.get(Bytes.utf8("c/expiring")).kv().orElseThrow().lease());
         assertEquals(same, app.get(Bytes.utf8("c/same")).kv().orElseThrow().modRevision());
@@ -141,15 +148,23 @@ class RewindIT {
         KvClient busy = create("busy", "");
         put(busy, "z", "old");
         long good = putMany(busy, "k", 1_000, "good");
-        putMany(busy, "k", 1_000, "bad");
-        put(busy, "z", "new");
-        var rewind =
-                CompletableFuture.supplyAsync(
-                        () -> kvctl(1, "rewind --keyspace busy --prefix= --to-revision " + good));
-        while (!rewind.isDone()) put(busy, "z", "new");
-        assertTrue(
-                rewind.join().text().endsWith(" 1000 keys put, 0 deleted, 1 written by others\n"));
-        assertTrue(rewind.join().err().contains("conflict z"));
+        String[] words = ("rewind --keyspace busy --prefix= --to-revision " + good).split(" ");
+        // Until a write has come between the start of a rewind and its last batch.
+        Eventually.holds(
+                () -> {
+                    putMany(busy, "k", 1_000, "bad");
+                    put(busy, "z", "new");
+                    var rewind =
+                            CompletableFuture.supplyAsync(
+                                    () -> InProcessKvctl.kvctl(cluster.endpoints(), words));
+                    while (!rewind.isDone()) put(busy, "z", "new");
+                    ProgramResult ended = rewind.join();
+                    assertEquals(1, ended.exitCode(), ended::toString);
+                    assertTrue(
+                            ended.text()
+                                    .endsWith(" 1000 keys put, 0 deleted, 1 written by others\n"));
+                    assertTrue(ended.err().contains("conflict z"));
+                });
     }
 
     @Test

@@ -19,6 +19,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Reads requests to create or alter a quorum keyspace. Throws the status of an invalid one. */
@@ -93,7 +94,11 @@ public final class RingRequests {
      * @param cluster is asked only if copies are to be placed
      */
     public static Ring.Target target(
-            AlterKeyspaceRequest request, Ring ring, Supplier<Members> cluster, Zones zones) {
+            AlterKeyspaceRequest request,
+            Ring ring,
+            Supplier<Members> cluster,
+            Zones zones,
+            Predicate<NodeId> isUp) {
         Ring.Target now =
                 ring.target().orElseGet(() -> new Ring.Target(ring.settings(), ring.replicas()));
         int named = request.getReplicasCount();
@@ -110,7 +115,7 @@ public final class RingRequests {
             List<NodeId> replicas =
                     named > 0
                             ? named(request, copies, voters)
-                            : chosen(ring, copies, voters, zones);
+                            : chosen(ring, copies, voters, zones, isUp);
             long newcomers =
                     replicas.stream().filter(node -> !ring.replicas().contains(node)).count();
             if (ring.seats().size() + newcomers > Dot.SEATS_MAX)
@@ -160,14 +165,23 @@ public final class RingRequests {
         return replicas;
     }
 
-    /** As many of the present replicas as possible, spread over the zones. */
+    /**
+     * As many of the present replicas as possible, spread over the zones. Members that are up come
+     * first.
+     */
     private static List<NodeId> chosen(
-            Ring ring, int copies, Collection<NodeId> voters, Zones zones) {
+            Ring ring, int copies, Collection<NodeId> voters, Zones zones, Predicate<NodeId> isUp) {
         List<NodeId> present = ring.replicas().stream().filter(voters::contains).toList();
         List<NodeId> complete =
                 present.stream().filter(node -> !ring.joining().contains(node)).toList();
         List<NodeId> chosen = new ArrayList<>();
-        for (Collection<NodeId> best : List.of(complete, present, voters)) {
+        for (Collection<NodeId> best :
+                List.of(
+                        complete.stream().filter(isUp).toList(),
+                        complete,
+                        present,
+                        voters.stream().filter(isUp).toList(),
+                        voters)) {
             List<NodeId> free = best.stream().filter(node -> !chosen.contains(node)).toList();
             chosen.addAll(ring.placement(zones).add(copies, chosen, free));
         }

@@ -104,4 +104,9 @@ public final class PeerDirectory {
     public boolean isConnected(NodeId peer) {
         return connected.getOrDefault(peer, false);
     }
+
+    /** Whether the link to a peer has broken. False for this node. */
+    public boolean isDisconnected(NodeId peer) {
+        return !connected.getOrDefault(peer, true);
+    }
 }
