@@ -1,5 +1,6 @@
 package io.quorate.deploy.failure;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -85,14 +86,15 @@ class LostMajorityIT {
             survivor.kill();
             survivor.awaitEnd();
             Bytes lost = Bytes.utf8("lost");
-            client.put(KEPT, lost);
+            Eventually.holds(() -> assertDoesNotThrow(() -> client.put(KEPT, lost)));
             awaitHit(cache, lost);
             cluster.nodes().forEach(KvdProcess::kill);
             cluster.nodes().forEach(KvdProcess::awaitEnd);
             cluster.start(survivor, "--sole-survivor");
             assertEquals(0, survivor.awaitEnd());
             cluster.start(survivor);
-            for (int i = 0; i < 10; i++) client.put(lost, lost);
+            for (int i = 0; i < 10; i++)
+                Eventually.holds(() -> assertDoesNotThrow(() -> client.put(lost, lost)));
             awaitHit(cache, KEPT);
         }
     }
@@ -101,7 +103,9 @@ class LostMajorityIT {
         Eventually.holds(
                 () -> {
                     long hits = cache.stats().hits();
-                    assertEquals(value, cache.get(KEPT).kv().orElseThrow().value());
+                    assertEquals(
+                            value,
+                            assertDoesNotThrow(() -> cache.get(KEPT)).kv().orElseThrow().value());
                     assertEquals(hits + 1, cache.stats().hits());
                 });
     }
