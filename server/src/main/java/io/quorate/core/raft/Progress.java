@@ -25,11 +25,19 @@ final class Progress {
     /** No fetch from the journal is under way. */
     static final long NO_TICKET = 0;
 
+    private static final int SLOW_START_BYTES = 1 << 10;
+
     final NodeId peer;
     private final Inflight inflight;
     private Mode mode = Mode.PROBE;
     private long nextIndex;
     private long matchIndex;
+
+    /**
+     * The size of a message doubles with each acknowledgement. Heartbeats wait behind entries, so a
+     * large first message on a slow link would end each leadership before it has achieved anything.
+     */
+    private int messageBytes = SLOW_START_BYTES;
 
     /** Since when the follower has acknowledged none of the messages in flight. */
     private long waitingSinceNanos;
@@ -80,6 +88,10 @@ final class Progress {
 
     long matchIndex() {
         return matchIndex;
+    }
+
+    int messageBytes() {
+        return messageBytes;
     }
 
     long ackedRound() {
@@ -165,6 +177,7 @@ final class Progress {
         matchIndex = index;
         waitingSinceNanos = nowNanos;
         inflight.freeThrough(index);
+        messageBytes = 2 * Math.min(messageBytes, Integer.MAX_VALUE / 2);
         if (mode == Mode.SNAPSHOT) probeFrom(index + 1);
         if (mode == Mode.PROBE && index >= nextIndex - 1 && inflight.isEmpty()) {
             mode = Mode.REPLICATE;

@@ -245,7 +245,8 @@ final class Replication {
     private int appendBytesMax(Progress follower) {
         return (int)
                 Math.min(
-                        state.config.bounds().appendBytesMax(), inflightShare(follower).capacity());
+                        Math.min(state.config.bounds().appendBytesMax(), follower.messageBytes()),
+                        inflightShare(follower).capacity());
     }
 
     /** The entry before the next one, if its term is in memory or came with the last fetch. */

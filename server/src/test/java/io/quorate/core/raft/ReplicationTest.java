@@ -44,6 +44,20 @@ class ReplicationTest {
                 n1.run(n1.propose("a", "b"), n1.propose("c")));
     }
 
+    @Test
+    void theFirstMessagesOfALeadershipAreSmallAndLaterOnesGrow() {
+        var n1 = RaftFixture.leader(2);
+        n1.receives(2, matched(2, 1));
+        String large = "x".repeat(1_500);
+        assertEquals(2, messagesToN2(n1.proposes(large, large)));
+        n1.receives(2, matched(2, 3));
+        assertEquals(1, messagesToN2(n1.proposes(large, large)));
+    }
+
+    private static long messagesToN2(List<String> effects) {
+        return effects.stream().filter(effect -> effect.startsWith("send n2")).count();
+    }
+
     /** Figure 2: "If successful: update nextIndex and matchIndex"; the leader counts itself too. */
     @Test
     void commitsWhatAMajorityHoldsDurably() {
