@@ -49,7 +49,6 @@ final class JavaSeventeenIT {
             import java.time.Duration;
             import java.util.EnumSet;
             import java.util.List;
-            import java.util.Map;
             import java.util.Optional;
             import java.util.concurrent.CompletableFuture;
             import java.util.concurrent.Flow;
@@ -72,6 +71,9 @@ final class JavaSeventeenIT {
                         hold(client, Bytes.utf8("address"), me);
                         var claim = Txn.when(Compare.exists(owner)).then(Txn.put(owner, me));
                         System.out.println("once: " + once(client, claim).succeeded());
+                        Bytes colour = Bytes.utf8("app/colour");
+                        KeyValue red = cached(client, Bytes.utf8("app/"), colour).orElseThrow();
+                        System.out.println("cached: " + red.value().text().orElseThrow());
                         KeyValue last = last(client).join().kv().orElseThrow();
                         System.out.println("last: " + last.value().text().orElseThrow());
                     }
@@ -89,7 +91,9 @@ final class JavaSeventeenIT {
 
                 static void report(KvClient client, Bytes report, Bytes content) { %4$s }
 
-                static void follow(KvClient client, Bytes prefix, Map<Bytes, Bytes> cache) { %5$s }
+                static Optional<KeyValue> cached(KvClient client, Bytes prefix, Bytes colour) {
+                    %5$s
+                }
 
                 static CompletableFuture<GetResult> last(KvClient client) { %6$s return last; }
 
@@ -124,7 +128,7 @@ final class JavaSeventeenIT {
                     %18$s
                 }
 
-                static void quorum(KvClient client, Bytes key) { %19$s }
+                static void quorum(KvClient client, Bytes key, Bytes value, Bytes milk) { %19$s }
 
                 static void apply(KeyChange change) {}
 
@@ -168,6 +172,7 @@ final class JavaSeventeenIT {
                             "Paid.",
                             "claimed: true",
                             "once: true",
+                            "cached: red",
                             "last: v99999"),
                     said);
         }
