@@ -16,9 +16,7 @@ public final class CacheLease {
     public record Moment(long nanos, long wallMillis) {
 
         long nanosSince(Moment earlier) {
-            return Math.max(
-                    nanos - earlier.nanos,
-                    (wallMillis - earlier.wallMillis) * 1_000_000);
+            return Math.max(nanos - earlier.nanos, (wallMillis - earlier.wallMillis) * 1_000_000);
         }
     }
 
