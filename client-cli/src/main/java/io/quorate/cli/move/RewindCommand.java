@@ -30,9 +30,10 @@ import java.util.Set;
         footer = {
             "",
             "It puts and deletes keys in batches, at new revisions, so a rewind can be undone too.",
-            "It needs --prefix; for all keys, give --prefix ''. Keys of leases stay as they are.",
-            "So do keys that others write meanwhile, and the exit code is then 1. It is 4 if kvctl",
-            "stopped after a part of the keys. --timeout limits each request.",
+            "It needs --prefix; for all keys, give --prefix ''. It leaves keys that had a lease",
+            "then, and new ones that have one now. It also leaves keys that others write",
+            "meanwhile, and the exit code is then 1. It is 4 if kvctl stopped after a part of the",
+            "keys. --timeout limits each request.",
             "",
             "Examples:",
             "  kvctl rewind --to-revision 4711 --prefix config/ --dry-run",
