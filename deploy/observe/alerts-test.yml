@@ -1036,3 +1036,43 @@ tests:
       - expr: 'ALERTS{alertname="QuorateTransactionStuck", alertstate="firing"}'
         eval_time: 5m
         exp_samples: []
+  - name: QuorateStandbyLags is raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_standby_lag_seconds{job="quorate", instance="n1"}'
+        values: "0+60x10"
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="QuorateStandbyLags", alertstate="firing"}'
+        eval_time: 5m
+        exp_samples:
+          - labels: 'ALERTS{alertname="QuorateStandbyLags", alertstate="firing", instance="n1", job="quorate", severity="warning"}'
+            value: 1
+  - name: QuorateStandbyLags is not raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_standby_lag_seconds{job="quorate", instance="n1"}'
+        values: "1+0x10"
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="QuorateStandbyLags", alertstate="firing"}'
+        eval_time: 5m
+        exp_samples: []
+  - name: QuorateMemberFenced is raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_standby_fenced{job="quorate", instance="n1"}'
+        values: "1+0x10"
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="QuorateMemberFenced", alertstate="firing"}'
+        eval_time: 5m
+        exp_samples:
+          - labels: 'ALERTS{alertname="QuorateMemberFenced", alertstate="firing", instance="n1", job="quorate", severity="critical"}'
+            value: 1
+  - name: QuorateMemberFenced is not raised
+    interval: 1m
+    input_series:
+      - series: 'quorate_standby_fenced{job="quorate", instance="n1"}'
+        values: "0+0x10"
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="QuorateMemberFenced", alertstate="firing"}'
+        eval_time: 5m
+        exp_samples: []

@@ -314,6 +314,22 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} sees a transaction across groups that keeps its keys locked"
+      - alert: QuorateStandbyLags
+        expr: >-
+          quorate_standby_lag_seconds > 30
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} sees a standby site that lags, so a promotion would lose more"
+      - alert: QuorateMemberFenced
+        expr: >-
+          quorate_standby_fenced == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} is frozen, fenced, or stopped by the standby timeout"
       - alert: QuorateVersionsDiffer
         expr: >-
           count by (job, namespace) (count by (job, namespace, version) (quorate_server_info)) > 1

@@ -43,6 +43,7 @@ import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.OutputPipe;
 import io.quorate.cli.output.Streams;
 import io.quorate.cli.shell.ShellCommand;
+import io.quorate.cli.standby.StandbyCommand;
 import io.quorate.cli.status.HealthCommand;
 import io.quorate.cli.status.StatusCommand;
 import io.quorate.cli.status.TopCommand;
@@ -228,6 +229,7 @@ public final class Kvctl implements Callable<Integer>, CommandContext {
         all.put("export", ExportCommand::new);
         all.put("import", ImportCommand::new);
         all.put("rewind", RewindCommand::new);
+        all.put("standby", StandbyCommand::new);
         all.put("digest", DigestCommand::new);
         all.put("auth", AuthCommand::new);
         all.put("user", UserCommand::new);

@@ -104,6 +104,7 @@ final class GroupHost {
             RosterFile next = replicas.roster();
             if (!next.equals(stored)) next.write(dataDir());
             stored = next;
+            replicas.setStored(next);
             unregisterEnded();
             if (!closeUnregistered(RETRY_DELAY) || !deleteEnded()) scheduleRetry();
             purgeEnded();
@@ -225,15 +226,15 @@ final class GroupHost {
         var opener =
                 new GroupStorage.Opener(
                         node.config(), node.budgets(), MetricsWiring.store(node.metrics()), log);
-        long epoch = stored.epoch();
+
         return switch (location.route()) {
-            case Route.OnRing _ -> new HostedRing(node, location, epoch, opener.ring(location));
+            case Route.OnRing _ -> new HostedRing(node, location, opener.ring(location));
             case Route.InGroup route ->
                     new HostedGroup(
                             node,
                             location.group(),
                             route.engine(),
-                            opener.group(location, route, epoch));
+                            opener.group(location, route, stored.firstEpoch(route)));
         };
     }
 

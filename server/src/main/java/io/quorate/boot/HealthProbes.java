@@ -111,6 +111,7 @@ final class HealthProbes {
             case Failure.StateCorrupt _ -> "this node's data is wrong and is being replaced";
             case Failure.StatesDiverged _ ->
                     "the members have different data, and no majority agrees";
+            case Failure.Fenced(String why) -> "this node " + why;
             case Failure.DiskLost(var by) ->
                     "this node has lost its data directory: "
                             + by

@@ -91,13 +91,13 @@ final class HostedGroup implements HostedReplica {
         this.digests = node.metrics().digests().ofNewGroup();
         var observers =
                 new CompositeObserver(
-                        new NodeEvents(id, node.metrics(), digests, node.servers()::setServing),
+                        new NodeEvents(id, node.metrics(), digests, node.servers()::setHasLeader),
                         new EventFormatter(id, kind, node.events()));
         StateWorker work = states.work();
         var ports =
                 new ReplicaPorts(
                         node.threads().journalPort(),
-                        node.peers().of(id),
+                        node.network().standby().outbox(id),
                         work,
                         work,
                         work,
@@ -165,6 +165,7 @@ final class HostedGroup implements HostedReplica {
     public void register() {
         node.loop().scheduler().register(id, replica);
         node.reconciler().register(id, engine, served.state());
+        node.network().standby().driver().register(id, engine.view(), served.state(), replica);
         node.network().gate().register(served.watches());
         node.servers().serve(served);
     }
@@ -176,6 +177,7 @@ final class HostedGroup implements HostedReplica {
         node.reconciler().unregister(id);
         node.loop().scheduler().unregister(id);
         shares.release();
+        node.network().standby().driver().unregister(id);
         node.peers().removeGroup(id);
         node.threads().diskStats().remove(id);
     }

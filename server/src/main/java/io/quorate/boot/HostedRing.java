@@ -38,8 +38,7 @@ final class HostedRing implements HostedReplica {
     private final RingReplica replica;
     private final ServedRing served;
 
-    HostedRing(
-            NodeContext node, KeyspaceLocation location, long epoch, GroupStorage<Store> storage) {
+    HostedRing(NodeContext node, KeyspaceLocation location, GroupStorage<Store> storage) {
         this.node = node;
         this.id = location.group();
         this.stores = storage.stores();
@@ -72,12 +71,13 @@ final class HostedRing implements HostedReplica {
                 new ServedRing(
                         id,
                         location.keyspace(),
-                        epoch,
+                        () -> node.threads().replicas().roster().epoch(),
                         node.loop(),
                         replica::ring,
                         replica::status,
                         node.peers()::up,
-                        node.peers()::isRemoved,
+                        // A fenced node is removed, and may have the only copy of the keys.
+                        () -> node.peers().isRemoved() && node.loop().scheduler().fence().isEmpty(),
                         () ->
                                 node.reconciler()
                                         .rings()

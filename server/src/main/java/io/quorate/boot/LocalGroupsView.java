@@ -9,6 +9,7 @@ import io.quorate.core.placement.Zones;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.node.GroupReconciler;
 import io.quorate.replica.node.GroupScheduler;
+import io.quorate.replica.standby.StandbyDriver;
 import io.quorate.replica.txn.TxnDriver;
 
 import java.util.List;
@@ -19,6 +20,7 @@ record LocalGroupsView(
         GroupReconciler reconciler,
         GroupScheduler scheduler,
         NodeHealth health,
+        StandbyDriver standby,
         boolean takesPlainPeers)
         implements LocalGroups {
 

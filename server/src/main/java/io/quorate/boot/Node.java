@@ -15,8 +15,8 @@ import io.quorate.boot.console.RecentEvents;
 import io.quorate.boot.exit.StartupException;
 import io.quorate.boot.log.Logging;
 import io.quorate.boot.recovery.RootPasswordReset;
-import io.quorate.boot.storage.GroupStorage;
 import io.quorate.boot.storage.NodeStorage;
+import io.quorate.boot.storage.PromotionFile;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.engine.Members;
 import io.quorate.replica.api.ReplicaInput;
@@ -29,6 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -76,7 +77,20 @@ public final class Node implements AutoCloseable {
      *     the process should end
      */
     public static Node start(KvdConfig config, Consumer<Throwable> fatal) throws StartupException {
-        Optional<RootPasswordReset> rootReset = readRootReset(config);
+        return start(config, readRootReset(config), fatal);
+    }
+
+    /**
+     * As {@link #start}, after a node has run in this process: operators delete root's password.
+     */
+    static Node restart(KvdConfig config, Consumer<Throwable> fatal) throws StartupException {
+        boolean hasFile = config.users().resetRoot().filter(Files::exists).isPresent();
+        return start(config, hasFile ? readRootReset(config) : Optional.empty(), fatal);
+    }
+
+    private static Node start(
+            KvdConfig config, Optional<RootPasswordReset> rootReset, Consumer<Throwable> fatal)
+            throws StartupException {
         var metrics = new NodeMetrics(config.id(), KvdVersion.current());
         metrics.watchLog(Logging::linesDropped, Logging::linesSuppressed);
         NodeTls tls = openTls(config);
@@ -182,7 +196,9 @@ public final class Node implements AutoCloseable {
 
     private void openGroups(KvdConfig config) throws StartupException {
         try {
-            groups.host().start(GroupStorage.LogSource.in(storage.journal(), config.id()));
+            groups.host().start(storage.log());
+            if (storage.promotion().pending(config.id()).isPresent())
+                PromotionFile.write(storage.directory().path(), storage.promotion().cut());
         } catch (IOException | JournalCorruptException refused) {
             throw new StartupException(refused.getMessage(), refused);
         } finally {
@@ -213,6 +229,7 @@ public final class Node implements AutoCloseable {
                         now -> {
                             threads.journalBatcher().flush();
                             network.reconciler().reconcile(now);
+                            network.standby().run(now, network.servers());
                             network.health().check(now);
                             network.peers().flush();
                         });
@@ -256,6 +273,11 @@ public final class Node implements AutoCloseable {
         network.tls().reload();
     }
 
+    /** Completes when a promotion needs this node to start again. */
+    CompletableFuture<Void> restartRequest() {
+        return network.standby().restartRequest();
+    }
+
     /** Whether a store takes no writes until this node is started again. */
     boolean isStoppedByQuota() {
         return threads.replicas().isStoppedByQuota();
@@ -297,6 +319,7 @@ public final class Node implements AutoCloseable {
     void close(Duration timeout, Duration drainTimeout) {
         LOG.info("stopping");
         rootReset.ifPresent(RootPasswordReset::close);
+        network.standby().close();
         if (isListening) groups.host().transferLeaderships(transferTimeout);
         network.servers().stop();
         threads.loop().stop(drainTimeout);

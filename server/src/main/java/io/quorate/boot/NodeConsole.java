@@ -24,7 +24,10 @@ record NodeConsole(
         var stats =
                 new LoopValue<>(
                         node.threads().eventLoop(),
-                        () -> replicas.nodeStats(groups.swim().status()));
+                        () ->
+                                replicas.nodeStats(
+                                        groups.swim().status(),
+                                        node.network().standby().driver().status()));
         AccessControl access = node.network().access();
         var client =
                 new InternalClient(

@@ -5,6 +5,7 @@ import io.quorate.boot.console.RecentEvents;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.dynamo.api.ReplicaCondition;
 import io.quorate.core.engine.GroupId;
+import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReplicaHealth;
 import io.quorate.replica.node.GroupReconciler;
 import io.quorate.replica.node.GroupScheduler;
@@ -100,6 +101,8 @@ final class NodeHealth {
     /** Why no client should be sent here, whatever group 1 can do; empty if nothing is known. */
     Optional<String> whyNotReady() {
         if (scheduler.isDiskStalled()) return Optional.of(DISK_HANGS);
+        Optional<Failure.Fenced> fence = scheduler.fence();
+        if (fence.isPresent()) return Optional.of("this node " + fence.get().why());
         if (gate.awaited().isEmpty()) return Optional.empty();
         List<String> names = gate.awaited().stream().map(this::name).toList();
         return Optional.of("this node is catching up in " + String.join(", ", names));
@@ -118,6 +121,7 @@ final class NodeHealth {
         List<String> problems = new ArrayList<>();
         if (!scheduler.hasSpace()) problems.add(ReplicaHealth.DISK_FULL.predicate());
         if (scheduler.isDiskStalled()) problems.add(ReplicaHealth.DISK_STALLED.predicate());
+        scheduler.fence().map(Failure.Fenced::why).ifPresent(problems::add);
         for (GroupId group : replicas.withoutDescriptors())
             problems.add("may open too few files for " + name(group));
         replicas.ofKind(HostedGroup.class).forEach(group -> addProblems(group, problems));

@@ -45,6 +45,7 @@ record NodeNetwork(
         ServingGate gate,
         GrpcPeers peers,
         GroupReconciler reconciler,
+        StandbyWiring standby,
         NodeHealth health,
         AccessControl access,
         GrpcServers servers) {
@@ -81,6 +82,7 @@ record NodeNetwork(
                         storage.roster().directory(),
                         scheduler,
                         new ReconcilerHost(replicas, peers));
+        var standby = new StandbyWiring(config, storage, threads, peers, reconciler, events);
         var health = new NodeHealth(replicas, reconciler, scheduler, events);
         CallListener calls = new CallCounter(metrics);
         var access =
@@ -98,7 +100,12 @@ record NodeNetwork(
                         threads.eventLoop(),
                         peers,
                         new LocalGroupsView(
-                                replicas, reconciler, scheduler, health, takesPlainPeers),
+                                replicas,
+                                reconciler,
+                                scheduler,
+                                health,
+                                standby.driver(),
+                                takesPlainPeers),
                         CallMemory.ofProcess(),
                         threads.pool(),
                         storage.budgets().backups(),
@@ -112,7 +119,7 @@ record NodeNetwork(
                         config.addresses().clientListen().toSocketAddress(),
                         config.addresses().peerListen().toSocketAddress(),
                         tls,
-                        reconciler.rings().intercept(loop, peers),
+                        standby.driver().intercept(reconciler.rings().intercept(loop, peers)),
                         storage.budgets().descriptors().clientConnections(1),
                         new OriginPolicy(
                                         List.of(
@@ -124,7 +131,7 @@ record NodeNetwork(
         servers.limitUsers(config.users().limits());
         audit.ifPresent(file -> access.setAudit(new AuditLog(file, threads.eventLoop())));
         MetricsWiring.watchUsers(metrics, access, audit);
-        return new NodeNetwork(tls, gate, peers, reconciler, health, access, servers);
+        return new NodeNetwork(tls, gate, peers, reconciler, standby, health, access, servers);
     }
 
     private record ReconcilerHost(ReplicaRegistry replicas, GrpcPeers peers)
@@ -159,6 +166,7 @@ record NodeNetwork(
                 KvdVersion.current(),
                 config.consensus().engine().word(),
                 config.node().zone(),
+                config.node().site(),
                 storage.budgets().capacity());
     }
 }

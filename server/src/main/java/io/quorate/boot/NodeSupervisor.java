@@ -14,10 +14,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Runs a node, and starts it again in this process if a disk quota has stopped its store and there
- * is free space again. RocksDB goes on by itself after a full disk, but after a used-up quota only
- * a new opening helps. That loses what the store has in memory, so the node replays its journal, as
- * at any start. Any thread may close it.
+ * Runs a node, and starts it again in this process for the promotion of its site, or if a disk
+ * quota has stopped its store and there is free space again. RocksDB goes on by itself after a full
+ * disk, but after a used-up quota only a new opening helps. That loses what the store has in
+ * memory, so the node replays its journal, as at any start. Any thread may close it.
  */
 final class NodeSupervisor implements AutoCloseable {
 
@@ -35,6 +35,9 @@ final class NodeSupervisor implements AutoCloseable {
     /** The next node needs the data directory, so it waits for the check of a large snapshot. */
     private static final Duration SNAPSHOT_WORK_MAX = Duration.ofHours(1);
 
+    /** A frozen node owes its clients nothing, and the promotion waits for it. */
+    private static final Duration FROZEN_DRAIN_MAX = Duration.ofMillis(200);
+
     private final KvdConfig config;
     private final Consumer<Throwable> fatal;
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -45,17 +48,43 @@ final class NodeSupervisor implements AutoCloseable {
     private NodeSupervisor(KvdConfig config, Consumer<Throwable> fatal) throws StartupException {
         this.config = config;
         this.fatal = fatal;
-        this.node = Optional.of(Node.start(config, fatal));
+        supervise(Node.start(config, fatal));
+    }
+
+    private synchronized void supervise(Node started) {
+        node = Optional.of(started);
+        var _ =
+                started.restartRequest()
+                        .thenRun(
+                                () ->
+                                        inBackground(
+                                                "promoting", () -> restartForPromotion(started)));
+    }
+
+    private void inBackground(String name, Runnable work) {
+        Thread.ofPlatform()
+                .name(name)
+                .uncaughtExceptionHandler((_, failure) -> fatal.accept(failure))
+                .start(work);
+    }
+
+    private synchronized void restartForPromotion(Node frozen) {
+        if (closed.getCount() == 0 || !node.equals(Optional.of(frozen))) return;
+        LOG.warn("this node restarts for the promotion of its site");
+        frozen.close(SNAPSHOT_WORK_MAX, FROZEN_DRAIN_MAX);
+        node = Optional.empty();
+        try {
+            supervise(Node.restart(config, fatal));
+        } catch (StartupException failure) {
+            fatal.accept(failure);
+        }
     }
 
     /** Starts a node as {@link Node#start} does. */
     static NodeSupervisor start(KvdConfig config, Consumer<Throwable> fatal)
             throws StartupException {
         var supervisor = new NodeSupervisor(config, fatal);
-        Thread.ofPlatform()
-                .name("restarting")
-                .uncaughtExceptionHandler((_, failure) -> fatal.accept(failure))
-                .start(supervisor::run);
+        supervisor.inBackground("restarting", supervisor::run);
         return supervisor;
     }
 
@@ -83,7 +112,7 @@ final class NodeSupervisor implements AutoCloseable {
         LOG.warn("a disk quota stopped the store, and there is space again: this node restarts");
         node.ifPresent(old -> old.close(SNAPSHOT_WORK_MAX));
         node = Optional.empty();
-        node = Optional.of(Node.start(config, fatal));
+        supervise(Node.restart(config, fatal));
     }
 
     /** Stops the node, after a restart that is under way. */

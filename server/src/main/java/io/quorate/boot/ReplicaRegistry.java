@@ -8,6 +8,7 @@ import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.swim.SwimStatus;
+import io.quorate.replica.standby.StandbyStatus;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -29,15 +30,26 @@ final class ReplicaRegistry {
     private final Map<GroupId, HostedReplica> replicas = new ConcurrentSkipListMap<>();
     private final Set<GroupId> withoutDescriptors = new ConcurrentSkipListSet<>();
     private volatile RosterFile roster;
+    private volatile RosterFile stored;
     private volatile Runnable rosterListener = () -> {};
 
     ReplicaRegistry(RosterFile stored) {
         this.roster = stored;
+        this.stored = stored;
     }
 
     /** The newest roster. It may not be on the disk yet. */
     RosterFile roster() {
         return roster;
+    }
+
+    /** The roster that is on the disk. */
+    RosterFile stored() {
+        return stored;
+    }
+
+    void setStored(RosterFile durable) {
+        stored = durable;
     }
 
     void setRoster(RosterFile newest) {
@@ -106,7 +118,7 @@ final class ReplicaRegistry {
     }
 
     /** Reads the statistics of all replicas whose keyspaces exist. On the loop. */
-    NodeStats nodeStats(SwimStatus liveness) {
+    NodeStats nodeStats(SwimStatus liveness, StandbyStatus standby) {
         var groups = new ArrayList<GroupSample>();
         var rings = new ArrayList<RingSample>();
         groups.add(first().stats(""));
@@ -116,6 +128,6 @@ final class ReplicaRegistry {
             if (replica instanceof HostedGroup group) groups.add(group.stats(keyspace));
             if (replica instanceof HostedRing ring) rings.add(ring.stats());
         }
-        return new NodeStats(groups, rings, liveness, first().txnStats());
+        return new NodeStats(groups, rings, liveness, first().txnStats(), standby);
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.replica;
 
+import io.quorate.core.command.CommandCodec;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.Members;
@@ -9,6 +10,7 @@ import io.quorate.core.engine.TargetMembership;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReadCallback;
 import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.SiteStatus;
 import io.quorate.replica.digest.CorruptionChecker;
 
 import java.util.Optional;
@@ -36,6 +38,8 @@ final class AdmissionControl {
     private final CorruptionChecker corruptionChecker;
     private final Supplier<Directory> directory;
     private boolean stopping;
+    private Optional<Failure> fence = Optional.empty();
+    private boolean isIsolated;
 
     AdmissionControl(
             EngineView engineView,
@@ -55,8 +59,26 @@ final class AdmissionControl {
         stopping = true;
     }
 
-    /** Why this node must not serve its state; empty if it may. */
-    Optional<Failure> whyNotRead() {
+    void follow(SiteStatus site) {
+        fence = site.fence().map(Failure.class::cast);
+        isIsolated = site.isIsolated();
+    }
+
+    /** Why this node must not serve a read; empty if it may. */
+    Optional<Failure> whyNot(ReplicaInput.ReadRequest request) {
+        boolean mayBeStale =
+                request instanceof ReplicaInput.ReadAtRevision
+                        || (request instanceof ReplicaInput.Read read
+                                && read.level() == ReplicaInput.ReadLevel.EVENTUAL);
+        return fence.isPresent() && !mayBeStale ? fence : whyNotRead();
+    }
+
+    /** Why the leader must not take a write. One that ends a standby timeout must pass it. */
+    Optional<Failure> whyNot(ReplicaInput.Write write) {
+        return CommandCodec.setsSites(write.command()) ? whyNotLead() : whyNotWrite();
+    }
+
+    private Optional<Failure> whyNotRead() {
         if (stopping) return Optional.of(new Failure.ShuttingDown());
         return corruptionChecker.isHealthy()
                 ? Optional.empty()
@@ -65,6 +87,7 @@ final class AdmissionControl {
 
     /** Why the leader must take no more writes, because of its own state or the other members'. */
     Optional<Failure> whyNotWrite() {
+        if (fence.isPresent()) return fence;
         if (engineView.leads() && corruptionChecker.isHealthy() && corruptionChecker.isDiverged()) {
             return Optional.of(new Failure.StatesDiverged());
         }
@@ -80,6 +103,7 @@ final class AdmissionControl {
     /** Why this node takes no writes. A node that does not lead names the leader. */
     Optional<Failure> whyNotPropose() {
         if (stopping) return Optional.of(new Failure.ShuttingDown());
+        if (isIsolated) return fence;
         if (leaderHealth.hasSpace() && !applier.isOverloaded()) return Optional.empty();
         if (!engineView.leads()) return Optional.empty();
         return Optional.of(

@@ -119,8 +119,12 @@ final class HealthReports implements Timed {
                 .filter(voter -> !voter.equals(self) && of(voter).mayLead());
     }
 
-    /** Takes this member's health. Returns what the engine has to learn, if anything is new. */
-    Optional<Input.Unhealthy> update(long nowNanos, ReplicaHealth health) {
+    /**
+     * Takes this member's health. Returns what the engine has to learn, if anything is new.
+     *
+     * @param mustNotLead whether safety forbids that this member campaigns
+     */
+    Optional<Input.Unhealthy> update(long nowNanos, ReplicaHealth health, boolean mustNotLead) {
         if (health != own) {
             own = health;
             reportToAll(nowNanos);
@@ -130,10 +134,11 @@ final class HealthReports implements Timed {
         } else if (abstainsUntilNanos.isEmpty()) {
             abstainsUntilNanos = OptionalLong.of(nowNanos + ABSTAIN_NANOS);
         }
-        if (own.mayLead() && reported.isEmpty() && unhealthy.isEmpty()) return Optional.empty();
+        if (own.mayLead() && !mustNotLead && reported.isEmpty() && unhealthy.isEmpty())
+            return Optional.empty();
         var now = new TreeSet<>(reported.keySet());
         now.removeIf(peer -> of(peer).mayLead());
-        if (abstains(nowNanos)) now.add(self);
+        if (mustNotLead || abstains(nowNanos)) now.add(self);
         if (now.equals(unhealthy)) return Optional.empty();
         unhealthy = now;
         return Optional.of(new Input.Unhealthy(now));

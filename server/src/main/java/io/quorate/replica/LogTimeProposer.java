@@ -32,16 +32,22 @@ final class LogTimeProposer {
     private final KeyValueMachine state;
     private final LogTime time = new LogTime();
     private boolean isInFlight;
+    private boolean isPaused;
 
     LogTimeProposer(EngineView engineView, KeyValueMachine state) {
         this.engineView = engineView;
         this.state = state;
     }
 
+    /** While no client can renew a lease, the time stands still, as it does without a leader. */
+    void setPaused(boolean isFenced) {
+        isPaused = isFenced;
+    }
+
     /** Starts, advances or resets the log time, depending on whether this node leads. */
     void update(long nowNanos) {
         boolean hasAll = engineView.leads() && state.applied().term() == engineView.round();
-        if (hasAll) time.leads(engineView.round(), nowNanos, state.time());
+        if (hasAll && !isPaused) time.leads(engineView.round(), nowNanos, state.time());
         else time.reset();
     }
 

@@ -9,6 +9,7 @@ import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Engine;
+import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
@@ -26,6 +27,7 @@ import io.quorate.replica.api.ReadBarrier;
 import io.quorate.replica.api.ReplicaHealth;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.ReplicaStatus;
+import io.quorate.replica.api.SiteStatus;
 import io.quorate.replica.digest.CorruptionChecker;
 import io.quorate.replica.digest.DigestEvent;
 import io.quorate.replica.digest.DigestMessage;
@@ -79,6 +81,8 @@ public final class Replica implements GroupReplica {
     private final DeferredSends deferredSends = new DeferredSends();
     private final List<Timed> timed;
 
+    private final DurableCommit durableCommit;
+    private SiteStatus site;
     private Members connected;
     private boolean isNew;
     private boolean isInstalling;
@@ -101,6 +105,8 @@ public final class Replica implements GroupReplica {
         this.engineView = engine.view();
         this.state = state;
         this.ports = ports;
+        this.durableCommit = new DurableCommit(engineView.commitIndex());
+        this.site = SiteStatus.plain(self);
         this.isNew = !group.isFirst() && engineView.round() == 0;
         this.versionUpgrader = new VersionUpgrader(engineView, state);
         this.logTime = new LogTimeProposer(engineView, state);
@@ -188,7 +194,7 @@ public final class Replica implements GroupReplica {
         var alarm = new Alarm(nowNanos);
         alarm.at(engine.wakeNanos());
         for (Timed part : timed) part.arm(alarm);
-        ports.watches().arm(alarm, engineView.leader().isPresent());
+        ports.watches().arm(alarm, isFed());
         if (mayApply()) applier.arm(alarm);
         return alarm.nanos();
     }
@@ -218,7 +224,42 @@ public final class Replica implements GroupReplica {
 
     @Override
     public boolean isStateTrusted() {
-        return corruptionChecker.isHealthy() && !corruptionChecker.isDiverged();
+        return corruptionChecker.isHealthy()
+                && !corruptionChecker.isDiverged()
+                && state.epoch() >= site.epoch();
+    }
+
+    @Override
+    public void follow(SiteStatus next) {
+        if (site.fence().isEmpty() && next.fence().isPresent()) {
+            reads.refuseAll(next.fence().get());
+            writes.abandon(new Failure.OutcomeUnknown("this member was fenced"));
+        }
+        if (next.isIsolated()) snapshots.stopReceiving();
+        site = next;
+        admission.follow(next);
+        logTime.setPaused(next.fence().isPresent());
+    }
+
+    @Override
+    public long durableCommit() {
+        return durableCommit.index();
+    }
+
+    @Override
+    public boolean isIntact() {
+        return corruptionChecker.isHealthy() && engineView.role() != EngineStatus.Role.MENDING;
+    }
+
+    @Override
+    public boolean isFrozen() {
+        long commitIndex = engineView.commitIndex();
+        return site.isIsolated()
+                && !leads()
+                && !snapshots.isReceiving()
+                && durableCommit.isIdle()
+                && durableCommit.index() >= commitIndex
+                && state.applied().index() == commitIndex;
     }
 
     @Override
@@ -235,10 +276,11 @@ public final class Replica implements GroupReplica {
     public void turn(long now, Queue<ReplicaInput> inputs) {
         nowNanos = now;
         applier.turnBegins();
+        if (mustNotLead()) updateHealth();
         if (isNew) step(new Input.GroupCreated());
         isNew = false;
         if (!engineView.leads()) leaderHealth.follows(nowNanos);
-        ports.watches().tick(nowNanos, engineView.leader().isPresent());
+        ports.watches().tick(nowNanos, isFed());
         for (ReplicaInput next = inputs.poll(); next != null; next = inputs.poll()) {
             handle(next);
         }
@@ -290,6 +332,11 @@ public final class Replica implements GroupReplica {
                 switch (peer.message()) {
                     case SnapshotMessage.Needed _
                             when corruptionChecker.isDiverged() -> {} // It may be wrong.
+                    case SnapshotMessage _ when site.isIsolated() -> {}
+                    case SnapshotMessage.Offer(Manifest offered)
+                            when corruptionChecker.isHealthy()
+                                    && snapshots.asksNeighbours(
+                                            nowNanos, peer.from(), offered) -> {}
                     case SnapshotMessage message ->
                             snapshots.receive(nowNanos, peer.from(), message);
                     case DigestMessage message -> corruptionChecker.receive(peer.from(), message);
@@ -310,6 +357,7 @@ public final class Replica implements GroupReplica {
                 step(new Input.ConnectionClosed(closed.peer()));
             }
             case ReplicaInput.Persisted persisted -> {
+                durableCommit.persisted(persisted.ticket());
                 deferredSends.durable(persisted.ticket(), this::send);
                 step(new Input.Persisted(persisted.ticket()));
             }
@@ -335,7 +383,7 @@ public final class Replica implements GroupReplica {
             case ReplicaInput.TxnStep(ReplicaInput.Write step) -> write(step);
             case ReplicaInput.ReadRequest read -> {
                 if (applyDelay.end()) apply();
-                Optional<Failure> error = admission.whyNotRead();
+                Optional<Failure> error = admission.whyNot(read);
                 if (error.isPresent()) read.callback().failed(error.get());
                 else reads.submit(nowNanos, read);
             }
@@ -355,7 +403,7 @@ public final class Replica implements GroupReplica {
     }
 
     private void write(ReplicaInput.Write write) {
-        Optional<Failure> error = admission.whyNotWrite();
+        Optional<Failure> error = admission.whyNot(write);
         if (error.isPresent()) write.callback().failed(error.get());
         else writes.enqueue(write);
     }
@@ -397,8 +445,23 @@ public final class Replica implements GroupReplica {
     }
 
     private void updateHealth() {
-        health.update(nowNanos, leaderHealth.problem(nowNanos).orElseGet(this::healthOfState))
+        health.update(
+                        nowNanos,
+                        leaderHealth.problem(nowNanos).orElseGet(this::healthOfState),
+                        mustNotLead())
                 .ifPresent(this::step);
+    }
+
+    /**
+     * Whether the cluster's writes reach this replica. A site that has stopped keeps its leader.
+     */
+    private boolean isFed() {
+        return engineView.leader().isPresent() && site.fence().isEmpty();
+    }
+
+    /** The memberships from before a promotion may give this node a vote that no longer counts. */
+    private boolean mustNotLead() {
+        return site.isIsolated() || engineView.members().epoch() < site.epoch();
     }
 
     private ReplicaHealth healthOfState() {
@@ -433,7 +496,10 @@ public final class Replica implements GroupReplica {
         switch (effect) {
             case Effect.Send send -> ports.outbox().send(group, send.to(), send.message());
             case Effect.SendOnceDurable deferred -> deferredSends.add(deferred, this::send);
-            case Effect.Persist persist -> ports.journal().persist(group, persist);
+            case Effect.Persist persist -> {
+                durableCommit.submitted(persist);
+                ports.journal().persist(group, persist);
+            }
             case Effect.Apply apply -> applier.commit(apply.entries());
             case Effect.Placed placed -> writes.accepted(placed.first(), placed.requests());
             case Effect.LeadershipEnded _ -> {
@@ -468,6 +534,7 @@ public final class Replica implements GroupReplica {
      */
     private void apply() {
         while (mayApply() && applier.isDue(nowNanos)) {
+            long epoch = state.epoch();
             Optional<Integer> count = applier.applyBatch(nowNanos, this::applied);
             if (count.isEmpty()) {
                 leaderHealth.stalled(nowNanos);
@@ -475,7 +542,8 @@ public final class Replica implements GroupReplica {
                 return;
             }
             leaderHealth.applied();
-            ports.watches().applied();
+            if (state.epoch() == epoch) ports.watches().applied();
+            else ports.watches().installed();
             reads.retryLocked();
             flushRights();
             ports.observer().applied(count.get(), state.applied().index());
@@ -575,6 +643,16 @@ public final class Replica implements GroupReplica {
         @Override
         public long releasedIndex() {
             return trimmer.releasedIndex();
+        }
+
+        @Override
+        public boolean isCatchingUp(NodeId member) {
+            return health.of(member) == ReplicaHealth.BEHIND;
+        }
+
+        @Override
+        public SiteStatus site() {
+            return site;
         }
     }
 

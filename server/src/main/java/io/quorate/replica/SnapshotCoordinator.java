@@ -8,8 +8,10 @@ import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.store.Store;
+import io.quorate.replica.api.SiteStatus;
 import io.quorate.replica.snapshot.CatchUpTracker;
 import io.quorate.replica.snapshot.Manifest;
+import io.quorate.replica.snapshot.NearbySource;
 import io.quorate.replica.snapshot.SnapshotEvent;
 import io.quorate.replica.snapshot.SnapshotMessage;
 import io.quorate.replica.snapshot.SnapshotProgress;
@@ -61,6 +63,11 @@ final class SnapshotCoordinator
          */
         boolean isWithheldFrom(NodeId member);
 
+        /** Whether a member says that it is catching up. */
+        boolean isCatchingUp(NodeId member);
+
+        SiteStatus site();
+
         /** The last index that the journal has dropped. */
         long releasedIndex();
     }
@@ -82,6 +89,7 @@ final class SnapshotCoordinator
     private final SnapshotSender sending;
     private final SnapshotReceiver receiving;
     private final CatchUpTracker catchUp;
+    private final NearbySource nearby;
     private final PeerBudgetShares transfers;
 
     /** The members that need a snapshot, and still get those of other groups or must get none. */
@@ -110,6 +118,7 @@ final class SnapshotCoordinator
         this.sending =
                 new SnapshotSender(ports.snapshots(), this, limits.snapshots(), quotas.snapshots());
         this.transfers = quotas.transfers();
+        this.nearby = new NearbySource(limits.snapshots());
         this.receiving = new SnapshotReceiver(ports.snapshots(), this, limits.snapshots());
         this.catchUp = new CatchUpTracker(limits.snapshots().retentionNanos());
     }
@@ -144,6 +153,28 @@ final class SnapshotCoordinator
     /** Requests a snapshot from a member that is newer than this state. */
     void requestState(NodeId member, long afterIndex) {
         send(member, new SnapshotMessage.Needed(afterIndex));
+    }
+
+    /**
+     * Returns true if the neighbours are asked for a snapshot in place of one from another site.
+     */
+    boolean asksNeighbours(long now, NodeId from, Manifest offered) {
+        SiteStatus site = owner.site();
+        long index = offered.applied().index();
+        if (!site.far().containsKey(from) || isReceiving() || index <= owner.commitIndex())
+            return false;
+        List<NodeId> others =
+                site.neighbours().stream().filter(it -> !it.equals(site.self())).toList();
+        int rank = site.neighbours().indexOf(site.self());
+        if (!nearby.defers(now, rank, others.stream().anyMatch(owner::isCatchingUp))) return false;
+        others.forEach(neighbour -> requestState(neighbour, index - 1));
+        send(from, new SnapshotMessage.Busy(offered.id()));
+        return true;
+    }
+
+    /** Drops the snapshot that is arriving, unless it is being installed. */
+    void stopReceiving() {
+        receiving.cancel("this node is frozen or fenced");
     }
 
     /** Whether this node is receiving a snapshot. */
@@ -245,6 +276,11 @@ final class SnapshotCoordinator
         withheld.remove(to);
         base.ifPresent(held -> catchUp.begin(nowNanos, to, held.index()));
         owner.snapshotEnded(to, base);
+    }
+
+    @Override
+    public boolean areFarTogether(NodeId one, NodeId other) {
+        return owner.site().areFarTogether(one, other);
     }
 
     @Override

@@ -29,6 +29,7 @@ final class ShippedFilesTest {
                 "docker-compose.yml",
                 "deploy/Dockerfile",
                 "deploy/compose/five-nodes.yml",
+                "deploy/compose/two-sites.yml",
                 "deploy/kubernetes/quorate.yaml",
                 "deploy/playground.sh",
                 "deploy/systemd/kvd.service"
@@ -39,7 +40,12 @@ final class ShippedFilesTest {
 
     /** Compose may refuse several builds of one tag with "image already exists". */
     @ParameterizedTest
-    @ValueSource(strings = {"docker-compose.yml", "deploy/compose/five-nodes.yml"})
+    @ValueSource(
+            strings = {
+                "docker-compose.yml",
+                "deploy/compose/five-nodes.yml",
+                "deploy/compose/two-sites.yml"
+            })
     void oneServiceBuildsTheImage(String file) throws IOException {
         assertEquals(1, count("(?m)^ +build:", file));
         assertEquals(1, count("(?m)^    build:", file), "in a service, and not in what all share");

@@ -11,6 +11,7 @@ import io.quorate.simulation.fault.GroupOperator;
 import io.quorate.simulation.fault.LateStepFaults;
 import io.quorate.simulation.fault.Nemesis;
 import io.quorate.simulation.fault.SuspendFaults;
+import io.quorate.simulation.fault.SwitchoverOperator;
 import io.quorate.simulation.fault.WriteQuorumOperator;
 import io.quorate.simulation.node.SimulatedHost;
 import io.quorate.simulation.workload.CrossGroupWorkload;
@@ -60,7 +61,8 @@ final class ClusterRun {
         int size = plan.swarm().size();
         List<NodeId> ids = new ArrayList<>();
         for (int i = 0; i < size + NEWCOMERS_MAX; i++) ids.add(SimulatedCluster.id(i));
-        Members first = Members.withoutAddresses(ids.subList(0, size), List.of());
+        int voters = plan.standby().map(StandbyPlan::voters).orElse(size);
+        Members first = Members.withoutAddresses(ids.subList(0, voters), ids.subList(voters, size));
         groups =
                 new SimulatedGroups(
                         new SimulatedGroup.Stage(plan, ids, new Scheduler(), trace, counts), first);
@@ -112,12 +114,17 @@ final class ClusterRun {
         if (world.swarm().hasGroups()) beginGroups();
         if (plan.hasUsers()) new UserWorkload(groups, cluster, healer).begin();
         txns.ifPresent(this::beginTxns);
+        Optional<PromotionPhase> promotion = plan.standby().flatMap(this::beginSites);
         new Nemesis(world, cluster, healer, this::begun).begin();
         new SuspendFaults(
                         world, cluster, healer, groups.first().responseCheck(), plan.suspensions())
                 .begin();
         plan.backupAtOperation().ifPresent(this::runUntilSaved);
         while (!isChaosOver()) world.scheduler().next();
+        if (promotion.isPresent()) {
+            promotion.get().run();
+            return;
+        }
         new FinalPhase(groups, cluster, healer).run();
         if (txns.isEmpty()) return;
         new ProgressWaiter(groups.first(), cluster)
@@ -137,6 +144,18 @@ final class ClusterRun {
         new WriteQuorumOperator(groups, cluster, healer).scheduleNext();
         new ProgressWaiter(groups.first(), cluster)
                 .until("a second group", () -> !groups.directory().ever().isEmpty());
+    }
+
+    /** The faults wait until the directory has both sites. */
+    private Optional<PromotionPhase> beginSites(StandbyPlan standby) {
+        Optional<PromotionPhase> promotion =
+                Optional.of(standby)
+                        .filter(StandbyPlan::endsWithPromotion)
+                        .map(_ -> new PromotionPhase(groups, cluster, healer, txns));
+        new ProgressWaiter(groups.first(), cluster)
+                .until("two sites", () -> groups.directory().sites().areSeveral());
+        new SwitchoverOperator(groups, cluster, healer).scheduleNext();
+        return promotion;
     }
 
     private void beginTxns(TxnWorkload workload) {
@@ -170,6 +189,9 @@ final class ClusterRun {
         long now = world.nowNanos();
         if (now < world.swarm().chaosNanosMin()) return false;
         return begun() >= world.swarm().operationsMin()
-                || now > (plan.hasTxns() ? TXN_CHAOS_NANOS_MAX : CHAOS_NANOS_MAX);
+                || now
+                        > (plan.hasTxns() || plan.standby().isPresent()
+                                ? TXN_CHAOS_NANOS_MAX
+                                : CHAOS_NANOS_MAX);
     }
 }

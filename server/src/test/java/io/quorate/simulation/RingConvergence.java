@@ -1,7 +1,9 @@
 package io.quorate.simulation;
 
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingSettings;
+import io.quorate.core.engine.Members;
 import io.quorate.replica.dynamo.RingReplica;
 import io.quorate.replica.dynamo.sim.CheckedRing;
 import io.quorate.replica.dynamo.sim.RingMember;
@@ -86,7 +88,17 @@ final class RingConvergence {
                                             checks.ring(),
                                             id -> replica(cluster.host(id)).isEmpty()));
         }
-        return checks.hasSettled();
+        return checks.hasSettled() && hasMoved();
+    }
+
+    /** After a switchover, all copies go to the new voters, if these are enough. */
+    private boolean hasMoved() {
+        Members members = ring.world().invariants().memberships().committedMembers();
+        Ring now = checks.ring();
+        if (now.target().isPresent()) return false;
+        if (now.isAltered()) ring.world().hit(Situation.RING_MOVED_TO_ANOTHER_SITE);
+        return members.voters().containsAll(now.replicas())
+                || now.replicas().containsAll(members.voters());
     }
 
     private Optional<RingReplica> replica(SimulatedHost host) {

@@ -5,6 +5,8 @@ import io.quorate.core.engine.EngineKind;
 import io.quorate.simulation.fault.SuspendFaults;
 import io.quorate.simulation.world.Randomness;
 
+import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -19,6 +21,7 @@ import java.util.SplittableRandom;
  *     groups
  * @param hasTxns whether transactions span groups. Such a run has three to five groups, and no ring
  * @param hasCaches whether clients read through caches. Such a run has one group
+ * @param standby the sites of the nodes, if there are two
  */
 public record RunPlan(
         EngineKind engine,
@@ -29,13 +32,17 @@ public record RunPlan(
         Set<Guarantee> switchedOff,
         boolean hasUsers,
         boolean hasTxns,
-        boolean hasCaches) {
+        boolean hasCaches,
+        Optional<StandbyPlan> standby) {
 
     /** The first seed with transactions across groups. */
     public static final long TXN_SEEDS_FROM = 1_000_000_000_000_000L;
 
     /** The first seed with caches, which has no such transactions. */
     public static final long CACHE_SEEDS_FROM = 2 * TXN_SEEDS_FROM;
+
+    /** The first seed with two sites. Some of those have transactions across groups. */
+    public static final long STANDBY_SEEDS_FROM = 3 * TXN_SEEDS_FROM;
 
     private static final int OPERATIONS_MIN = 500;
 
@@ -50,6 +57,7 @@ public record RunPlan(
 
     public static RunPlan of(EngineKind engine, long seed) {
         var randomness = new Randomness(seed);
+        if (seed >= STANDBY_SEEDS_FROM) return withSites(engine, randomness);
         boolean hasUsers = seed < 0;
         boolean hasCaches = seed >= CACHE_SEEDS_FROM;
         boolean hasTxns = seed >= TXN_SEEDS_FROM && !hasCaches;
@@ -76,7 +84,32 @@ public record RunPlan(
                 Set.of(),
                 hasUsers,
                 hasTxns,
-                hasCaches);
+                hasCaches,
+                Optional.empty());
+    }
+
+    private static RunPlan withSites(EngineKind engine, Randomness randomness) {
+        SplittableRandom random = randomness.of("sites");
+        boolean hasTxns = random.nextInt(8) == 0;
+        int groups = hasTxns ? 3 : List.of(1, 1, 1, 2, 2, 3).get(random.nextInt(6));
+        SwarmConfig drawn = SwarmConfig.draw(randomness.of("swarm"), groups, TXN_OPERATIONS_MIN);
+        var suspensions = SuspendFaults.Kind.draw(random, drawn);
+        StandbyPlan standby =
+                StandbyPlan.draw(
+                        random,
+                        groups,
+                        drawn.clocks().areGood() && suspensions != SuspendFaults.Kind.CLOCKS_STOP);
+        return new RunPlan(
+                engine,
+                randomness,
+                drawn.withSites(standby.voters() + standby.learners()),
+                suspensions,
+                OptionalInt.empty(),
+                Set.of(),
+                false,
+                hasTxns,
+                false,
+                Optional.of(standby));
     }
 
     /** The restored cluster has the same settings and kinds of faults, but other luck. */
@@ -91,7 +124,8 @@ public record RunPlan(
                 switchedOff,
                 hasUsers,
                 hasTxns,
-                hasCaches);
+                hasCaches,
+                standby);
     }
 
     /** A control: one run whose sessions do not ask for a guarantee. */
@@ -105,7 +139,8 @@ public record RunPlan(
                 Set.of(guarantee),
                 hasUsers,
                 hasTxns,
-                hasCaches);
+                hasCaches,
+                standby);
     }
 
     /** A control: one run with suspensions of this kind. */
@@ -119,7 +154,8 @@ public record RunPlan(
                 switchedOff,
                 hasUsers,
                 hasTxns,
-                hasCaches);
+                hasCaches,
+                standby);
     }
 
     /** The lowest rate of a node's clock that the checks excuse. */

@@ -60,7 +60,8 @@ public record SwarmConfig(
         DiskLosses diskLosses,
         Clocks clocks,
         Map<FaultKind, Long> meanNanos,
-        WatchLimits watches) {
+        WatchLimits watches,
+        boolean hasSites) {
 
     /**
      * What callers do beside plain reads and writes, as shares.
@@ -153,6 +154,33 @@ public record SwarmConfig(
         return groups > 1;
     }
 
+    /** For so many first members in two sites. Their faults are shorter, because more follows. */
+    SwarmConfig withSites(int members) {
+        return new SwarmConfig(
+                members,
+                groups,
+                clients,
+                sessions,
+                keys,
+                mix,
+                operationsMin,
+                chaosNanosMin / 2,
+                Math.max(1, thinkNanos / 2),
+                lateNanosMax,
+                raft,
+                limits,
+                journal,
+                cacheBytes,
+                everyNthThroughCodec,
+                network,
+                disk,
+                diskLosses,
+                clocks,
+                meanNanos,
+                watches,
+                true);
+    }
+
     /** The highest rate of a node's clock; infinite if clocks jump. */
     public double fastestClock() {
         return meanNanos.containsKey(FaultKind.JUMP_CLOCK)
@@ -207,7 +235,8 @@ public record SwarmConfig(
                 losses,
                 clocks,
                 faults,
-                watches(random));
+                watches(random),
+                false);
     }
 
     private static WatchLimits watches(SplittableRandom random) {

@@ -20,6 +20,7 @@ import io.quorate.v1.PipelineRequest;
 import io.quorate.v1.PipelineResponse;
 import io.quorate.v1.PipelineResult;
 import io.quorate.v1.ResponseHeader;
+import io.quorate.wire.EpochHeader;
 
 import java.util.List;
 import java.util.Optional;
@@ -85,9 +86,9 @@ final class BatchStream implements TimerWheel.Task, GroupContext.LeaderWaiter {
     }
 
     /**
-     * A stream keeps the credential that it began with, so a new credential needs a new stream. The
-     * old one has all its results, and the new one goes to the same member. So no operation is
-     * repeated or overtaken, and nothing changes for the machine.
+     * A stream keeps the credential and the epoch that it began with, so new ones need a new
+     * stream. The old one has all its results, and the new one goes to the same member. So no
+     * operation is repeated or overtaken, and nothing changes for the machine.
      */
     private void replace(long nowNanos, Stream old, Authenticator.Bearer bearer) {
         old.finish();
@@ -221,6 +222,7 @@ final class BatchStream implements TimerWheel.Task, GroupContext.LeaderWaiter {
         private final Metadata routeHeaders;
         private final Authenticator.Bearer bearer;
         private final ClientCall<PipelineRequest, PipelineResponse> call;
+        private final long epoch = core.routing().epoch();
         private long beganNanos;
         private int unanswered;
         private boolean isUsed;
@@ -242,6 +244,7 @@ final class BatchStream implements TimerWheel.Task, GroupContext.LeaderWaiter {
             beganNanos = nowNanos;
             var headers = new Metadata();
             headers.merge(routeHeaders);
+            EpochHeader.addTo(headers, epoch);
             call.start(this, bearer.addTo(headers));
             call.request(1);
         }
@@ -254,7 +257,9 @@ final class BatchStream implements TimerWheel.Task, GroupContext.LeaderWaiter {
         Optional<Authenticator.Bearer> newerBearer(long nowNanos) {
             if (!isUsed || isEnding) return Optional.empty();
             Optional<Authenticator.Bearer> current = core.authenticator().bearer(nowNanos);
-            boolean isNewer = current.isPresent() && !current.get().isSameAs(bearer);
+            boolean isNewer =
+                    current.isPresent()
+                            && (!current.get().isSameAs(bearer) || core.routing().epoch() > epoch);
             return isNewer && link.isReady(nowNanos) ? current : Optional.empty();
         }
 
@@ -352,7 +357,7 @@ final class BatchStream implements TimerWheel.Task, GroupContext.LeaderWaiter {
     }
 
     private PipelineInput<BatchedCall<?, ?, ?>> answered(ResponseHeader header) {
-        core.routing().met(header.getClusterId());
+        core.routing().met(header.getClusterId(), header.getEpoch());
         return new PipelineInput.Answered<>(header.getNode());
     }
 

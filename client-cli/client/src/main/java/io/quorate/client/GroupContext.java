@@ -3,6 +3,7 @@ package io.quorate.client;
 import io.grpc.Metadata;
 import io.quorate.client.core.CallKind;
 import io.quorate.client.core.Routing;
+import io.quorate.wire.EpochHeader;
 
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -86,13 +87,19 @@ final class GroupContext {
 
     /** The headers of a call that any member serves. */
     Metadata headers(long clusterId) {
-        return headers.of(clusterId);
+        return withEpoch(headers.of(clusterId));
     }
 
     /** The headers of a call that asks for the leader, unless members forward it. */
     Metadata leadersHeaders(long nowNanos) {
         long clusterId = routing.clusterId();
-        return routing.isHandedOn(nowNanos) ? headers.of(clusterId) : headers.direct(clusterId);
+        return withEpoch(
+                routing.isHandedOn(nowNanos) ? headers.of(clusterId) : headers.direct(clusterId));
+    }
+
+    private Metadata withEpoch(Metadata ofCall) {
+        EpochHeader.addTo(ofCall, routing.epoch());
+        return ofCall;
     }
 
     /**

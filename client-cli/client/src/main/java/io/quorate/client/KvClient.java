@@ -462,6 +462,11 @@ public final class KvClient implements Kv, AutoCloseable {
         return new Transactions(this);
     }
 
+    /** Shows the sites of the cluster, and moves its votes to a standby site. */
+    public Standby standby() {
+        return new Standby(this);
+    }
+
     /** Creates, lists, changes and deletes keyspaces. */
     public Keyspaces keyspaces() {
         return new Keyspaces(this);

@@ -102,7 +102,7 @@ final class RangeCall extends Call<RangeRequest, RangeResponse> {
     @Override
     Input ended() {
         if (newest == null || !newest.last()) return CUT_SHORT;
-        core().routing().met(newest.header().clusterId());
+        core().routing().met(newest.header().clusterId(), newest.header().epoch());
         return new Input.Answered(newest.header().node());
     }
 

@@ -52,7 +52,7 @@ sealed class UnaryCall<Q extends MessageLite, R, T extends CallResult> extends C
     Input ended() {
         if (result == null && conflict == null) return NO_RESPONSE;
         Header header = conflict == null ? result.header() : conflict.siblings().header();
-        core().routing().met(header.clusterId());
+        core().routing().met(header.clusterId(), header.epoch());
         return new Input.Answered(header.node());
     }
 

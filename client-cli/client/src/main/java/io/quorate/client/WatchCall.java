@@ -279,7 +279,7 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
             }
             existedAt = Math.min(existedAt, message.getHeader().getRevision());
             node = message.getHeader().getNode();
-            core.routing().met(message.getHeader().getClusterId());
+            core.routing().met(message.getHeader().getClusterId(), message.getHeader().getEpoch());
             if (sink.hasCapacity()) requestNext();
             step(WatchWire.arrived(message));
         }

@@ -29,6 +29,7 @@ import io.quorate.v1.LeasesGrpc;
 import io.quorate.v1.LocksGrpc;
 import io.quorate.v1.MaintenanceGrpc;
 import io.quorate.v1.RolesGrpc;
+import io.quorate.v1.StandbyGrpc;
 import io.quorate.v1.TransactionsGrpc;
 import io.quorate.v1.UsersGrpc;
 import io.quorate.v1.WatchGrpc;
@@ -57,6 +58,7 @@ final class GroupRouter {
                     ElectionsGrpc.getServiceDescriptor(),
                     ClusterGrpc.getServiceDescriptor(),
                     GroupsGrpc.getServiceDescriptor(),
+                    StandbyGrpc.getServiceDescriptor(),
                     MaintenanceGrpc.getServiceDescriptor(),
                     DigestsGrpc.getServiceDescriptor(),
                     AuthGrpc.getServiceDescriptor(),

@@ -126,6 +126,8 @@ final class GroupServices implements GroupCalls {
                         ? Optional.of(new AccountServices(node, channels, group, context, surveyor))
                         : Optional.empty();
         accounts.ifPresent(its -> services.addAll(its.all()));
+        if (group.id().isFirst())
+            services.add(new StandbyService(context, group, node.localGroups(), description));
         maintenance.start();
     }
 

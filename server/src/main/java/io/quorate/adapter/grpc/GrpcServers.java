@@ -17,6 +17,7 @@ import io.quorate.adapter.grpc.auth.AccessControl;
 import io.quorate.adapter.grpc.auth.Policies;
 import io.quorate.adapter.grpc.call.CallTracerFactory;
 import io.quorate.adapter.grpc.call.ClusterIdCheck;
+import io.quorate.adapter.grpc.call.EpochCheck;
 import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.dynamo.ServedRing;
 import io.quorate.adapter.grpc.etcd.EtcdApi;
@@ -142,6 +143,8 @@ public final class GrpcServers {
     private final ConnectionTracker peerConnections;
     private final InboundBufferLimiter readAheadLimiter;
     private volatile Optional<RootAccount> root = Optional.empty();
+    private volatile boolean hasLeader;
+    private volatile boolean isFenced;
 
     /**
      * Creates the servers without listening yet.
@@ -210,7 +213,14 @@ public final class GrpcServers {
         ServerInterceptor guard =
                 access.guard(AccessControl.Port.CLIENTS, POLICIES, GroupRouter::groupOf);
         List<ServerInterceptor> limits =
-                List.of(clusterIdCheck, expiredWrites, streams, memoryLimiter);
+                List.of(
+                        clusterIdCheck,
+                        new EpochCheck(
+                                context.localGroups().standby()::isBefore,
+                                new GrpcErrors(links.directory())),
+                        expiredWrites,
+                        streams,
+                        memoryLimiter);
         List<ServerServiceDefinition> own =
                 new ArrayList<>(groups.services(AccessControl.Port.CLIENTS));
         etcd =
@@ -273,7 +283,7 @@ public final class GrpcServers {
                             peerGuard));
         }
         peers = peerBuilder.build();
-        setServing(false);
+        updateHealth();
     }
 
     /** Each call passes the interceptors in their order. */
@@ -412,10 +422,21 @@ public final class GrpcServers {
     }
 
     /** Sets what {@code grpc.health.v1} reports: whether this node knows a leader to work with. */
-    public void setServing(boolean isServing) {
+    public void setHasLeader(boolean hasLeader) {
+        this.hasLeader = hasLeader;
+        updateHealth();
+    }
+
+    /** A node that serves only eventual reads is not healthy, with or without a leader. */
+    public void setFenced(boolean isFenced) {
+        this.isFenced = isFenced;
+        updateHealth();
+    }
+
+    private void updateHealth() {
         health.setStatus(
                 HealthStatusManager.SERVICE_NAME_ALL_SERVICES,
-                isServing ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
+                hasLeader && !isFenced ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
     }
 
     /** Refuses new calls, and ends the streams of writes after their responses. */

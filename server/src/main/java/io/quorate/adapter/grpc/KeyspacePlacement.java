@@ -70,7 +70,7 @@ final class KeyspacePlacement {
         requireVersion("this", ClusterVersion.WITH_GROUPS);
         Members members = group.engineView().members();
         if (members.isChanging()) throw failures.of(new Failure.ChangeInProgress());
-        return Members.settled(members.target().voters(), members.target().learners());
+        return members.founders();
     }
 
     /** Whether a member seems to be up. */

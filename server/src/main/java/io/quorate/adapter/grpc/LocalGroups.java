@@ -5,6 +5,7 @@ import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.Members;
 import io.quorate.core.placement.Zones;
 import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.standby.StandbyDriver;
 import io.quorate.replica.txn.TxnDriver;
 
 import java.util.List;
@@ -26,6 +27,9 @@ public interface LocalGroups {
 
     /** The driver of transactions across these groups. */
     TxnDriver txns();
+
+    /** The driver of this node's work for standby sites. */
+    StandbyDriver standby();
 
     /** The state of group 1. */
     KeyValueMachine firstState();

@@ -137,11 +137,17 @@ final class MembershipSafetyChecks {
                             survey.hasCaughtUp(self, GroupId.FIRST) && !members().isEmpty();
                     if (!isCurrent) throw behind();
                     stopped.forEach(this::requireKnown);
+                    Optional<AvailabilityImpact> timeout =
+                            localGroups
+                                    .standby()
+                                    .status()
+                                    .whyStopsWithout(stopped)
+                                    .map(why -> new AvailabilityImpact(false, why));
                     respond(
                             call,
                             impacts(
                                     survey,
-                                    group -> group.ofStop(stopped),
+                                    group -> timeout.orElseGet(() -> group.ofStop(stopped)),
                                     ring -> ring.ofStop(stopped)));
                 });
     }

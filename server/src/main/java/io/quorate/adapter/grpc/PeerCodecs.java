@@ -29,6 +29,15 @@ public final class PeerCodecs {
                                             Payloads.fromWire(wire.getReadBarrier().getFrom()),
                                             Payloads.fromWire(wire.getReadBarrier().getTo()))));
 
+    /** What a leader sends to learners. */
+    private static final PeerCodec RELAYED =
+            new PeerCodec(
+                    RaftCodec.KIND,
+                    PaxosCodec.KIND,
+                    DigestCodec.DIGEST,
+                    DigestCodec.HEALTH,
+                    READ_BARRIER);
+
     public static final PeerCodec ALL =
             new PeerCodec(
                     RaftCodec.KIND,
@@ -38,7 +47,9 @@ public final class PeerCodecs {
                     SnapshotCodec.KIND,
                     DigestCodec.DIGEST,
                     DigestCodec.HEALTH,
-                    READ_BARRIER);
+                    READ_BARRIER,
+                    StandbyKinds.MESSAGE,
+                    StandbyKinds.relayed(RELAYED));
 
     private PeerCodecs() {}
 }

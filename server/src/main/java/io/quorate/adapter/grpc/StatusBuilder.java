@@ -106,7 +106,7 @@ final class StatusBuilder {
                 .toList();
     }
 
-    private String clientAddress(NodeId id) {
+    String clientAddress(NodeId id) {
         return id.equals(self.node())
                 ? self.clientAddress()
                 : directory.clientAddress(id).orElse("");

@@ -41,6 +41,7 @@ final class ConsoleRoutes {
                     script("keys.js"),
                     script("members.js"),
                     script("rings.js"),
+                    script("standby.js"),
                     script("transactions.js"),
                     script("session.js"),
                     script("text.js"));

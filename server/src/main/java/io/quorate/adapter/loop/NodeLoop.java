@@ -168,7 +168,8 @@ public final class NodeLoop implements Mailboxes {
         return refused;
     }
 
-    private void schedulePass() {
+    /** Lets a pass follow, unless one is under way. On the loop. */
+    public void schedulePass() {
         if (isPassScheduled || loop.isShuttingDown()) return;
         isPassScheduled = true;
         loop.execute(() -> guard(this::pass));

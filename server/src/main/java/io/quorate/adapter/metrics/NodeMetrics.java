@@ -165,6 +165,7 @@ public final class NodeMetrics implements AutoCloseable {
         ServerMetrics.bindTo(meters, this::sample);
         SlotMetrics.bindTo(meters, this::stats);
         TxnMetrics.bindTo(meters, this::stats);
+        StandbyMetrics.bindTo(meters, this::stats);
         StoreMetrics.bindTo(meters, tables, () -> sample().store());
         RingMetrics.bindTo(meters, tables, this::stats);
         peers.members(members);

@@ -1,6 +1,7 @@
 package io.quorate.adapter.metrics;
 
 import io.quorate.core.swim.SwimStatus;
+import io.quorate.replica.standby.StandbyStatus;
 import io.quorate.replica.txn.TxnStats;
 
 import java.util.Comparator;
@@ -16,7 +17,11 @@ import java.util.function.ToLongFunction;
  * @param rings its quorum keyspaces, ascending
  */
 public record NodeStats(
-        List<GroupSample> groups, List<RingSample> rings, SwimStatus liveness, TxnStats txns) {
+        List<GroupSample> groups,
+        List<RingSample> rings,
+        SwimStatus liveness,
+        TxnStats txns,
+        StandbyStatus standby) {
 
     /** As many groups as a person looks through. It also bounds the number of series. */
     private static final int TOP_GROUPS_MAX = 10;

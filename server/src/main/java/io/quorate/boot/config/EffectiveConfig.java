@@ -58,6 +58,7 @@ final class EffectiveConfig {
             case AUDIT -> config.users().audit().isEmpty();
             case RESET_ROOT -> config.users().resetRoot().isEmpty();
             case ZONE -> config.node().zone().isEmpty();
+            case STANDBY_TIMEOUT -> config.node().standbyTimeout().isEmpty();
             case JOIN -> config.cluster().join().isEmpty();
             case RESTORE_FROM -> config.cluster().restoreFrom().isEmpty();
             case INITIAL_CLUSTER -> !config.cluster().join().isEmpty();
@@ -86,6 +87,13 @@ final class EffectiveConfig {
             case ID -> config.id().name();
             case DATA_DIR -> config.node().dataDir().toString();
             case ZONE -> config.node().zone();
+            case SITE -> config.node().site();
+            case STANDBY_TIMEOUT ->
+                    config.node()
+                            .standbyTimeout()
+                            .filter(Duration::isPositive)
+                            .map(Quantities::format)
+                            .orElse("off");
             case INITIAL_CLUSTER -> members(config.cluster().initialMembers());
             case MOVED_TO -> members(config.addresses().movedTo());
             case JOIN ->

@@ -42,8 +42,10 @@ public record KvdConfig(
      * @param id this node; one of the cluster's initial members
      * @param dataDir the directory for all data of the node, which may not exist yet
      * @param zone empty if the node names none
+     * @param standbyTimeout zero turns it off, and empty leaves it as the cluster has it
      */
-    public record Node(NodeId id, Path dataDir, String zone) {}
+    public record Node(
+            NodeId id, Path dataDir, String zone, String site, Optional<Duration> standbyTimeout) {}
 
     /**
      * Which cluster this node belongs to, and how it first enters it.

@@ -1,5 +1,7 @@
 package io.quorate.boot.config;
 
+import io.quorate.core.placement.Sites;
+
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -27,6 +29,20 @@ enum Setting {
             derived(),
             "The rack or availability zone of this node. The copies of a quorum keyspace go to"
                     + " different zones. Default: one zone for all nodes that name none."),
+    SITE(
+            Group.NODE,
+            "NAME",
+            fixed(Sites.DEFAULT),
+            "The data centre or region of this node. Learners in another site than the voters are a"
+                    + " standby site: see 'kvctl standby'."),
+    STANDBY_TIMEOUT(
+            Group.NODE,
+            "DURATION|off",
+            derived(),
+            "Members stop unless a majority of each site has answered them within this time, and a"
+                    + " promotion waits for that. So two sites never both take writes, but the"
+                    + " primary stops with its standby. The leader sets it for the cluster: give it"
+                    + " to all members. Default: as it was set last, at first off."),
     INITIAL_CLUSTER(
             Group.CLUSTER,
             "N=H:P,...",

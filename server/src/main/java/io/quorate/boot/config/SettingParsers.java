@@ -7,6 +7,7 @@ import io.quorate.core.NodeId;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.Members;
 import io.quorate.replica.history.HistoryRetention;
+import io.quorate.replica.standby.StandbyConfig;
 import io.quorate.wire.Address;
 import io.quorate.wire.AddressSyntax;
 
@@ -39,6 +40,9 @@ final class SettingParsers {
 
     /** With a longer timeout, the cluster could be without a leader for minutes. */
     static final Duration ELECTION_TIMEOUT_MAX = Duration.ofMinutes(1);
+
+    /** A promotion waits this long. */
+    static final Duration STANDBY_TIMEOUT_MAX = Duration.ofHours(1);
 
     /**
      * The smallest segment, in bytes. A batch is a quarter of it, and has to hold the largest
@@ -351,6 +355,22 @@ final class SettingParsers {
 
     static Optional<Duration> rightsStaleMax(String text) throws InvalidSettingException {
         return text.equalsIgnoreCase("off") ? Optional.empty() : Optional.of(longWait(text));
+    }
+
+    /** Zero stands for off. */
+    static Duration standbyTimeout(String text) throws InvalidSettingException {
+        if (text.equalsIgnoreCase("off")) return Duration.ZERO;
+        Duration timeout = Quantities.duration(text);
+        Duration least =
+                Duration.ofNanos(StandbyConfig.TIMEOUT_PERIODS_MIN * StandbyConfig.PERIOD_NANOS);
+        if (timeout.compareTo(least) >= 0 && timeout.compareTo(STANDBY_TIMEOUT_MAX) <= 0)
+            return timeout;
+        throw new InvalidSettingException(
+                "%s is neither off, nor from %s to %s"
+                        .formatted(
+                                InvalidSettingException.quoted(text),
+                                Quantities.format(least),
+                                Quantities.format(STANDBY_TIMEOUT_MAX)));
     }
 
     static Duration electionTimeout(String text) throws InvalidSettingException {

@@ -69,6 +69,8 @@ final class SettingsReader {
         var etcdVersion = read(Setting.ETCD_VERSION, SettingParsers::version);
         var dataDir = read(Setting.DATA_DIR, SettingParsers::directory);
         var zone = read(Setting.ZONE, SettingParsers::name);
+        var site = read(Setting.SITE, SettingParsers::name);
+        var standbyTimeout = read(Setting.STANDBY_TIMEOUT, SettingParsers::standbyTimeout);
         var election = read(Setting.ELECTION_TIMEOUT, SettingParsers::electionTimeout);
         var lease = read(Setting.LEADER_LEASE, SettingParsers::lease);
         var heartbeat = read(Setting.HEARTBEAT, SettingParsers::heartbeat);
@@ -103,7 +105,9 @@ final class SettingsReader {
                         new KvdConfig.Node(
                                 self,
                                 dataDir.orElseGet(() -> Path.of("quorate-data", self.name())),
-                                zone.orElse("")),
+                                zone.orElse(""),
+                                site.orElseThrow(),
+                                standbyTimeout),
                         new KvdConfig.Cluster(
                                 name.orElseThrow(),
                                 clusterId,

@@ -11,6 +11,7 @@ import io.quorate.core.dynamo.api.RingStatus;
 import io.quorate.core.dynamo.api.RingStatus.Count;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.GroupId;
+import io.quorate.replica.standby.StandbyStatus;
 import io.quorate.replica.txn.TxnStatus;
 
 import java.util.Comparator;
@@ -44,6 +45,32 @@ record NodeStatsJson(NodeId self, JsonText json) {
                 .sorted(Comparator.comparingLong(TxnStatus::ageNanos).reversed())
                 .limit(TXNS_MAX)
                 .forEach(this::transaction);
+        json.endList().end();
+        standby(stats.standby());
+    }
+
+    private void standby(StandbyStatus status) {
+        json.object("standby")
+                .field("fence", status.fence().orElse(""))
+                .field("rings", String.join(", ", status.rings()))
+                .list("sites");
+        status.sites().forEach(this::site);
+        json.endList().end();
+    }
+
+    private void site(StandbyStatus.Site site) {
+        json.object().field("name", site.name()).field("primary", site.isPrimary()).list("members");
+        for (StandbyStatus.Node node : site.members())
+            json.object()
+                    .field("id", node.id().name())
+                    .field("state", node.mode().map(NodeStatsJson::word).orElse("down"))
+                    .end();
+        json.endList().list("lags");
+        for (StandbyStatus.Lag lag : site.lags()) {
+            json.object().field("keyspace", lag.keyspace());
+            lag.millis().ifPresent(millis -> json.field("seconds", millis / 1e3));
+            json.end();
+        }
         json.endList().end();
     }
 

@@ -7,13 +7,14 @@ import io.quorate.boot.storage.DataDirectory;
 import io.quorate.boot.storage.DataDirectoryException;
 import io.quorate.boot.storage.GroupStorage;
 import io.quorate.boot.storage.NodeStorage;
+import io.quorate.boot.storage.PromotionFile;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.Route;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.ForcedMembership;
 import io.quorate.core.engine.GroupId;
-import io.quorate.core.engine.HardState;
 import io.quorate.core.engine.JournalRecord;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Member;
@@ -24,6 +25,8 @@ import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.journal.GroupAppend;
 import io.quorate.replica.journal.JournalCorruptException;
 import io.quorate.replica.node.DataDirStatus;
+import io.quorate.replica.standby.PromotionPlan;
+import io.quorate.replica.standby.PromotionState;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -109,9 +112,15 @@ public final class SoleSurvivor {
                 notJoined.add(location.keyspace().name());
             logs.add(log);
         }
-        List<GroupAppend> appends = records(self, logs);
+        Optional<PromotionPlan> plan = storage.promotion().plan().filter(its -> its.includes(self));
+        List<GroupAppend> appends = records(self, logs, plan.map(PromotionPlan::epoch).orElse(0L));
+        if (!appends.isEmpty()) storage.journal().write(appends);
+        if (plan.isEmpty()) PromotionFile.delete(storage.directory().path());
+        else
+            PromotionFile.write(
+                    storage.directory().path(),
+                    new PromotionState(plan, true, Optional.empty(), Optional.empty()));
         if (appends.isEmpty()) return self + " is already the only member";
-        storage.journal().write(appends);
         LogId last = last(first.found);
         return self
                 + " is now the only member"
@@ -132,9 +141,12 @@ public final class SoleSurvivor {
      * The journal records that make a node the only member of its groups.
      *
      * @param logs that of group 1 first
+     * @param epoch that of a promotion which some groups may have begun; 0 if there is none
      */
-    static List<GroupAppend> records(NodeId self, List<GroupLog> logs) throws StartupException {
+    static List<GroupAppend> records(NodeId self, List<GroupLog> logs, long epoch)
+            throws StartupException {
         Members soleMember = soleMember(self, members(logs.getFirst().found));
+        if (soleMember.epoch() < epoch) soleMember = soleMember.promoted(List.of(self), epoch);
         List<GroupAppend> appends = new ArrayList<>();
         for (GroupLog log : logs) {
             soleMemberRecords(log.group, log.engine, log.found, soleMember).ifPresent(appends::add);
@@ -145,10 +157,11 @@ public final class SoleSurvivor {
     private static RecoveredState recovered(
             KvdConfig config, NodeStorage storage, KeyspaceLocation location, Route.InGroup route)
             throws IOException, JournalCorruptException {
-        var log = GroupStorage.LogSource.in(storage.journal(), config.id());
+
         GroupStorage<KeyValueMachine> group =
-                new GroupStorage.Opener(config, storage.budgets(), StoreListener.NONE, log)
-                        .group(location, route, storage.roster().epoch());
+                new GroupStorage.Opener(
+                                config, storage.budgets(), StoreListener.NONE, storage.log())
+                        .group(location, route, storage.roster().firstEpoch(route));
         group.directories().close();
         return group.recovered();
     }
@@ -173,27 +186,8 @@ public final class SoleSurvivor {
         refuseHole(found);
         if (members(found).ids().equals(soleMember.ids())) return Optional.empty();
         NodeId self = soleMember.ids().first();
-        LogId last = last(found);
-        // A snapshot can be durable before the term that came with it.
-        long term = Math.max(found.hardState().round(), last.term()) + 1;
-        Entry entry = soleMember.entry(term, last.index() + 1);
-        List<JournalRecord> records = new ArrayList<>();
-        records.add(new JournalRecord.Promised(new HardState(term, Optional.of(self))));
-        switch (engine) {
-            case RAFT -> {
-                if (!found.tailFollows()) records.add(new JournalRecord.Rebased(found.base()));
-                records.add(new JournalRecord.Written(List.of(entry)));
-            }
-            case PAXOS -> {
-                // Only a chosen membership counts, so the whole log is declared chosen.
-                long base = found.base().index();
-                if (found.acceptedRounds().learned() < base)
-                    records.add(new JournalRecord.Superseded(base));
-                records.add(new JournalRecord.Truncated(entry.index()));
-                records.add(new JournalRecord.Written(List.of(entry)));
-                records.add(new JournalRecord.Learned(entry.index()));
-            }
-        }
+        List<JournalRecord> records =
+                ForcedMembership.records(self, engine, found, soleMember, last(found).index() + 1);
         return Optional.of(new GroupAppend(group, records));
     }
 

@@ -38,6 +38,7 @@ import java.util.TreeSet;
  *   journal/   the log
  *   store/     the state machine of group 1
  *   roster     the other groups of this node, once there are any
+ *   promotion  its part in the promotion of a standby site, once there was one
  *   groups/    their state machines
  * </pre>
  */

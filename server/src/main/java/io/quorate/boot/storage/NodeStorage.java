@@ -5,6 +5,8 @@ import io.quorate.adapter.rocks.RocksLimits;
 import io.quorate.adapter.rocks.StoreListener;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.exit.StartupException;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.engine.EngineKind;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.journal.ExpectedJournal;
 import io.quorate.replica.journal.Journal;
@@ -12,6 +14,8 @@ import io.quorate.replica.journal.JournalCorruptException;
 import io.quorate.replica.journal.JournalLimits;
 import io.quorate.replica.journal.JournalVersionException;
 import io.quorate.replica.node.DataDirStatus;
+import io.quorate.replica.standby.PromotionPlan;
+import io.quorate.replica.standby.PromotionState;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,14 +28,18 @@ import java.util.Optional;
  *
  * @param binding as it is on the disk when the node starts
  * @param roster as it is on the disk when the node starts
+ * @param promotion as it is on the disk when the node starts
+ * @param log the logs in the journal, after a pending promotion. Until the journal's thread runs
  * @param first the data of group 1
  */
 public record NodeStorage(
         DataDirectory directory,
         JournalBinding binding,
         RosterFile roster,
+        PromotionState promotion,
         ResourceBudgets budgets,
         Journal journal,
+        GroupStorage.LogSource log,
         GroupStorage<KeyValueMachine> first) {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeStorage.class);
@@ -77,6 +85,7 @@ public record NodeStorage(
         ChecksummedFile.syncDirectory(directory.path());
         Optional<JournalBinding> known = JournalBinding.read(directory.path());
         RosterFile roster = RosterFile.read(directory.path());
+        PromotionState promotion = PromotionFile.read(directory.path());
         Journal journal =
                 Journal.open(
                         FileDisk.open(directory.journal()),
@@ -85,14 +94,19 @@ public record NodeStorage(
         try {
             journal.registerGroups(roster.directory());
             ResourceBudgets budgets = ResourceBudgets.of(config);
-            var log = GroupStorage.LogSource.in(journal, config.id());
+            GroupStorage.LogSource log =
+                    promotion
+                            .pending(config.id())
+                            .map(plan -> promoted(plan, config, roster, journal))
+                            .orElseGet(() -> GroupStorage.LogSource.in(journal, config.id()));
             GroupStorage<KeyValueMachine> first =
                     new GroupStorage.Opener(config, budgets, listener, log)
                             .first(directory.store());
             try {
                 if (first.recovered().hole().isPresent()) journal.holes().forEach(LOG::error);
                 JournalBinding binding = bindJournal(known, directory, journal);
-                return new NodeStorage(directory, binding, roster, budgets, journal, first);
+                return new NodeStorage(
+                        directory, binding, roster, promotion, budgets, journal, log, first);
             } catch (IOException refused) {
                 first.directories().close();
                 throw refused;
@@ -101,6 +115,21 @@ public record NodeStorage(
             journal.close();
             throw refused;
         }
+    }
+
+    /** Carries a plan out in each consensus group, before it is read. */
+    private static GroupStorage.LogSource promoted(
+            PromotionPlan plan, KvdConfig config, RosterFile roster, Journal journal) {
+        var plain = GroupStorage.LogSource.in(journal, config.id());
+        return (group, applied, members) -> {
+            Optional<EngineKind> engine =
+                    group.isFirst()
+                            ? Optional.of(config.consensus().engine())
+                            : roster.directory().find(group).flatMap(KeyspaceLocation::engine);
+            if (engine.isPresent())
+                plan.carryOut(config.id(), group, engine.get(), journal, applied);
+            return plain.after(group, applied, members);
+        };
     }
 
     /** A node that has met a peer or held a second group must have had a journal. */

@@ -4,6 +4,7 @@ import io.quorate.adapter.file.FileStateDisk;
 import io.quorate.boot.storage.ChecksummedFile.Content;
 import io.quorate.boot.storage.DataDirectoryException.Reason;
 import io.quorate.core.Bytes;
+import io.quorate.core.command.Route;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
 
@@ -21,7 +22,7 @@ import java.util.stream.Stream;
  * groups without asking group 1. It is durable before a new group sends a message, and before an
  * ended one is deleted.
  *
- * @param epoch that of group 1, with which groups begin
+ * @param epoch that of group 1
  */
 public record RosterFile(Directory directory, long epoch) {
 
@@ -30,6 +31,11 @@ public record RosterFile(Directory directory, long epoch) {
     static final String GROUPS = "groups";
     private static final Pattern TEXT =
             Pattern.compile("epoch: ([0-9]{1,18})\ndirectory: ([0-9a-f]+)\n");
+
+    /** The epoch in which a group began. */
+    public long firstEpoch(Route.InGroup route) {
+        return directory.firstEpoch(route, epoch);
+    }
 
     /** Where the states of a group other than 1 lie. */
     public static Path statePath(Path dataDir, GroupId group) {

@@ -4,6 +4,7 @@ import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.placement.Placement;
 import io.quorate.core.placement.Zones;
+import io.quorate.core.store.BigEndian;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -191,6 +192,20 @@ public record Ring(
                 gone,
                 firstCopies,
                 Optional.empty());
+    }
+
+    /**
+     * An empty ring that takes this one's place in a later epoch, on as many members as there are.
+     * Its secret differs, so that it refuses the contexts of this one.
+     */
+    public Ring successor(long epoch, Collection<NodeId> members, Zones zones) {
+        byte[] other = secret.toArray();
+        BigEndian.putLong(other, Long.BYTES, BigEndian.getLong(secret, Long.BYTES) + epoch);
+        RingSettings goal = target.map(Target::settings).orElse(settings);
+        var empty = new Ring(goal, Bytes.wrap(other), 0, List.of());
+        List<Seat> first = empty.seatsFor(members, zones, Stage.FULL);
+        return new Ring(
+                goal, empty.secret, 1, first, OptionalInt.of(first.size()), Optional.empty());
     }
 
     /** Whether it was restored, and has yet to give its first seats to some of these voters. */

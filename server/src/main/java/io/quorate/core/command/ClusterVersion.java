@@ -41,8 +41,11 @@ public final class ClusterVersion {
     /** The version that brought times to live, counters, sets, limits and alterations to rings. */
     public static final int WITH_RING_TYPES = 7;
 
+    /** The version that brought sites, their switchover and promotion, and relays. */
+    public static final int WITH_SITES = 8;
+
     /** The highest version that this software understands. */
-    public static final int NEWEST = WITH_RING_TYPES;
+    public static final int NEWEST = WITH_SITES;
 
     private ClusterVersion() {}
 

@@ -8,6 +8,7 @@ import io.quorate.core.access.Caller;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingChange;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.placement.Sites;
 import io.quorate.core.placement.Zones;
 
 import java.util.List;
@@ -222,6 +223,9 @@ public sealed interface Command {
 
     /** Records the zones of all members in the directory. Exists since cluster version 3. */
     record SetZones(Zones zones) implements Command {}
+
+    /** Records the next version of the members' sites. Exists since cluster version 8. */
+    record SetSites(Sites sites) implements Command {}
 
     /** Changes a keyspace's limits. */
     record AlterKeyspace(int keyspace, KeyspaceLimits.Alteration limits) implements Command {}

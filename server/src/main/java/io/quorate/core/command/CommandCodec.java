@@ -10,6 +10,7 @@ import io.quorate.core.access.Caller;
 import io.quorate.core.causal.RingChange;
 import io.quorate.core.causal.RingCodec;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.placement.Sites;
 import io.quorate.core.placement.Zones;
 import io.quorate.core.store.RowReader;
 import io.quorate.core.store.RowWriter;
@@ -53,6 +54,7 @@ public final class CommandCodec {
     private static final int CHANGE_RING = 33;
     private static final int SET_ZONES = 34;
     private static final int ALTER_RING = 35;
+    private static final int SET_SITES = 36;
     private static final int KEEP_STATE = 40;
     private static final int BY = 41;
     private static final int CHANGE_ACCOUNTS = 42;
@@ -135,6 +137,7 @@ public final class CommandCodec {
             case Command.ChangeRing(GroupId ring, RingChange change) ->
                     RingCodec.write(head(to, CHANGE_RING, NO_FLAGS).varint(ring.value()), change);
             case Command.SetZones(Zones zones) -> zones.write(head(to, SET_ZONES, NO_FLAGS));
+            case Command.SetSites(Sites sites) -> sites.write(head(to, SET_SITES, NO_FLAGS));
             case Command.AlterKeyspace alter -> write(to, ALTER_KEYSPACE, alter);
             case Command.AlterRing alter -> {
                 write(to, ALTER_RING, alter.keyspace());
@@ -228,6 +231,7 @@ public final class CommandCodec {
                     Command.ChangeRing _,
                     Command.AlterRing _,
                     Command.SetZones _,
+                    Command.SetSites _,
                     Command.ChangeAccounts _,
                     Command.SetRights _ ->
                     256;
@@ -305,6 +309,7 @@ public final class CommandCodec {
             case CHANGE_RING ->
                     new Command.ChangeRing(RouteCodec.group(reader), RingCodec.change(reader));
             case SET_ZONES -> new Command.SetZones(Zones.read(reader));
+            case SET_SITES -> new Command.SetSites(Sites.read(reader));
             case ALTER_KEYSPACE ->
                     new Command.AlterKeyspace(reader.intVarint(), alteration(reader, flags));
             case ALTER_RING ->
@@ -391,7 +396,8 @@ public final class CommandCodec {
                 kind == COMPARE_DIGESTS
                         || kind == RAISE_VERSION
                         || kind == EXPIRE_LEASES
-                        || kind == KEEP_STATE;
+                        || kind == KEEP_STATE
+                        || kind == SET_SITES;
         return kind > CLOCK && kind < BULK_DELETE && !isToARevision && !isInternal;
     }
 
@@ -412,6 +418,11 @@ public final class CommandCodec {
      */
     public static boolean comparesDigests(Bytes command) {
         return command.size() > 1 && command.at(1) == COMPARE_DIGESTS;
+    }
+
+    /** Whether an encoded command is a {@link Command.SetSites}. */
+    public static boolean setsSites(Bytes command) {
+        return command.size() > 1 && command.at(1) == SET_SITES;
     }
 
     /** Whether an encoded command is a {@link Command.BulkDelete}, of a user or not. */

@@ -57,6 +57,7 @@ public final class Demands {
                     Command.CompactOlder _,
                     Command.ChangeRing _,
                     Command.SetZones _,
+                    Command.SetSites _,
                     Command.RaiseVersion _,
                     Command.CompareDigests _,
                     Command.KeepState _ ->
@@ -88,10 +89,10 @@ public final class Demands {
                     Command.CreateKeyspace _,
                     Command.CreateRoutedKeyspace _,
                     Command.AlterKeyspace _,
-                    Command.AlterRing _,
                     Command.By _ ->
                     false;
             case Command.Compact _,
+                    Command.AlterRing _,
                     Command.DeleteKeyspace _,
                     Command.ChangeAccounts _,
                     Command.TxnStep _,
@@ -101,6 +102,7 @@ public final class Demands {
                     Command.CompactOlder _,
                     Command.ChangeRing _,
                     Command.SetZones _,
+                    Command.SetSites _,
                     Command.RaiseVersion _,
                     Command.CompareDigests _,
                     Command.KeepState _ ->

@@ -45,7 +45,7 @@ public final class RouteCodec {
                 .orElseThrow(() -> from.malformed("has the unknown engine " + word));
     }
 
-    static GroupId group(RowReader from) {
+    public static GroupId group(RowReader from) {
         int number = from.intVarint();
         if (number == 0) throw from.malformed("names the group 0");
         return new GroupId(number);

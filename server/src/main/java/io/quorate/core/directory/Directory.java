@@ -8,6 +8,7 @@ import io.quorate.core.command.Route;
 import io.quorate.core.command.RouteCodec;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
+import io.quorate.core.placement.Sites;
 import io.quorate.core.placement.Zones;
 import io.quorate.core.store.RowReader;
 import io.quorate.core.store.RowWriter;
@@ -19,13 +20,15 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * The locations of all keyspaces that do not live in group 1, and the zones of the members.
+ * The locations of all keyspaces that do not live in group 1, and the zones and sites of the
+ * members.
  *
  * @param version grows with each change, so that a node can tell the newer of two directories
  * @param last the highest number that a group has ever got
  * @param locations ascending by group
  */
-public record Directory(long version, GroupId last, List<KeyspaceLocation> locations, Zones zones) {
+public record Directory(
+        long version, GroupId last, List<KeyspaceLocation> locations, Zones zones, Sites sites) {
 
     /**
      * The greatest number of locations. A node with its default memory and file descriptors can
@@ -33,9 +36,7 @@ public record Directory(long version, GroupId last, List<KeyspaceLocation> locat
      */
     public static final int LOCATIONS_MAX = 100;
 
-    /**
-     * A restored cluster skips so many numbers, which the old one may have given after the backup.
-     */
+    /** A new epoch skips so many numbers, which the old one may have given in its lost writes. */
     private static final int RESTORE_JUMP = 1_000;
 
     /** The directory of a cluster with group 1 alone. */
@@ -43,6 +44,11 @@ public record Directory(long version, GroupId last, List<KeyspaceLocation> locat
 
     public Directory {
         locations = List.copyOf(locations);
+    }
+
+    /** The directory of a cluster without sites. */
+    public Directory(long version, GroupId last, List<KeyspaceLocation> locations, Zones zones) {
+        this(version, last, locations, zones, Sites.NONE);
     }
 
     /** The location with this number. */
@@ -74,7 +80,8 @@ public record Directory(long version, GroupId last, List<KeyspaceLocation> locat
                 version + 1,
                 location.group(),
                 Stream.concat(locations.stream(), Stream.of(location)).toList(),
-                zones);
+                zones,
+                sites);
     }
 
     /** Without the location of a keyspace; this directory if it has none. */
@@ -85,7 +92,7 @@ public record Directory(long version, GroupId last, List<KeyspaceLocation> locat
                         .toList();
         return left.size() == locations.size()
                 ? this
-                : new Directory(version + 1, last, left, zones);
+                : new Directory(version + 1, last, left, zones, sites);
     }
 
     /** After the change of a ring; this directory if that has no effect. */
@@ -93,7 +100,7 @@ public record Directory(long version, GroupId last, List<KeyspaceLocation> locat
         return withEach(
                 location ->
                         location.group().equals(command.ring())
-                                ? location.after(command.change(), cluster.voters(), zones)
+                                ? location.after(command.change(), cluster, zones)
                                 : location);
     }
 
@@ -108,12 +115,56 @@ public record Directory(long version, GroupId last, List<KeyspaceLocation> locat
 
     private Directory withEach(UnaryOperator<KeyspaceLocation> change) {
         List<KeyspaceLocation> next = locations.stream().map(change).toList();
-        return next.equals(locations) ? this : new Directory(version + 1, last, next, zones);
+        return next.equals(locations) ? this : new Directory(version + 1, last, next, zones, sites);
     }
 
     /** With other zones. They move no keyspace. */
     public Directory withZones(Zones others) {
-        return others.equals(zones) ? this : new Directory(version + 1, last, locations, others);
+        return others.equals(zones)
+                ? this
+                : new Directory(version + 1, last, locations, others, sites);
+    }
+
+    /** With the next version of the sites; this directory if they are another version. */
+    public Directory withSites(Sites next) {
+        return next.version() == sites.version() + 1
+                ? new Directory(version + 1, last, locations, zones, next)
+                : this;
+    }
+
+    /**
+     * The epoch in which a group began. A member that comes later must begin it in the same one.
+     *
+     * @param epoch that of group 1 with this directory
+     */
+    public long firstEpoch(Route.InGroup route, long epoch) {
+        return Math.max(route.founders().epoch(), sites.firstEpoch().orElse(epoch));
+    }
+
+    /**
+     * The directory after the promotion of a standby site. A ring without a complete replica there
+     * ends, and its keyspace gets an empty one.
+     *
+     * @param epoch the one that ends
+     */
+    public Directory promoted(Members members, long epoch) {
+        List<KeyspaceLocation> next = new ArrayList<>(locations);
+        next.removeIf(location -> location.isLostWithAllBut(members.ids()));
+        int number = unusedNumber().value();
+        for (KeyspaceLocation lost : locations) {
+            if (lost.isLostWithAllBut(members.ids()) && number < Integer.MAX_VALUE)
+                next.add(lost.emptied(new GroupId(++number), members, zones));
+        }
+        return new Directory(
+                version + 1,
+                new GroupId(number),
+                next,
+                zones,
+                sites.promoted(members.ids(), epoch));
+    }
+
+    private GroupId unusedNumber() {
+        return new GroupId(Math.min(last.value(), Integer.MAX_VALUE - RESTORE_JUMP) + RESTORE_JUMP);
     }
 
     /**
@@ -121,12 +172,9 @@ public record Directory(long version, GroupId last, List<KeyspaceLocation> locat
      * new ones.
      */
     public Directory restored() {
-        var unused =
-                new GroupId(
-                        Math.min(last.value(), Integer.MAX_VALUE - RESTORE_JUMP) + RESTORE_JUMP);
         return new Directory(
                 version + 1,
-                unused,
+                unusedNumber(),
                 locations.stream().map(KeyspaceLocation::restored).toList(),
                 zones);
     }
@@ -140,7 +188,9 @@ public record Directory(long version, GroupId last, List<KeyspaceLocation> locat
                     .sized(location.keyspace().encode());
             RouteCodec.write(to, location.route());
         }
-        if (!zones.equals(Zones.NONE)) zones.write(to);
+        boolean hasSites = !sites.equals(Sites.NONE);
+        if (hasSites || !zones.equals(Zones.NONE)) zones.write(to);
+        if (hasSites) sites.write(to);
         return to.done();
     }
 
@@ -156,7 +206,8 @@ public record Directory(long version, GroupId last, List<KeyspaceLocation> locat
             locations.add(new KeyspaceLocation(group, keyspace, RouteCodec.read(from)));
         }
         Zones zones = from.isAtEnd() ? Zones.NONE : Zones.read(from);
+        Sites sites = from.isAtEnd() ? Sites.NONE : Sites.read(from);
         from.end();
-        return new Directory(version, last, locations, zones);
+        return new Directory(version, last, locations, zones, sites);
     }
 }

@@ -1,17 +1,23 @@
 package io.quorate.core.directory;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.causal.Dot;
 import io.quorate.core.causal.Ring;
 import io.quorate.core.causal.RingAlteration;
 import io.quorate.core.causal.RingChange;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.Route;
+import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.placement.Zones;
 
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 
 /**
  * Where one keyspace lives.
@@ -37,8 +43,58 @@ public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
         return route instanceof Route.OnRing(Ring ring) ? Optional.of(ring) : Optional.empty();
     }
 
-    KeyspaceLocation after(RingChange change, Collection<NodeId> voters, Zones zones) {
-        return ring().map(old -> on(old.after(change, voters, zones))).orElse(this);
+    /** The engine of a keyspace with a consensus group; empty for another. */
+    public Optional<EngineKind> engine() {
+        return route instanceof Route.InGroup group
+                ? Optional.of(group.engine())
+                : Optional.empty();
+    }
+
+    /** The members on which its ring may lie: the voters, and former ones that have a copy. */
+    public List<NodeId> hosts(Members cluster) {
+        var hosts = new TreeSet<>(cluster.voters());
+        ring().ifPresent(
+                        its ->
+                                its.replicas().stream()
+                                        .filter(cluster::staysLearner)
+                                        .forEach(hosts::add));
+        return List.copyOf(hosts);
+    }
+
+    /** Where its ring has to move after a switchover; empty if it need not, or cannot now. */
+    public Optional<Ring.Target> move(Members cluster, Zones zones) {
+        if (!(route instanceof Route.OnRing(Ring ring))
+                || ring.target().isPresent()
+                || cluster.isChanging()) return Optional.empty();
+        if (ring.replicas().stream().noneMatch(cluster::staysLearner)) return Optional.empty();
+        List<NodeId> replicas = new ArrayList<>(ring.replicas());
+        replicas.retainAll(cluster.voters());
+        List<NodeId> free = new ArrayList<>(cluster.voters());
+        free.removeAll(ring.holders());
+        List<NodeId> added = ring.placement(zones).add(ring.settings().copies(), replicas, free);
+        replicas.addAll(added);
+        return added.isEmpty() || ring.seats().size() + added.size() > Dot.SEATS_MAX
+                ? Optional.empty()
+                : Optional.of(new Ring.Target(ring.settings(), replicas));
+    }
+
+    /** Whether it is a ring of which none of these nodes has a complete replica. */
+    public boolean isLostWithAllBut(Collection<NodeId> left) {
+        return ring().filter(
+                        its ->
+                                Collections.disjoint(left, its.at(Ring.Stage.FULL))
+                                        && Collections.disjoint(left, its.at(Ring.Stage.RETIRING)))
+                .isPresent();
+    }
+
+    /** A new ring in place of its lost one. */
+    KeyspaceLocation emptied(GroupId number, Members members, Zones zones) {
+        Ring empty = ring().orElseThrow().successor(members.epoch(), members.voters(), zones);
+        return new KeyspaceLocation(number, keyspace, new Route.OnRing(empty));
+    }
+
+    KeyspaceLocation after(RingChange change, Members cluster, Zones zones) {
+        return ring().map(old -> on(old.after(change, hosts(cluster), zones))).orElse(this);
     }
 
     KeyspaceLocation altered(Keyspace withLimits, Optional<Ring.Target> target) {

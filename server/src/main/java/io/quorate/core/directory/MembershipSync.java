@@ -9,6 +9,7 @@ import io.quorate.core.engine.TargetMembership;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -16,8 +17,9 @@ import java.util.stream.Stream;
 /**
  * Computes the membership changes that keep a group in sync with the members of group 1. Its leader
  * may know an old membership of group 1. So it only takes steps that the cluster never takes back:
- * it adds a node, gives it a vote, or removes a node that the cluster has removed. A node that is
- * only missing stays. Addresses may go back, but links use those of group 1.
+ * it adds a node, or removes a node that the cluster has removed. A node that is only missing
+ * stays. Only a switchover takes votes back, so the group logs its number, and takes no votes from
+ * a membership before it. Addresses may go back, but links use those of group 1.
  */
 public final class MembershipSync {
 
@@ -33,13 +35,13 @@ public final class MembershipSync {
     public static List<MembershipChange> steps(Members group, Members cluster) {
         TargetMembership target = group.target();
         var added = new TreeMap<NodeId, String>();
-        var promoted = new TreeSet<NodeId>();
+        var voters = new TreeSet<NodeId>();
         var moved = new TreeMap<NodeId, String>();
         for (Member node : cluster.members()) {
             NodeId id = node.id();
             Optional<Member> known = group.find(id);
             if (known.isEmpty() && !group.isRemoved(id)) added.put(id, node.address());
-            if (hasVote(node, cluster) && target.learners().containsKey(id)) promoted.add(id);
+            if (hasVote(node, cluster)) voters.add(id);
             if (known.isPresent() && !known.get().address().equals(node.address()))
                 moved.put(id, node.address());
         }
@@ -47,11 +49,21 @@ public final class MembershipSync {
         removed.retainAll(cluster.removed());
         return Stream.<MembershipChange>of(
                         new MembershipChange.AddLearners(added),
-                        new MembershipChange.Promote(promoted),
+                        votes(voters, group, cluster),
                         new MembershipChange.Remove(removed),
                         new MembershipChange.Readdress(moved))
                 .filter(change -> change.from(group) instanceof MembershipChange.Result.Valid)
                 .toList();
+    }
+
+    private static MembershipChange votes(
+            SortedSet<NodeId> voters, Members group, Members cluster) {
+        boolean hasSwitched = cluster.isJoint() || cluster.voters().equals(cluster.nextVoters());
+        if (cluster.switchovers() > group.switchovers() && hasSwitched)
+            return new MembershipChange.Switchover(voters, cluster.switchovers());
+        var promoted = new TreeSet<>(group.target().learners().keySet());
+        promoted.retainAll(cluster.switchovers() == group.switchovers() ? voters : List.of());
+        return new MembershipChange.Promote(promoted);
     }
 
     /**

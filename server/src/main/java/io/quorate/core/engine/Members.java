@@ -31,8 +31,17 @@ import java.util.function.Predicate;
  * @param removed ids that never come back, in the order of their removal
  * @param writeQuorum how many voters must hold an entry, if fewer than a majority; else {@link
  *     #MAJORITY}
+ * @param switchovers how often the votes have moved to another site. It tells the newer of two
+ *     memberships that give the same node a vote and none
+ * @param epoch the one that the last promotion of a standby site has begun; 0 if there was none
  */
-public record Members(Phase phase, List<Member> members, List<NodeId> removed, int writeQuorum) {
+public record Members(
+        Phase phase,
+        List<Member> members,
+        List<NodeId> removed,
+        int writeQuorum,
+        long switchovers,
+        long epoch) {
 
     /** The phases of a membership change. */
     public enum Phase {
@@ -67,6 +76,7 @@ public record Members(Phase phase, List<Member> members, List<NodeId> removed, i
         members = List.copyOf(members);
         removed = List.copyOf(removed);
         require(members.size() <= MEMBERS_MAX && removed.size() <= REMOVED_MAX, "too many ids");
+        require(switchovers >= 0 && epoch >= 0, "a count is negative");
         require(writeQuorum >= 0 && writeQuorum <= MEMBERS_MAX, "no such write quorum");
         for (int i = 1; i < members.size(); i++) {
             boolean ascends = members.get(i - 1).id().compareTo(members.get(i).id()) < 0;
@@ -82,6 +92,11 @@ public record Members(Phase phase, List<Member> members, List<NodeId> removed, i
                 members.stream().anyMatch(member -> member.now() == Suffrage.VOTER)
                         && members.stream().anyMatch(member -> member.next() == Suffrage.VOTER);
         require(members.isEmpty() ? phase == Phase.SETTLED : hasVoters, "there is no voter");
+    }
+
+    /** Members whose votes have never moved to another site. */
+    public Members(Phase phase, List<Member> members, List<NodeId> removed, int writeQuorum) {
+        this(phase, members, removed, writeQuorum, 0, 0);
     }
 
     /** Members that write to a majority. */
@@ -118,6 +133,33 @@ public record Members(Phase phase, List<Member> members, List<NodeId> removed, i
         var learning = new TreeMap<NodeId, String>();
         for (NodeId learner : learners) learning.put(learner, "");
         return settled(noAddress, learning);
+    }
+
+    /** The first membership of a group that begins on these members. */
+    public Members founders() {
+        TargetMembership now = target();
+        List<Member> first = settled(now.voters(), now.learners()).members;
+        return new Members(Phase.SETTLED, first, List.of(), MAJORITY, switchovers, epoch);
+    }
+
+    /** The members after a promotion: some of these are the voters, and all others are removed. */
+    public Members promoted(Collection<NodeId> voters, long nextEpoch) {
+        var addresses = new TreeMap<NodeId, String>();
+        for (NodeId voter : voters) addresses.put(voter, find(voter).orElseThrow().address());
+        Members left = towards(new TargetMembership(addresses, new TreeMap<>())).settled();
+        return new Members(
+                Phase.SETTLED, left.members, left.removed, MAJORITY, switchovers + 1, nextEpoch);
+    }
+
+    /** This membership with other members, in the same phase. */
+    public Members with(List<Member> others) {
+        return new Members(phase, others, removed, writeQuorum, switchovers, epoch);
+    }
+
+    /** Whether a member is a learner, and is to remain one. */
+    public boolean staysLearner(NodeId id) {
+        return find(id).filter(it -> it.now() == Suffrage.LEARNER && it.next() == Suffrage.LEARNER)
+                .isPresent();
     }
 
     /** Whether this node is the only voter. */
@@ -196,7 +238,7 @@ public record Members(Phase phase, List<Member> members, List<NodeId> removed, i
                 case GONE -> {}
             }
         }
-        return new TargetMembership(voters, learners, writeQuorum);
+        return new TargetMembership(voters, learners, writeQuorum, switchovers);
     }
 
     /**
@@ -218,12 +260,17 @@ public record Members(Phase phase, List<Member> members, List<NodeId> removed, i
             changed.putIfAbsent(id, learning.towards(address, target.suffrageOf(id)));
         }
         return new Members(
-                Phase.CATCHING_UP, List.copyOf(changed.values()), removed, target.writeQuorum());
+                Phase.CATCHING_UP,
+                List.copyOf(changed.values()),
+                removed,
+                target.writeQuorum(),
+                Math.max(switchovers, target.switchovers()),
+                epoch);
     }
 
     /** The change under way, in the phase in which old and new voters decide together. */
     public Members joint() {
-        return new Members(Phase.JOINT, members, removed, writeQuorum);
+        return new Members(Phase.JOINT, members, removed, writeQuorum, switchovers, epoch);
     }
 
     /** This membership after the current change has completed. */
@@ -235,7 +282,13 @@ public record Members(Phase phase, List<Member> members, List<NodeId> removed, i
             else staying.add(member.settled());
         }
         int dropped = Math.max(0, gone.size() - REMOVED_MAX);
-        return new Members(Phase.SETTLED, staying, gone.subList(dropped, gone.size()), writeQuorum);
+        return new Members(
+                Phase.SETTLED,
+                staying,
+                gone.subList(dropped, gone.size()),
+                writeQuorum,
+                switchovers,
+                epoch);
     }
 
     /**
@@ -252,7 +305,7 @@ public record Members(Phase phase, List<Member> members, List<NodeId> removed, i
                             ? member.withIncarnation(incarnations.get(member.id()))
                             : member);
         }
-        return new Members(phase, known, removed, writeQuorum);
+        return with(known);
     }
 
     /** A loop, because a leader asks in every turn. */

@@ -24,27 +24,31 @@ import java.util.OptionalLong;
  * </pre>
  *
  * <p>Format 1 has no incarnations. Nodes still read it, but do not write it. Format 3 ends with the
- * write quorum (1), and is written only if that is no majority.
+ * write quorum (1), and is written only if that is no majority. Format 4 goes on with the
+ * switchovers (8) and the epoch (8), and is written only after a switchover or a promotion.
  */
 public final class MembersCodec {
 
     private static final byte FORMAT = 2;
     private static final byte FORMAT_WITHOUT_INCARNATIONS = 1;
     private static final byte FORMAT_WITH_WRITE_QUORUM = 3;
+    private static final byte FORMAT_WITH_SWITCHOVERS = 4;
     private static final int HEAD_BYTES = 6;
 
     private MembersCodec() {}
 
     /** Equal memberships have equal bytes. */
     public static Bytes encode(Members members) {
-        boolean isFlexible = members.writeQuorum() != Members.MAJORITY;
-        int size = HEAD_BYTES + (isFlexible ? 1 : 0);
+        byte format = format(members);
+        int size = HEAD_BYTES;
+        if (format >= FORMAT_WITH_WRITE_QUORUM) size += 1;
+        if (format >= FORMAT_WITH_SWITCHOVERS) size += 2 * Long.BYTES;
         for (Member member : members.members()) {
             size += 1 + member.id().name().length() + 2 + member.address().length() + 2 + 8;
         }
         for (NodeId id : members.removed()) size += 1 + id.name().length();
         ByteBuffer to = ByteBuffer.allocate(size);
-        to.put(isFlexible ? FORMAT_WITH_WRITE_QUORUM : FORMAT).put(code(members.phase()));
+        to.put(format).put(code(members.phase()));
         to.putShort((short) members.members().size());
         to.putShort((short) members.removed().size());
         for (Member member : members.members()) {
@@ -55,8 +59,15 @@ public final class MembersCodec {
             to.putLong(member.incarnation().orElse(0));
         }
         for (NodeId id : members.removed()) put(to, id);
-        if (isFlexible) to.put((byte) members.writeQuorum());
+        if (format >= FORMAT_WITH_WRITE_QUORUM) to.put((byte) members.writeQuorum());
+        if (format >= FORMAT_WITH_SWITCHOVERS)
+            to.putLong(members.switchovers()).putLong(members.epoch());
         return Bytes.wrap(to.array());
+    }
+
+    private static byte format(Members members) {
+        if (members.switchovers() > 0 || members.epoch() > 0) return FORMAT_WITH_SWITCHOVERS;
+        return members.writeQuorum() == Members.MAJORITY ? FORMAT : FORMAT_WITH_WRITE_QUORUM;
     }
 
     private static void put(ByteBuffer to, NodeId id) {
@@ -74,7 +85,7 @@ public final class MembersCodec {
         ByteBuffer from = ByteBuffer.wrap(bytes.array(), bytes.arrayOffset(), bytes.size());
         try {
             byte format = from.get();
-            if (format < FORMAT_WITHOUT_INCARNATIONS || format > FORMAT_WITH_WRITE_QUORUM)
+            if (format < FORMAT_WITHOUT_INCARNATIONS || format > FORMAT_WITH_SWITCHOVERS)
                 return Optional.empty();
             Phase phase = phase(from.get());
             int members = Short.toUnsignedInt(from.getShort());
@@ -86,10 +97,12 @@ public final class MembersCodec {
             for (int i = 0; i < members; i++) list.add(member(from, format));
             List<NodeId> gone = new ArrayList<>(removed);
             for (int i = 0; i < removed; i++) gone.add(id(from));
-            int writeQuorum = format == FORMAT_WITH_WRITE_QUORUM ? from.get() : Members.MAJORITY;
+            int writeQuorum = format >= FORMAT_WITH_WRITE_QUORUM ? from.get() : Members.MAJORITY;
+            long switchovers = format >= FORMAT_WITH_SWITCHOVERS ? from.getLong() : 0;
+            long epoch = format >= FORMAT_WITH_SWITCHOVERS ? from.getLong() : 0;
             return from.hasRemaining()
                     ? Optional.empty()
-                    : Optional.of(new Members(phase, list, gone, writeQuorum));
+                    : Optional.of(new Members(phase, list, gone, writeQuorum, switchovers, epoch));
         } catch (BufferUnderflowException | IllegalArgumentException bad) {
             return Optional.empty();
         }

@@ -35,6 +35,13 @@ public sealed interface MembershipChange {
     record WriteQuorum(int voters) implements MembershipChange {}
 
     /**
+     * These members become the voters as soon as they have caught up, and all others learners.
+     *
+     * @param number counts the cluster's switchovers. An earlier one never follows a later one
+     */
+    record Switchover(SortedSet<NodeId> voters, long number) implements MembershipChange {}
+
+    /**
      * The result of a requested change: the target membership, or the reason why the change is
      * invalid.
      */
@@ -84,6 +91,17 @@ public sealed interface MembershipChange {
                         }
                         yield firstUnknown(members, before, ids).or(() -> firstVoter(before, ids));
                     }
+                    case Switchover(var ids, long number) -> {
+                        learners.putAll(voters);
+                        voters.clear();
+                        for (NodeId id : ids) {
+                            String address = learners.remove(id);
+                            if (address != null) voters.put(id, address);
+                        }
+                        yield number > before.switchovers()
+                                ? firstUnknown(members, before, ids)
+                                : Optional.of(new Refusal.ChangeInProgress());
+                    }
                     // A caller who asks again must not mistake a change under way for a completed
                     // one.
                     case WriteQuorum(int size) ->
@@ -100,7 +118,8 @@ public sealed interface MembershipChange {
                 };
         if (invalid.isPresent()) return new Result.Invalid(invalid.get());
         int writeQuorum = this instanceof WriteQuorum(int size) ? size : before.writeQuorum();
-        var target = new TargetMembership(voters, learners, writeQuorum);
+        long switchovers = this instanceof Switchover it ? it.number() : before.switchovers();
+        var target = new TargetMembership(voters, learners, writeQuorum, switchovers);
         Optional<Refusal> refusal = target.whyNotFrom(members);
         return refusal.isPresent() ? new Result.Invalid(refusal.get()) : new Result.Valid(target);
     }

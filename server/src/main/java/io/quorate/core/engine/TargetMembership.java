@@ -18,13 +18,23 @@ import java.util.TreeSet;
  * @param voters the voters, with their addresses
  * @param learners the learners, with their addresses
  * @param writeQuorum as in {@link Members}
+ * @param switchovers as in {@link Members}
  */
 public record TargetMembership(
-        SortedMap<NodeId, String> voters, SortedMap<NodeId, String> learners, int writeQuorum) {
+        SortedMap<NodeId, String> voters,
+        SortedMap<NodeId, String> learners,
+        int writeQuorum,
+        long switchovers) {
 
     public TargetMembership {
         voters = Collections.unmodifiableSortedMap(new TreeMap<>(voters));
         learners = Collections.unmodifiableSortedMap(new TreeMap<>(learners));
+    }
+
+    /** A target that is no switchover. */
+    public TargetMembership(
+            SortedMap<NodeId, String> voters, SortedMap<NodeId, String> learners, int writeQuorum) {
+        this(voters, learners, writeQuorum, 0);
     }
 
     /** A target whose voters write to a majority. */

@@ -35,7 +35,7 @@ public record PaxosConfig(long timeoutNanos, long heartbeatNanos, long leaseNano
 
         /** For a cluster in one local network. */
         public static final Bounds DEFAULTS =
-                new Bounds(64, 8 << 20, 1 << 20, 32L << 20, 100_000, 16L << 20, 16_384);
+                new Bounds(512, 8 << 20, 1 << 20, 32L << 20, 100_000, 16L << 20, 16_384);
 
         /**
          * What an acceptor holds for its open slots, for its disk, and for its state machine, each.

@@ -10,7 +10,6 @@ import io.quorate.core.engine.TargetMembership;
 import io.quorate.core.paxos.slot.Configuration;
 import io.quorate.core.vote.Quorums;
 
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -153,9 +152,8 @@ final class Reconfiguration {
     private Members switched(Members changing) {
         if (changing.nextVoters().equals(changing.voters()) && !hasOtherWriteQuorum(changing))
             return changing.settled();
-        List<Member> members =
-                changing.members().stream().map(Reconfiguration::afterSwitch).toList();
-        return new Members(changing.phase(), members, changing.removed(), changing.writeQuorum());
+        return changing.with(
+                changing.members().stream().map(Reconfiguration::afterSwitch).toList());
     }
 
     private static Member afterSwitch(Member it) {

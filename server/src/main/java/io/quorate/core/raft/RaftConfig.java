@@ -117,8 +117,8 @@ public record RaftConfig(
                 TimeUnit.MILLISECONDS.toNanos(5),
                 TimeUnit.MILLISECONDS.toNanos(50),
                 new Bounds(
-                        64, 8 * MIB, MIB, 3 * MIB, 32L * MIB, 100_000, 64L * MIB, 16L * MIB, 16_384,
-                        8),
+                        512, 8 * MIB, MIB, 3 * MIB, 32L * MIB, 100_000, 64L * MIB, 16L * MIB,
+                        16_384, 8),
                 ReadLease.OFF);
     }
 

@@ -44,6 +44,7 @@ import io.quorate.core.state.table.DeadlineQueue;
 import io.quorate.core.state.table.DirectoryTable;
 import io.quorate.core.state.table.InitialState;
 import io.quorate.core.state.table.KeyspaceTable;
+import io.quorate.core.state.table.LastPromotion;
 import io.quorate.core.state.table.LeaseKeyReader;
 import io.quorate.core.state.table.LeaseTable;
 import io.quorate.core.state.table.LogTimeTable;
@@ -84,6 +85,7 @@ public final class KeyValueMachine {
     private LogId applied;
     private long epoch;
     private long idBase;
+    private long idsSkipped;
     private BatchChanges pending;
     private ClientTable clients;
     private LeaseTable leases;
@@ -143,6 +145,7 @@ public final class KeyValueMachine {
         events.clear();
         this.epoch = meta(RowLayout.EPOCH_KEY).map(RowLayout::epoch).orElse(0L);
         this.idBase = InitialState.idBase(store);
+        this.idsSkipped = LastPromotion.of(store).idsSkipped();
         this.digest = new IncrementalDigest(store);
         this.time = new LogTimeTable(store, digest);
         this.members = new MembersTable(store, digest);
@@ -240,8 +243,9 @@ public final class KeyValueMachine {
     }
 
     /**
-     * How often the state was restored for a new cluster. The same revision in another epoch means
-     * other changes. The epoch is stored as a row, so snapshots contain it.
+     * How often the state was restored for a new cluster, or its standby site was promoted. The
+     * same revision in another epoch means other changes. The epoch is stored as a row, so
+     * snapshots contain it.
      */
     public long epoch() {
         return epoch;
@@ -360,8 +364,13 @@ public final class KeyValueMachine {
             return deletion.get().step(batch) ? Optional.of(List.of()) : Optional.empty();
         List<Outcome> outcomes = new ArrayList<>(entries.size());
         long index = applied.index();
+        boolean isPromotion = beginsEpoch(entries.getFirst());
         for (Entry entry : entries) {
-            boolean needsOwnBatch = deletion.isPresent() || isBulkDelete(entry);
+            boolean needsOwnBatch =
+                    deletion.isPresent()
+                            || isPromotion
+                            || isBulkDelete(entry)
+                            || beginsEpoch(entry);
             if (pending.cost().isFull() || (needsOwnBatch && !outcomes.isEmpty())) break;
             index++;
             InvariantViolation.require(
@@ -386,7 +395,12 @@ public final class KeyValueMachine {
         tables.forEach(StateTable::commit);
         applied = last;
         deletion = Optional.empty();
+        if (isPromotion) switchStore(store);
         return Optional.of(outcomes);
+    }
+
+    private boolean beginsEpoch(Entry entry) {
+        return entry.kind() == Entry.Kind.MEMBERSHIP && Members.of(entry).epoch() > epoch;
     }
 
     private static boolean isBulkDelete(Entry entry) {
@@ -413,7 +427,10 @@ public final class KeyValueMachine {
             case NO_OP -> NOTHING;
             case MEMBERSHIP -> {
                 Outcome outcome = members.change(entry.payload());
-                if (members.now().ids().size() == 1) allowForLostEntries();
+                if (beginsEpoch(entry))
+                    new PromotionEpoch(store, digest, pending, keyspaces, directory, accounts, txns)
+                            .begin(entry, epoch, time.now(), batch);
+                else if (members.now().ids().size() == 1) allowForLostEntries();
                 yield outcome;
             }
             case COMMAND -> {
@@ -458,12 +475,12 @@ public final class KeyValueMachine {
                     deletion.map(its -> its.finish(batch)).orElse(CommandExecutor.KEY_LOCKED);
             case Command.Once applyOnce -> applyOnce(applyOnce, index, rules, owner, caller);
             case Command.RegisterClient register ->
-                    clients.register(register, idBase + index, time.now(), owner);
+                    clients.register(register, idBase + idsSkipped + index, time.now(), owner);
             case Command.KeepAliveClient keep ->
                     clients.keepAlive(keep.client(), time.now(), owner);
             case Command.UnregisterClient purge -> clients.unregister(purge.client(), owner);
             case Command.GrantLease grant ->
-                    leases.grant(grant, idBase + index, time.now(), rules, owner);
+                    leases.grant(grant, idBase + idsSkipped + index, time.now(), rules, owner);
             case Command.KeepAliveLease keep -> leases.keepAlive(keep.lease(), time.now(), owner);
             case Command.LeaseTimeToLive query ->
                     leases.timeToLive(query.lease(), time.now(), owner);
@@ -483,6 +500,7 @@ public final class KeyValueMachine {
             case Command.AlterRing alter -> directory.alter(alter, pending::advance);
             case Command.ChangeRing change -> directory.change(change, members.now());
             case Command.SetZones set -> directory.set(set);
+            case Command.SetSites set -> directory.set(set);
             case Command.DeleteKeyspace delete ->
                     txns.blocks(delete)
                             ? CommandExecutor.KEY_LOCKED

@@ -78,6 +78,13 @@ public sealed interface Failure {
      */
     record DiskLost(NodeId knownBy) implements Failure {}
 
+    /**
+     * This node serves only eventual reads, because another site has taken over, or may do so.
+     *
+     * @param why the words that follow the node's name in a sentence
+     */
+    record Fenced(String why) implements Failure {}
+
     /** The node is stopping. */
     record ShuttingDown() implements Failure {}
 

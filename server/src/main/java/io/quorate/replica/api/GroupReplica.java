@@ -42,6 +42,26 @@ public interface GroupReplica {
         return true;
     }
 
+    /** Takes the node's status among the sites, before a turn in which it is another. */
+    default void follow(SiteStatus site) {}
+
+    /** The index up to which a restart would find the log committed. */
+    default long durableCommit() {
+        return 0;
+    }
+
+    /** Whether neither its state nor its log has lost anything, as far as it knows. */
+    default boolean isIntact() {
+        return true;
+    }
+
+    /**
+     * Whether it is isolated, and has applied and stored all that it will ever know as committed.
+     */
+    default boolean isFrozen() {
+        return false;
+    }
+
     /** The number of client requests that wait or are in flight. */
     int requestsInFlight();
 

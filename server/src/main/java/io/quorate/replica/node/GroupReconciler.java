@@ -11,6 +11,7 @@ import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
+import io.quorate.core.placement.Sites;
 import io.quorate.core.placement.Zones;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.api.ReplicaInput;
@@ -19,6 +20,7 @@ import io.quorate.replica.txn.TxnDriver;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -50,6 +52,9 @@ public final class GroupReconciler {
         Map<NodeId, String> announcedZones();
     }
 
+    /** A directory, with the index and the epoch of group 1 at which it was seen. */
+    private record Seen(Directory directory, long index, long epoch) {}
+
     private final GroupScheduler scheduler;
     private final Host host;
     private final LeaderBalancer balancer;
@@ -64,6 +69,7 @@ public final class GroupReconciler {
             new TreeMap<>(Comparator.reverseOrder());
 
     private Directory directory;
+    private Optional<Seen> unfollowed = Optional.empty();
 
     /** The version of the accounts that all groups were told. */
     private long rightsVersion;
@@ -127,11 +133,7 @@ public final class GroupReconciler {
 
     /** Does what is due. The loop calls this after each pass, and several times a second. */
     public void reconcile(long nowNanos) {
-        Directory newest = directory();
-        if (newest.version() != directory.version()) {
-            directory = newest;
-            host.follow(newest, first().state.epoch());
-        }
+        followDirectory();
         followRights();
         scheduler.passAt(txns.run(nowNanos));
         if (nowNanos < nextReconcileNanos) return;
@@ -153,6 +155,26 @@ public final class GroupReconciler {
         if (!seesTransactions(self)) transferGroupsWithTxns(voters);
         balancer.rebalance(groups.values(), voters);
         groups.values().forEach(ManagedGroup::reconcileEnds);
+    }
+
+    /**
+     * A promotion drops the entries that a restart would not find committed. So with sites, a node
+     * acts on a directory only when a restart would.
+     */
+    private void followDirectory() {
+        while (directory().version() != directory.version()) {
+            KeyValueMachine state = first().state;
+            Seen next =
+                    unfollowed.orElseGet(
+                            () -> new Seen(directory(), state.applied().index(), state.epoch()));
+            boolean waits =
+                    !next.directory.sites().equals(Sites.NONE)
+                            && scheduler.durableCommit(GroupId.FIRST) < next.index;
+            unfollowed = waits ? Optional.of(next) : Optional.empty();
+            if (waits) return;
+            directory = next.directory;
+            host.follow(directory, next.epoch);
+        }
     }
 
     /** A leader takes the steps of transactions by its own node's replicas of the other groups. */

@@ -8,6 +8,7 @@ import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.GroupReplica;
 import io.quorate.replica.api.JournalPort;
 import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.SiteStatus;
 
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -22,6 +23,7 @@ import java.util.TreeMap;
 import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Schedules the turns of a node's replicas, each with its mailbox, and limits their requests on
@@ -44,6 +46,7 @@ public final class GroupScheduler implements Mailboxes {
         private int requests;
         private long wakeNanos = Long.MIN_VALUE;
         private boolean isQueued;
+        private Optional<SiteStatus> site = Optional.empty();
 
         Slot(GroupReplica replica) {
             this.replica = replica;
@@ -63,6 +66,8 @@ public final class GroupScheduler implements Mailboxes {
     private Optional<Failure> refusal = Optional.empty();
     private IntSupplier requestsElsewhere = () -> 0;
     private long extraPassNanos = Long.MAX_VALUE;
+    private Optional<Supplier<SiteStatus>> site = Optional.empty();
+    private LongSupplier siteWakeNanos = () -> Long.MAX_VALUE;
     private int turnsLeft;
     private int requests;
     private long refused;
@@ -100,6 +105,12 @@ public final class GroupScheduler implements Mailboxes {
                 journal.release(group, index);
             }
         };
+    }
+
+    /** Lets the replicas follow the node's status among the sites. Before the first pass. */
+    public void follow(Supplier<SiteStatus> status, LongSupplier wakeNanos) {
+        site = Optional.of(status);
+        siteWakeNanos = wakeNanos;
     }
 
     /** Whether the journal has space for new entries. */
@@ -149,6 +160,10 @@ public final class GroupScheduler implements Mailboxes {
             if (slot != null) deliver(slot, input);
         } else if (slot == null || refusal.isPresent()) {
             request.refuse(refusal.orElse(new Failure.NotLeader(Optional.empty())));
+        } else if (request instanceof ReplicaInput.RingCall ring
+                && !ring.call().readsOneReplica()
+                && fence().isPresent()) {
+            request.refuse(fence().orElseThrow());
         } else if (requests >= requestsMax && slot.requests >= requestsMax / OWN_SHARE_DIVISOR) {
             refused++;
             slot.replica.refuse(request);
@@ -157,6 +172,11 @@ public final class GroupScheduler implements Mailboxes {
             slot.requests++;
             deliver(slot, request);
         }
+    }
+
+    /** Why this node serves only eventual reads, if it does. */
+    public Optional<Failure.Fenced> fence() {
+        return site.flatMap(status -> status.get().fence());
     }
 
     @Override
@@ -223,6 +243,7 @@ public final class GroupScheduler implements Mailboxes {
      */
     private void turn(long now, Slot slot) {
         slot.isQueued = false;
+        if (site.isPresent()) tell(slot, site.get().get());
         if (wakeNanos(slot) <= now) slot.mailbox.add(TICK);
         slot.replica.turn(now, slot.mailbox);
         slot.wakeNanos = slot.replica.wakeNanos();
@@ -234,10 +255,17 @@ public final class GroupScheduler implements Mailboxes {
         slot.requests = open;
     }
 
+    private static void tell(Slot slot, SiteStatus site) {
+        if (slot.site.isPresent() && slot.site.get().equals(site)) return;
+        slot.site = Optional.of(site);
+        slot.replica.follow(site);
+    }
+
     /** When the next pass is needed, unless something arrives before. It may lie in the past. */
     public long wakeNanos() {
         if (!runQueue.isEmpty()) return Long.MIN_VALUE;
         long first = Math.min(watchdog.wakeNanos(), extraPassNanos);
+        first = Math.min(first, siteWakeNanos.getAsLong());
         for (Slot slot : slots.values()) first = Math.min(first, wakeNanos(slot));
         return first;
     }
@@ -325,7 +353,12 @@ public final class GroupScheduler implements Mailboxes {
         return slot != null && slot.replica.isStateTrusted();
     }
 
-    long nowNanos() {
+    /** See {@link GroupReplica#durableCommit}. */
+    long durableCommit(GroupId group) {
+        return slots.get(group).replica.durableCommit();
+    }
+
+    public long nowNanos() {
         return clock.getAsLong();
     }
 

@@ -21,6 +21,7 @@ import io.quorate.replica.api.ReplicaInput;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
@@ -84,11 +85,12 @@ public final class RingReconciler {
 
     void reconcile() {
         if (views.isEmpty()) return;
-        List<NodeId> voters = List.copyOf(first.get().engine.view().members().voters());
+        Members cluster = first.get().engine.view().members();
         for (KeyspaceLocation location : directory.get().locations()) {
             RingView view = views.get(location.group());
             if (view == null) continue;
-            sendUpdates(location.group(), view, location.ring().orElseThrow(), voters);
+            sendUpdates(
+                    location.group(), view, location.ring().orElseThrow(), location.hosts(cluster));
             if (!view.limits.equals(location.keyspace().limits())) {
                 view.limits = location.keyspace().limits();
                 var quota = new Quota(view.limits.keysMax(), view.limits.bytesMax());
@@ -97,6 +99,30 @@ public final class RingReconciler {
                         new ReplicaInput.RingUpdate(new ClusterUpdate.QuotaChanged(quota)));
             }
             adoptIfAhead(location.group());
+            moveToVoters(location.group());
+        }
+    }
+
+    /**
+     * After a switchover a ring moves by an alteration, so its old replicas serve until the end.
+     */
+    private void moveToVoters(GroupId ring) {
+        ManagedGroup firstGroup = first.get();
+        if (!firstGroup.isIdleLeader()
+                || firstGroup.engine.view().members().switchovers() == 0
+                || aheadOfDirectory(ring).isPresent()) return;
+        Directory applied = firstGroup.state.directory();
+        Members cluster = firstGroup.state.members().orElse(Members.NONE);
+        for (KeyspaceLocation location : applied.find(ring).stream().toList()) {
+            var sameLimits =
+                    new Command.AlterKeyspace(
+                            location.keyspace().id(),
+                            new KeyspaceLimits.Alteration(
+                                    OptionalLong.empty(),
+                                    OptionalLong.empty(),
+                                    OptionalLong.empty()));
+            Optional<Ring.Target> target = location.move(cluster, applied.zones());
+            if (target.isPresent()) firstGroup.propose(new Command.AlterRing(sameLimits, target));
         }
     }
 

@@ -277,6 +277,11 @@ public final class SnapshotReceiver {
         if (phase != Phase.IDLE && result.snapshot().equals(id)) abort(result.why());
     }
 
+    /** Drops the current snapshot, unless it is being installed. */
+    public void cancel(String why) {
+        if (phase != Phase.IDLE && phase != Phase.INSTALLING) abort(why);
+    }
+
     private void abort(String why) {
         owner.send(source, ended(id, SnapshotMessage.Outcome.FAILED));
         owner.event(new SnapshotEvent.NotInstalled(source, why));

@@ -7,6 +7,7 @@ import io.quorate.core.engine.LogId;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,9 @@ public final class SnapshotSender {
 
         /** The last index that the state has applied. A snapshot that is taken now includes it. */
         long appliedIndex();
+
+        /** Whether two members share a site, and this node is in another. */
+        boolean areFarTogether(NodeId one, NodeId other);
 
         /** Reports an event. */
         void event(SnapshotEvent event);
@@ -189,7 +193,17 @@ public final class SnapshotSender {
         if (chunkReads.values().stream()
                 .anyMatch(read -> nowNanos - read.begunNanos >= limits.stallNanos())) return;
         transfer.offeredNanos = nowNanos;
-        owner.send(to, new SnapshotMessage.Offer(manifest));
+        if (isQueued(to)) transfer.lastContactNanos = nowNanos;
+        else owner.send(to, new SnapshotMessage.Offer(manifest));
+    }
+
+    /** In another site, the member that has waited longest is first. The next can then ask that. */
+    private boolean isQueued(NodeId to) {
+        return transfers.keySet().stream()
+                .filter(other -> owner.areFarTogether(other, to))
+                .min(Comparator.comparingLong(other -> transfers.get(other).beganNanos))
+                .filter(first -> !first.equals(to))
+                .isPresent();
     }
 
     /** A receiver has reported that it is busy. */

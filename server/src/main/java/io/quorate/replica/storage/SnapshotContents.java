@@ -3,14 +3,13 @@ package io.quorate.replica.storage;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.txn.TxnTable;
 
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * What a snapshot says about the other groups of a backup.
@@ -29,18 +28,8 @@ public record SnapshotContents(Directory directory, SortedMap<GroupId, Long> txn
     /** The groups of a backup that have a transaction which another group lacks, or lack one. */
     public static SortedSet<GroupId> torn(Map<GroupId, SnapshotContents> backup) {
         GroupId last = backup.get(GroupId.FIRST).directory.last();
-        SortedSet<GroupId> torn = new TreeSet<>();
-        backup.forEach(
-                (group, its) ->
-                        its.txnChecksums.forEach(
-                                (other, sum) -> {
-                                    SnapshotContents ofOther = backup.get(other);
-                                    if (ofOther == null) {
-                                        if (other.compareTo(last) > 0) torn.add(group);
-                                    } else if (!sum.equals(ofOther.txnChecksums.get(group))) {
-                                        torn.addAll(List.of(group, other));
-                                    }
-                                }));
-        return torn;
+        Map<GroupId, SortedMap<GroupId, Long>> checksums = new TreeMap<>();
+        backup.forEach((group, its) -> checksums.put(group, its.txnChecksums));
+        return TxnTable.torn(checksums, other -> other.compareTo(last) <= 0);
     }
 }

@@ -9,6 +9,7 @@ import {showGroups} from "./groups.js";
 import {showKeys} from "./keys.js";
 import {showMembers} from "./members.js";
 import {showRings} from "./rings.js";
+import {showStandby} from "./standby.js";
 import {showTransactions} from "./transactions.js";
 import {openSession, pause, request} from "./session.js";
 import {byId, element, write} from "./text.js";
@@ -41,6 +42,7 @@ function takeMoment(now) {
   showMembers(now, moments.at(-2));
   showGroups(now, moments.at(-2));
   showRings(now, moments.at(-2));
+  showStandby(now);
   showTransactions(now);
   showEvents(now.events);
   showPlainText(now);

@@ -1,6 +1,7 @@
 package io.quorate.adapter.metrics;
 
 import io.quorate.core.swim.SwimStatus;
+import io.quorate.replica.standby.StandbyStatus;
 import io.quorate.replica.txn.TxnStats;
 
 import java.util.List;
@@ -29,7 +30,8 @@ final class MetricSamples {
                         groups,
                         rings,
                         new SwimStatus(new TreeMap<>(), List.of(), 0, 0),
-                        TxnStats.NONE);
+                        TxnStats.NONE,
+                        StandbyStatus.NONE);
         return new NodeSample(
                 groups.getFirst().replica(),
                 census,

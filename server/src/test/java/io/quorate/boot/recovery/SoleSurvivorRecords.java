@@ -24,7 +24,7 @@ public final class SoleSurvivorRecords {
 
     public void write(NodeId self, Journal journal) {
         try {
-            List<GroupAppend> records = SoleSurvivor.records(self, logs);
+            List<GroupAppend> records = SoleSurvivor.records(self, logs, 0);
             if (!records.isEmpty()) journal.write(records);
         } catch (StartupException | IOException refused) {
             throw new AssertionError(self + " cannot go on alone", refused);

@@ -55,6 +55,19 @@ final class MembershipSyncTest {
     }
 
     @Test
+    void aGroupFollowsASwitchoverAndNoOldClusterUndoesIt() {
+        Members east =
+                after(FIRST, new MembershipChange.AddLearners(new TreeMap<>(Map.of(N3, "a:3"))));
+        Members west = after(east, new MembershipChange.Switchover(new TreeSet<>(Set.of(N3)), 1));
+
+        Members group = followed(east, west);
+
+        assertEquals(Set.of(N3), group.voters());
+        assertEquals(Set.of(N1, N2), group.learners());
+        assertEquals(List.of(), MembershipSync.steps(group, east));
+    }
+
+    @Test
     void aLeaderThatKnowsAnOldClusterTakesNothingBack() {
         Members group = after(FIRST, new MembershipChange.Replace(N2, N3, "a:3"));
         assertEquals(List.of(), MembershipSync.steps(group, FIRST));

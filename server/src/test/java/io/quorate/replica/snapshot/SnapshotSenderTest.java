@@ -180,6 +180,11 @@ final class SnapshotSenderTest {
         }
 
         @Override
+        public boolean areFarTogether(NodeId one, NodeId other) {
+            return false;
+        }
+
+        @Override
         public long releasedIndex() {
             return 0;
         }

@@ -173,6 +173,7 @@ record OperationRequest(Operation operation) implements ClientRequest<Operation.
                         Failure.Compacted _,
                         Failure.DigestFailure _,
                         Failure.DiskLost _,
+                        Failure.Fenced _,
                         Failure.DiskStalled _,
                         Failure.VersionTooOld _,
                         Failure.KeyLocked _,

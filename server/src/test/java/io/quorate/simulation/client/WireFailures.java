@@ -41,7 +41,8 @@ public final class WireFailures {
             case Failure.NoSpace _ -> notDone(Reason.NO_SPACE, 0);
             case Failure.StateCorrupt _ -> notDone(Reason.STATE_UNSOUND, 0);
             case Failure.StatesDiverged _ -> notDone(Reason.STATES_DIVIDED, RETRY_AFTER_NANOS);
-            case Failure.DiskLost _ -> notDone(Reason.NO_LEADER, RETRY_AFTER_NANOS);
+            case Failure.DiskLost _, Failure.Fenced _ ->
+                    notDone(Reason.NO_LEADER, RETRY_AFTER_NANOS);
             case Failure.ShuttingDown _ -> notDone(Reason.SHUTTING_DOWN, 0);
             case Failure.ChangeFailure change ->
                     throw new AssertionError("a read or a write fails with " + change);

@@ -12,7 +12,6 @@ import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
-import io.quorate.core.engine.TargetMembership;
 import io.quorate.core.placement.Zones;
 import io.quorate.simulation.node.SimulatedHost;
 import io.quorate.simulation.world.Randomness;
@@ -92,17 +91,15 @@ public final class GroupOperator {
                         name,
                         isRing ? Keyspace.Replication.QUORUM : Keyspace.Replication.CONSENSUS,
                         KeyspaceLimits.NONE);
-        Route route = isRing ? onRing(members) : inGroup(members.target());
+        Route route = isRing ? onRing(members) : inGroup(members);
         ask(leader, GroupId.FIRST, new Command.CreateRoutedKeyspace(keyspace, route));
     }
 
     /** Two groups of three have the engine of group 1. */
-    private Route inGroup(TargetMembership members) {
+    private Route inGroup(Members members) {
         boolean isPaxos =
                 (world.invariants().kind() == EngineKind.PAXOS) == (random.nextInt(3) > 0);
-        return new Route.InGroup(
-                isPaxos ? EngineKind.PAXOS : EngineKind.RAFT,
-                Members.settled(members.voters(), members.learners()));
+        return new Route.InGroup(isPaxos ? EngineKind.PAXOS : EngineKind.RAFT, members.founders());
     }
 
     /** Often on all voters, so that a removal shrinks the ring. */

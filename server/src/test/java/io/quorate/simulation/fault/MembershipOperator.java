@@ -94,6 +94,17 @@ public final class MembershipOperator {
         }
     }
 
+    /**
+     * Asks the leader for a switchover without the checks that an operator's request has to pass.
+     */
+    void switchOver(SimulatedHost leader, SortedSet<NodeId> voters) {
+        Members members = leader.replica(world.group()).orElseThrow().status().engine().members();
+        var change = new MembershipChange.Switchover(voters, members.switchovers() + 1);
+        if (change.from(members) instanceof MembershipChange.Result.Valid(TargetMembership target)
+                && cluster.survives(members.target(), target))
+            ask(leader, change, target, Set.of());
+    }
+
     /** Asks whoever leads to remove some members. */
     public void remove(SortedSet<NodeId> ids) {
         var removal = new MembershipChange.Remove(ids);
@@ -281,6 +292,7 @@ public final class MembershipOperator {
                 case MembershipChange.AddVoters _,
                         MembershipChange.AddLearners _,
                         MembershipChange.Promote _ -> {}
+                case MembershipChange.Switchover _ -> world.hit(Situation.SWITCHOVER_BEGAN);
                 case MembershipChange.WriteQuorum(int size) ->
                         WriteQuorumOperator.requireHeld(world, cluster, size, chosenBefore);
                 case MembershipChange.Readdress _ -> world.hit(Situation.MEMBER_MOVED);
@@ -312,6 +324,7 @@ public final class MembershipOperator {
                         Failure.VersionTooOld _,
                         Failure.KeyLocked _,
                         Failure.DiskLost _,
+                        Failure.Fenced _,
                         Failure.ShuttingDown _ ->
                         world.hit(Situation.CHANGE_REFUSED);
             }

@@ -10,11 +10,14 @@ import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
+import io.quorate.core.placement.Sites;
 import io.quorate.core.placement.Zones;
 import io.quorate.simulation.world.RestoreGap;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
 
 /** The reference model of the directory: the locations of the keyspaces in every version. */
 public final class DirectoryModel {
@@ -24,6 +27,7 @@ public final class DirectoryModel {
 
     private int lastGroup = 1;
     private Members members = Members.NONE;
+    private Sites sites = Sites.NONE;
 
     /** All homes that this cluster has made or restored, ascending by group. */
     public List<KeyspaceLocation> ever() {
@@ -79,6 +83,30 @@ public final class DirectoryModel {
         var directory = new Directory(0, GroupId.FIRST, now(), Zones.NONE);
         List<KeyspaceLocation> next = directory.after(change, members).locations();
         if (!next.equals(now())) editions.add(next);
+    }
+
+    void altered(Keyspace keyspace, Optional<Ring.Target> target) {
+        var directory = new Directory(0, GroupId.FIRST, now(), Zones.NONE);
+        List<KeyspaceLocation> next = directory.altered(keyspace, target).locations();
+        if (!next.equals(now())) editions.add(next);
+    }
+
+    public Sites sites() {
+        return sites;
+    }
+
+    /** The majorities of a site before and after a change must meet. */
+    void sitesAre(Sites next) {
+        if (next.version() != sites.version() + 1) return;
+        for (String site : sites.names()) {
+            var changed = new TreeSet<>(sites.members(site));
+            changed.addAll(next.members(site));
+            changed.removeIf(node -> sites.of(node).equals(next.of(node)));
+            InvariantViolation.require(
+                    changed.size() <= 1, "%s change at once in %s", changed, site);
+        }
+        sites = next;
+        editions.add(now());
     }
 
     public void requireMatchesModel(NodeId node, Directory shown) {

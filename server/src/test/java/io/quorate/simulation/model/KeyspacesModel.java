@@ -92,6 +92,7 @@ public final class KeyspacesModel {
             case Command.CreateKeyspace _,
                     Command.CreateRoutedKeyspace _,
                     Command.AlterKeyspace _,
+                    Command.AlterRing _,
                     Command.DeleteKeyspace _ ->
                     true;
             case Command.Write write -> keyspace(CommandParts.change(write)) != Keyspaces.DEFAULT;
@@ -215,6 +216,12 @@ public final class KeyspacesModel {
                 Outcome outcome = create(home.keyspace(), revision + 1);
                 if (outcome instanceof Outcome.OfKeyspace made)
                     directory.made(made.keyspace(), home.route());
+                yield outcome;
+            }
+            case Command.AlterRing alter -> {
+                Outcome outcome = apply(alter.keyspace(), id, time, revision);
+                if (outcome instanceof Outcome.OfKeyspace altered)
+                    directory.altered(altered.keyspace(), alter.target());
                 yield outcome;
             }
             case Command.AlterKeyspace alter -> {

@@ -15,6 +15,7 @@ import io.quorate.core.command.Query;
 import io.quorate.core.command.Rejection;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.LogId;
+import io.quorate.core.placement.Sites;
 import io.quorate.simulation.client.Operation;
 import io.quorate.simulation.client.SimulatedWatcher;
 import io.quorate.simulation.client.WrittenValues;
@@ -198,6 +199,7 @@ public final class StateModel {
                     commands.addOutcome(command, revoke(effect, revoke.lease()));
             case Command.CompareDigests _, Command.KeepState _, Command.RaiseVersion _ -> {}
             case Command.ChangeRing change -> keyspaces.directory().changed(change);
+            case Command.SetSites(Sites sites) -> keyspaces.directory().sitesAre(sites);
             case Command.Compact compact -> past.compact(compact, revision);
             case Command.CompactOlder older -> past.compact(older, time, revision);
             case Command.BulkDelete _,

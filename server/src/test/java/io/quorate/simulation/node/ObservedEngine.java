@@ -7,6 +7,7 @@ import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.Input;
 import io.quorate.simulation.SoleSurvivorPhase;
 import io.quorate.simulation.check.Invariants;
+import io.quorate.simulation.check.PromotionCheck;
 import io.quorate.simulation.world.RollingUpgrade;
 import io.quorate.simulation.world.World;
 
@@ -33,6 +34,11 @@ final class ObservedEngine implements Engine {
             SoleSurvivorPhase survival = host.survival().get();
             return new ObservedEngine(
                     engine, _ -> {}, effect -> survival.effect(world.group(), effect));
+        }
+        if (host.promoted().isPresent()) {
+            PromotionCheck check = host.promoted().get();
+            return new ObservedEngine(
+                    engine, _ -> {}, effect -> check.effect(host, world.group(), effect));
         }
         Invariants invariants = world.invariants();
         return new ObservedEngine(

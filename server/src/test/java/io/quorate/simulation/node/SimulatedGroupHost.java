@@ -25,12 +25,15 @@ import io.quorate.replica.node.GroupBudgets;
 import io.quorate.replica.node.GroupReconciler;
 import io.quorate.replica.node.GroupScheduler;
 import io.quorate.replica.node.Mailboxes;
+import io.quorate.replica.standby.PromotionPlan;
+import io.quorate.replica.standby.StandbyDriver;
 import io.quorate.replica.storage.MemoryStates;
 import io.quorate.replica.storage.StateDirectories;
 import io.quorate.replica.storage.StateKind;
 import io.quorate.replica.txn.TxnDriver;
 import io.quorate.replica.watch.WatchShares;
 import io.quorate.simulation.SwarmConfig;
+import io.quorate.simulation.check.PromotionCheck;
 import io.quorate.simulation.world.SimulatedGroups;
 import io.quorate.simulation.world.SimulatedRing;
 import io.quorate.simulation.world.Situation;
@@ -62,6 +65,7 @@ public final class SimulatedGroupHost implements GroupReconciler.Host {
     private final SimulatedHost host;
     private final World world;
     private final GroupReconciler steward;
+    private final StandbyDriver standby;
     private final SortedMap<GroupId, SimulatedReplica> held = new TreeMap<>();
     private final SortedMap<GroupId, SimulatedRingReplica> rings = new TreeMap<>();
     private final GroupBudgets shares;
@@ -78,7 +82,9 @@ public final class SimulatedGroupHost implements GroupReconciler.Host {
         shares = shares(world.swarm());
         wanted = roster();
         steward = new GroupReconciler(host.id(), wanted, residents, this);
-        forPeers = steward.rings().intercept(process, process);
+        standby = new SimulatedStandbyHost(process, groups, residents, steward).newDriver();
+        residents.follow(standby::site, standby::wakeNanos);
+        forPeers = standby.intercept(steward.rings().intercept(process, process));
     }
 
     /** The node has about as much as one group may use, so that its groups compete. */
@@ -123,6 +129,10 @@ public final class SimulatedGroupHost implements GroupReconciler.Host {
         return steward.txns();
     }
 
+    public StandbyDriver standby() {
+        return standby;
+    }
+
     /** Where the messages of peers go. */
     Mailboxes forPeers() {
         return forPeers;
@@ -139,8 +149,17 @@ public final class SimulatedGroupHost implements GroupReconciler.Host {
         host.storage().deleteEnded();
         journal.registerGroups(roster());
         Set<GroupId> withHoles = new TreeSet<>();
+        Optional<PromotionPlan> plan = host.storage().promotion().pending(host.id());
         Log log =
                 (group, applied, members) -> {
+                    if (plan.isPresent())
+                        plan.get()
+                                .carryOut(
+                                        host.id(),
+                                        group,
+                                        groups.of(group).world().invariants().kind(),
+                                        journal,
+                                        applied);
                     if (members.isOnlyVoter(host.id())) journal.requireNoHole();
                     RecoveredState found = journal.recovered(group, applied).withMembers(members);
                     if (found.hole().isPresent()) withHoles.add(group);
@@ -148,6 +167,7 @@ public final class SimulatedGroupHost implements GroupReconciler.Host {
                 };
         hold(world, shelf(GroupId.FIRST, StateKind.KEY_VALUE), host.firstMembers(), log);
         for (KeyspaceLocation home : roster().locations()) open(home, log);
+        if (plan.isPresent()) host.store(host.storage().promotion().cut());
         host.corruption().recovered(withHoles);
         if (withHoles.size() > 1) world.hit(Situation.HOLE_UNDER_SEVERAL_GROUPS);
         if (held.get(GroupId.FIRST).state().directory().version() < roster().version()) {
@@ -159,6 +179,7 @@ public final class SimulatedGroupHost implements GroupReconciler.Host {
     void look(long nowNanos) {
         groups.rings().forEach(SimulatedRing::follow);
         steward.reconcile(nowNanos);
+        standby.run(nowNanos);
     }
 
     @Override
@@ -206,6 +227,7 @@ public final class SimulatedGroupHost implements GroupReconciler.Host {
                 host.id(),
                 group);
         steward.unregister(group);
+        standby.unregister(group);
         residents.unregister(group);
         steward.rings().unregister(group);
         process.journal().forget(group);
@@ -219,10 +241,24 @@ public final class SimulatedGroupHost implements GroupReconciler.Host {
         // A sole survivor may commit a creation that the true history does not have.
         if (groups.directory().ever().stream()
                 .noneMatch(made -> made.keyspace().equals(home.keyspace()))) return;
+        // The oracle of a ring knows only the true history.
+        if (host.promoted().isPresent() && home.ring().isPresent()) return;
         switch (home.route()) {
             case Route.InGroup route -> {
                 StateDirectories shelf = shelf(home.group(), StateKind.KEY_VALUE);
-                if (!InitialState.writeIfAbsent(shelf.live(), home, 0))
+                if (!InitialState.writeIfAbsent(
+                        shelf.live(),
+                        home,
+                        roster().firstEpoch(
+                                        route,
+                                        host.promoted()
+                                                .map(PromotionCheck::epoch)
+                                                .filter(
+                                                        _ ->
+                                                                roster().sites()
+                                                                        .firstEpoch()
+                                                                        .isPresent())
+                                                .orElse(0L))))
                     throw new IOException("the store takes no writes");
                 Members first = route.firstMembers(host.id(), host.firstMembers());
                 hold(groups.of(home.group()).world(), shelf, first, log);
@@ -252,6 +288,7 @@ public final class SimulatedGroupHost implements GroupReconciler.Host {
         held.put(its.group(), replica);
         residents.register(its.group(), replica);
         steward.register(its.group(), replica.engine(), replica.state());
+        standby.register(its.group(), replica.engine().view(), replica.state(), replica);
     }
 
     private void holdRing(GroupId id, Ring ring, Log log)

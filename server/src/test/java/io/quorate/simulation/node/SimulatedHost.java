@@ -14,7 +14,9 @@ import io.quorate.replica.api.WriteCallback;
 import io.quorate.replica.journal.JournalCorruptException;
 import io.quorate.replica.journal.JournalVersionException;
 import io.quorate.replica.journal.MemoryDisk;
+import io.quorate.replica.standby.PromotionState;
 import io.quorate.simulation.SoleSurvivorPhase;
+import io.quorate.simulation.check.PromotionCheck;
 import io.quorate.simulation.world.GroupMessage;
 import io.quorate.simulation.world.Randomness;
 import io.quorate.simulation.world.RollingUpgrade;
@@ -78,6 +80,8 @@ public final class SimulatedHost implements SimulatedNetwork.Receiver {
     private boolean isLost;
     private boolean isRetired;
     private Optional<SoleSurvivorPhase> survival = Optional.empty();
+    private Optional<PromotionCheck> promotionCheck = Optional.empty();
+    private boolean isPromoted;
     private int incarnation;
     private int crashCountdown = NEVER;
     private double slowness = 1;
@@ -107,6 +111,10 @@ public final class SimulatedHost implements SimulatedNetwork.Receiver {
 
     public int index() {
         return index;
+    }
+
+    int indexOf(NodeId node) {
+        return ids.indexOf(node);
     }
 
     /** The members as the node was told of them when it was set up. */
@@ -167,9 +175,25 @@ public final class SimulatedHost implements SimulatedNetwork.Receiver {
         return survival;
     }
 
+    /** From now on a promotion may make it part of another history, as it does if it is new. */
+    public void observe(PromotionCheck check) {
+        promotionCheck = Optional.of(check);
+        isPromoted = !wasSetUp();
+    }
+
+    /** The check of the history after a promotion, if this node belongs to that. */
+    Optional<PromotionCheck> promoted() {
+        return promotionCheck.filter(_ -> isPromoted);
+    }
+
+    void store(PromotionState state) {
+        storage.store(state);
+        promotionCheck.ifPresent(check -> check.stored(this, state));
+    }
+
     /** Whether what it does belongs to the true history. */
     public boolean isWitness() {
-        return !ties.isSecond() && survival.isEmpty();
+        return !ties.isSecond() && survival.isEmpty() && !isPromoted;
     }
 
     public boolean isLeader() {
@@ -193,6 +217,10 @@ public final class SimulatedHost implements SimulatedNetwork.Receiver {
         deferred.clear();
         network.closeAllOf(index);
         hangUp();
+        if (storage.promotion().pending(id).isPresent()) {
+            isPromoted = true;
+            network.dropAllTo(index);
+        }
         try {
             var born = new SimulatedProcess(this, groups);
             process = Optional.of(born);

@@ -13,6 +13,7 @@ import io.quorate.replica.journal.JournalVersionException;
 import io.quorate.replica.journal.MemoryDisk;
 import io.quorate.replica.node.GroupScheduler;
 import io.quorate.replica.node.Mailboxes;
+import io.quorate.replica.standby.PromotionRequest;
 import io.quorate.simulation.world.GroupMessage;
 import io.quorate.simulation.world.Randomness;
 import io.quorate.simulation.world.RollingUpgrade;
@@ -167,6 +168,12 @@ public final class SimulatedProcess implements SimulatedJournal.Host, Mailboxes,
                 () ->
                         entrance.whyNotServe()
                                 .ifPresentOrElse(request::refuse, () -> post(group, request)));
+    }
+
+    /** An operator asks for the promotion of this node's site. */
+    public void promote(PromotionRequest request) {
+        attempt(() -> hosting.standby().promote(request));
+        passSoon();
     }
 
     void passSoon() {

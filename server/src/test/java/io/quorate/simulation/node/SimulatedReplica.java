@@ -18,6 +18,7 @@ import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.ReplicaMailbox;
 import io.quorate.replica.api.ReplicaObserver;
 import io.quorate.replica.api.ReplicaStatus;
+import io.quorate.replica.api.SiteStatus;
 import io.quorate.replica.digest.DigestEvent;
 import io.quorate.replica.journal.JournalCorruptException;
 import io.quorate.replica.node.GroupBudgets;
@@ -33,6 +34,7 @@ import io.quorate.simulation.world.Trace;
 import io.quorate.simulation.world.World;
 
 import java.io.IOException;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.SplittableRandom;
 
@@ -197,6 +199,26 @@ public final class SimulatedReplica
     }
 
     @Override
+    public void follow(SiteStatus site) {
+        replica.follow(site);
+    }
+
+    @Override
+    public long durableCommit() {
+        return replica.durableCommit();
+    }
+
+    @Override
+    public boolean isIntact() {
+        return replica.isIntact();
+    }
+
+    @Override
+    public boolean isFrozen() {
+        return replica.isFrozen();
+    }
+
+    @Override
     public int requestsInFlight() {
         return replica.requestsInFlight();
     }
@@ -221,8 +243,8 @@ public final class SimulatedReplica
     public void send(GroupId group, NodeId to, PeerMessage message) {
         if (!process.entrance().takesPart() || host.survival().isPresent()) return;
         host.crashPoint();
-        world.invariants().onSend(host.index(), to, message);
-        process.send(group, to, message);
+        if (isWitness) world.invariants().onSend(host.index(), to, message);
+        process.hosting().standby().send(group, to, message);
     }
 
     /** The process sends for all groups together, when the pass ends. */
@@ -239,7 +261,11 @@ public final class SimulatedReplica
         host.crashPoint();
         world.event("notes", host.index(), event.getClass().getSimpleName().hashCode(), event);
         SnapshotCoverage.hit(world, event);
-        if (event instanceof SnapshotEvent.Installed) verdictCheck.installed();
+        if (!(event instanceof SnapshotEvent.Installed installed)) return;
+        verdictCheck.installed();
+        if (!engine.view().leader().equals(Optional.of(installed.from()))
+                && engine.view().members().staysLearner(installed.from()))
+            world.hit(Situation.SNAPSHOT_CAME_FROM_A_NEIGHBOUR);
     }
 
     @Override
@@ -266,6 +292,7 @@ public final class SimulatedReplica
 
     @Override
     public void applied(int entries, long appliedIndex) {
+        host.promoted().ifPresent(check -> check.applied(host, world.group(), state));
         if (isWitness && !disk.wasCorrupt()) {
             world.history().comesTo(host.id().name(), appliedIndex, state.digest());
             world.history()

@@ -4,6 +4,7 @@ import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
 import io.quorate.replica.journal.Disk;
 import io.quorate.replica.journal.MemoryDisk;
+import io.quorate.replica.standby.PromotionState;
 import io.quorate.simulation.world.Randomness;
 import io.quorate.simulation.world.Situation;
 import io.quorate.simulation.world.World;
@@ -26,6 +27,7 @@ public final class SimulatedStorage {
     private final Map<GroupId, SimulatedStateDirectories> states = new TreeMap<>();
     private final List<Runnable> hanging = new ArrayList<>();
     private Directory roster = Directory.EMPTY;
+    private PromotionState promotion = PromotionState.NONE;
     private double slowness = 1;
     private boolean isHung;
 
@@ -62,6 +64,15 @@ public final class SimulatedStorage {
 
     public void store(Directory next) {
         roster = next;
+    }
+
+    /** What the node has stored last about promotions. */
+    public PromotionState promotion() {
+        return promotion;
+    }
+
+    void store(PromotionState next) {
+        promotion = next;
     }
 
     /** Deletes the states of the groups that have ended. */

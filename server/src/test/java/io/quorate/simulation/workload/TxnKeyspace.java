@@ -3,8 +3,12 @@ package io.quorate.simulation.workload;
 import io.quorate.core.Bytes;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Compare;
+import io.quorate.core.command.KeyVersion;
 import io.quorate.core.command.Keys;
 import io.quorate.core.command.Query;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.mvcc.KeyValueView;
+import io.quorate.core.state.mvcc.RangeCursor;
 import io.quorate.simulation.model.StateModel;
 import io.quorate.simulation.world.SimulatedGroup;
 import io.quorate.simulation.world.SimulatedGroups;
@@ -57,6 +61,18 @@ record TxnKeyspace(SimulatedGroup group, int number) {
                         (key, held) -> {
                             if (key.startsWith(Bytes.utf8(prefix))) found.put(key, held.value());
                         });
+        return found;
+    }
+
+    /** The keys of a folder in a node's state. */
+    Map<Bytes, Bytes> in(KeyValueMachine state, String name) {
+        Map<Bytes, Bytes> found = new TreeMap<>();
+        Keys.Range folder = folder(name);
+        try (KeyValueView view = state.view();
+                RangeCursor cursor = view.range(number, folder.start(), folder.endOrEmpty())) {
+            for (KeyVersion each : cursor.next(Integer.MAX_VALUE, Integer.MAX_VALUE).versions())
+                found.put(each.key(), each.version().value());
+        }
         return found;
     }
 

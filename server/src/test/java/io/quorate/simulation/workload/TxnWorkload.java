@@ -11,6 +11,7 @@ import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Previous;
 import io.quorate.core.command.TxnPart;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.state.KeyValueMachine;
 import io.quorate.simulation.client.LockAwareRead;
 import io.quorate.simulation.fault.FaultHealer;
 import io.quorate.simulation.model.TxnLedger;
@@ -33,6 +34,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
@@ -381,5 +383,18 @@ public final class TxnWorkload {
 
     private static Response elements(Map<Bytes, Bytes> found, String list) {
         return elements(Optional.ofNullable(found.get(Bytes.utf8(list))).map(TxnKeyspace::text));
+    }
+
+    /** The states after a promotion hold no part of a transfer without its other part. */
+    public void requireWhole(Function<GroupId, Optional<KeyValueMachine>> states) {
+        Map<GroupId, Map<Bytes, Bytes>> found = new TreeMap<>();
+        for (TxnKeyspace keyspace : TxnKeyspace.all(groups))
+            states.apply(keyspace.group().id())
+                    .ifPresent(
+                            state ->
+                                    found.put(
+                                            keyspace.group().id(),
+                                            keyspace.in(state, TxnAccounts.FOLDER)));
+        accounts.requireSums(found);
     }
 }

@@ -33,6 +33,7 @@ public final class RollingUpgrade {
         boolean isRestored = world.history().gap().epoch() > 0;
         if (isRestored
                 || world.swarm().hasGroups()
+                || world.swarm().hasSites()
                 || world.randomness().of("upgrade").nextBoolean()) return ClusterVersion.NEWEST;
         SplittableRandom random = world.randomness().of("upgrade", host);
         return world.nowNanos() < random.nextLong(UPGRADED_NANOS_MAX)

@@ -20,6 +20,7 @@ import java.util.TreeSet;
 public final class SimulatedCluster {
 
     private final World world;
+    private final Members firstMembers;
     private final FaultBudget faultBudget;
     private final List<SimulatedHost> pool = new ArrayList<>();
     private final List<SimulatedHost> hosts = new ArrayList<>();
@@ -31,6 +32,7 @@ public final class SimulatedCluster {
      * @param ids of all nodes that the run may have; the first of them are the first members
      */
     public SimulatedCluster(List<NodeId> ids, Members members, SimulatedGroups groups) {
+        firstMembers = members;
         world = groups.first().world();
         faultBudget = new FaultBudget(groups, pool);
         int size = world.swarm().size();
@@ -64,6 +66,11 @@ public final class SimulatedCluster {
 
     public FaultBudget faultBudget() {
         return faultBudget;
+    }
+
+    /** All that the run may have, also those that are not set up yet. */
+    public List<SimulatedHost> all() {
+        return pool;
     }
 
     /** All that are in use, or were and may come back. */
@@ -130,12 +137,14 @@ public final class SimulatedCluster {
 
     /**
      * Whether a node may come back without its disk, and be told so: all first members have taken
-     * each other, and one of them never comes back so. If all did, they were a new cluster.
+     * each other, and one of them never comes back so. If all did, they were a new cluster. So is
+     * an only first voter.
      */
     public boolean mayComeBackEmpty(SimulatedHost lost) {
         List<SimulatedHost> first = pool.subList(0, world.swarm().size());
         long second = first.stream().filter(host -> host.ties().isSecond()).count();
         return first.contains(lost)
+                && !firstMembers.isOnlyVoter(lost.id())
                 && second < first.size() - 1
                 && first.stream()
                         .allMatch(

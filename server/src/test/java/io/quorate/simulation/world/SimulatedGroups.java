@@ -5,11 +5,13 @@ import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Members;
+import io.quorate.simulation.StandbyPlan;
 import io.quorate.simulation.model.DirectoryModel;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The groups and rings of a run. Each exists from the moment at which any node applies its
@@ -52,6 +54,11 @@ public final class SimulatedGroups {
             ring.checks().restore(old.ring(id).checks(), saved.ringWrites().get(id));
             ring.world().hit(Situation.RING_RESTORED);
         }
+    }
+
+    /** The sites of the run, if it has two. */
+    public Optional<StandbyPlan> standby() {
+        return stage.plan().standby();
     }
 
     /** Whether transactions span them. */

@@ -50,6 +50,7 @@ public final class SimulatedLink {
     private double repeat;
     private int cuts;
     private int connection;
+    private int drops;
     private long lastArrivalNanos;
 
     /** When the last byte that it has taken leaves. */
@@ -140,6 +141,11 @@ public final class SimulatedLink {
                 });
     }
 
+    /** The messages that travel alone are lost too. */
+    void dropAll() {
+        drops++;
+    }
+
     /** Takes what leaves for the receiver at once. */
     void send(List<GroupMessage> messages) {
         if (isStream) {
@@ -191,19 +197,20 @@ public final class SimulatedLink {
             return;
         }
         List<GroupMessage> alone = List.of(message);
+        int dropsBefore = drops;
         long arrival = departure(alone) + delay();
         if (arrival < lastArrivalNanos) counts.hit(Situation.MESSAGE_OVERTAKEN);
         lastArrivalNanos = Math.max(arrival, lastArrivalNanos);
-        scheduler.at(arrival, () -> arriveUnlessCut(alone));
+        scheduler.at(arrival, () -> arriveUnlessCut(alone, dropsBefore));
         // The protocol of rings counts on links that repeat nothing.
         if (random.nextDouble() < repeat && !(message.message() instanceof RingEnvelope)) {
             counts.hit(Situation.MESSAGE_REPEATED);
-            scheduler.after(3 * delay() + delay(), () -> arriveUnlessCut(alone));
+            scheduler.after(3 * delay() + delay(), () -> arriveUnlessCut(alone, dropsBefore));
         }
     }
 
-    private void arriveUnlessCut(List<GroupMessage> messages) {
-        if (isCut()) counts.hit(Situation.MESSAGE_LOST);
+    private void arriveUnlessCut(List<GroupMessage> messages, int dropsBefore) {
+        if (isCut() || drops != dropsBefore) counts.hit(Situation.MESSAGE_LOST);
         else arrive(messages);
     }
 

@@ -116,6 +116,13 @@ public final class SimulatedNetwork {
         }
     }
 
+    /** A promotion counts on what holds for real connections: none outlives its receiver. */
+    public void dropAllTo(int node) {
+        for (SimulatedLink[] from : links) {
+            if (from[node] != null) from[node].dropAll();
+        }
+    }
+
     /** A process ended and its system closes its connections. */
     public void closeAllOf(int node) {
         for (int other = 0; other < links.length; other++) {

@@ -98,17 +98,14 @@ public final class SimulatedRing {
         if (knownHomes.equals(directory.now()) && knownMembers.equals(directory.members())) return;
         knownHomes = directory.now();
         knownMembers = directory.members();
-        Optional<Ring> now =
-                knownHomes.stream()
-                        .filter(each -> each.group().equals(id()))
-                        .findAny()
-                        .flatMap(KeyspaceLocation::ring);
+        Optional<KeyspaceLocation> now =
+                knownHomes.stream().filter(each -> each.group().equals(id())).findAny();
         hasEnded = now.isEmpty();
         Members members =
                 knownMembers.isEmpty()
                         ? world.invariants().memberships().committedMembers()
                         : knownMembers;
-        now.ifPresent(ring -> checks.update(ring, members.voters()));
+        now.ifPresent(its -> checks.update(its.ring().orElseThrow(), its.hosts(members)));
     }
 
     public boolean hasEnded() {

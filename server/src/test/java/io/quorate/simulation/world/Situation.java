@@ -286,7 +286,26 @@ public enum Situation {
     CACHE_HIT_WAS_STALE(false),
     CACHE_HAD_NO_LEASE(false),
     CACHE_WAS_BEHIND_A_SESSION(false),
-    CACHE_LOADED_AGAIN(false);
+    CACHE_LOADED_AGAIN(false),
+
+    SWITCHOVER_BEGAN(false),
+    MESSAGE_RELAYED(false),
+    SNAPSHOT_CAME_FROM_A_NEIGHBOUR(false),
+    RING_MOVED_TO_ANOTHER_SITE(false),
+    SITE_PROMOTED(false),
+    PROMOTION_LOST_WRITES(false),
+    PROMOTION_MET_A_RIVAL(false),
+    PROMOTION_COMPLETED_BY_ANOTHER(false),
+    PROMOTION_LEFT_A_STANDBY_OUT(false),
+    PROMOTION_DURING_A_SWITCHOVER(false),
+    PROMOTION_KEPT_TXNS_WHOLE(false),
+    PROMOTION_REFUSED_AS_TORN(false),
+    LAG_CHECKED(false),
+    OLD_SITE_WROTE_BESIDE_THE_NEW(false),
+    OLD_SITE_STOPPED_BY_THE_TIMEOUT(false),
+    OLD_SITE_RETURNED_IN_A_PROMOTION(false),
+    OLD_SITE_FENCED(false),
+    MEMBER_JOINED_AFTER_A_PROMOTION(false);
 
     private final boolean isWanted;
     private final Optional<EngineKind> onlyUnder;
@@ -318,6 +337,11 @@ public enum Situation {
     /** Those that only seeds with caches meet. */
     public static Set<Situation> ofCaches() {
         return EnumSet.range(CACHE_HIT, CACHE_LOADED_AGAIN);
+    }
+
+    /** Those that only seeds with two sites meet. */
+    public static Set<Situation> ofSites() {
+        return EnumSet.range(SWITCHOVER_BEGAN, MEMBER_JOINED_AFTER_A_PROMOTION);
     }
 
     /** Whether a large campaign must meet it. */

@@ -42,6 +42,9 @@ final class AddressBook {
 
     private long clusterId;
 
+    /** The latest epoch that a member of that cluster has shown. */
+    private long epoch;
+
     /** The members' own client addresses, by node, as a member last reported them. */
     private Map<String, String> members = Map.of();
 
@@ -189,6 +192,7 @@ final class AddressBook {
     /** The client adopts the cluster of the foreign endpoints. */
     void adoptForeignCluster(long theirCluster) {
         clusterId = theirCluster;
+        epoch = 0;
         foreign = 0;
     }
 
@@ -198,6 +202,15 @@ final class AddressBook {
 
     void met(long itsCluster) {
         if (clusterId == 0) clusterId = itsCluster;
+    }
+
+    void met(long itsCluster, long itsEpoch) {
+        met(itsCluster);
+        if (itsCluster == clusterId) epoch = Math.max(epoch, itsEpoch);
+    }
+
+    long epoch() {
+        return epoch;
     }
 
     Map<String, String> members() {

@@ -206,6 +206,16 @@ public final class Routing {
         book.met(itsCluster);
     }
 
+    /** A member has responded in an epoch of its cluster. */
+    public void met(long itsCluster, long epoch) {
+        book.met(itsCluster, epoch);
+    }
+
+    /** The latest epoch of the cluster that the client has seen. */
+    public long epoch() {
+        return book.epoch();
+    }
+
     /**
      * An endpoint has refused a request because it belongs to another cluster. If all endpoints
      * that answer do, another cluster has replaced this one, as after a restore from a backup. The

@@ -42,6 +42,7 @@ import java.util.Locale;
             QuorumComparison.class,
             TxnScenario.class,
             CacheScenario.class,
+            StandbyScenario.class,
             TurnClient.class
         })
 public final class Bench {

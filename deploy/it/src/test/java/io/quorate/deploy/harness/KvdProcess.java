@@ -154,8 +154,10 @@ public final class KvdProcess implements AutoCloseable {
     }
 
     /** Starts the process as a node that waits to be added; does not wait for that. */
-    void join(String clientAddresses) {
-        startWith(flags("--join", clientAddresses));
+    void join(String clientAddresses, String... extraFlags) {
+        List<String> flags = new ArrayList<>(flags("--join", clientAddresses));
+        flags.addAll(List.of(extraFlags));
+        startWith(flags);
     }
 
     /** Starts the process with exactly these flags, and the timeouts of all nodes here. */

@@ -28,7 +28,7 @@ public final class LocalCluster implements AutoCloseable {
     private static final int OUTCOME_UNKNOWN = 4;
 
     /** The highest cluster version of this release. */
-    public static final int NEWEST_VERSION = 7;
+    public static final int NEWEST_VERSION = 8;
 
     private final Path directory;
     private final List<KvdProcess> nodes = new ArrayList<>();
@@ -149,6 +149,11 @@ public final class LocalCluster implements AutoCloseable {
         return joining(new KvdProcess(id, directory, moreFlags));
     }
 
+    /** The same in an environment of its own. */
+    public KvdProcess joining(String id, NodeEnvironment environment) {
+        return joining(new KvdProcess(id, directory, environment, moreFlags));
+    }
+
     /** A node on the disk of one that is gone, which waits to be added; does not wait for it. */
     public KvdProcess joiningOnTheDiskOf(KvdProcess gone, String id) {
         return joining(gone.onSameDisk(id));
@@ -170,8 +175,8 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /** Starts a node again that was {@link #joining}; does not wait for it. */
-    public void rejoin(KvdProcess node) {
-        node.join(endpoints());
+    public void rejoin(KvdProcess node, String... extraFlags) {
+        node.join(endpoints(), extraFlags);
     }
 
     public List<KvdProcess> nodes() {

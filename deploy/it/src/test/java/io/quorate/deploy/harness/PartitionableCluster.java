@@ -57,7 +57,8 @@ public final class PartitionableCluster implements AutoCloseable {
         proxies.values().forEach(proxy -> proxy.block(_ -> false));
     }
 
-    private static String hello(String from, String to) {
+    /** What the connection from one node to another begins with. */
+    public static String hello(String from, String to) {
         return io.quorate.peer.v1.Hello.newBuilder()
                 .setFrom(from)
                 .setTo(to)

@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.regex.Pattern;
 
 /** Runs the commands in the console blocks of a page, and compares what they print. */
@@ -24,13 +25,20 @@ public final class Transcripts {
      */
     public static int check(String page, Path directory, String endpoints, String varying)
             throws IOException {
+        return check(page, directory, Map.of("KVCTL_ENDPOINTS", endpoints), varying);
+    }
+
+    /** The same with any variables in the commands' environment. */
+    public static int check(
+            String page, Path directory, Map<String, String> variables, String varying)
+            throws IOException {
         for (var script : SCRIPT.matcher(page).results().toList()) {
             Files.writeString(directory.resolve(script.group(1)), script.group(2));
         }
         var shell = new ProcessBuilder().directory(directory.toFile()).redirectErrorStream(true);
         shell.environment()
                 .put("PATH", Distribution.home().resolve("bin") + ":" + System.getenv("PATH"));
-        shell.environment().put("KVCTL_ENDPOINTS", endpoints);
+        shell.environment().putAll(variables);
         shell.environment().putAll(LongTimeoutClient.KVCTL_VARIABLES);
         var commands = COMMAND.matcher(page).results().toList();
         for (var command : commands) {

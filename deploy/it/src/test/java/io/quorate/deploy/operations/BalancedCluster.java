@@ -25,6 +25,12 @@ final class BalancedCluster implements AutoCloseable {
 
     static final int SIZE = 5;
 
+    /** An exit code of {@code kvctl}. */
+    static final int OUTCOME_UNKNOWN = 4;
+
+    /** The site of a node that names none. */
+    private static final String DEFAULT_SITE = "default";
+
     /** A command that takes longer is worth a line. */
     private static final Duration SLOW = Duration.ofSeconds(5);
 
@@ -37,6 +43,9 @@ final class BalancedCluster implements AutoCloseable {
     final KvClient client;
 
     final ClusterUsers users;
+
+    /** The primary site. */
+    String site = DEFAULT_SITE;
 
     private final String name;
     private final List<OperatedMember> members = new ArrayList<>();
@@ -71,6 +80,7 @@ final class BalancedCluster implements AutoCloseable {
     void bootstrap(List<String> ids, String... once) {
         ids.forEach(id -> addMember(provision(id)));
         clusterName = "c" + disks;
+        site = DEFAULT_SITE;
         String initial = joined(member -> member.process().member());
         for (OperatedMember member : members) {
             member.addClusterFlags("--initial-cluster=" + initial, nameFlag());
@@ -79,8 +89,15 @@ final class BalancedCluster implements AutoCloseable {
         members.forEach(member -> member.process().awaitReady());
     }
 
+    /** Starts a node that is to be added. Does not wait. */
+    void startJoining(OperatedMember node, String itsSite) {
+        node.addClusterFlags("--join=" + network.address() + "," + endpoints(), nameFlag());
+        if (!itsSite.equals(DEFAULT_SITE)) node.addClusterFlags("--site=" + itsSite);
+        node.start();
+    }
+
     /** A restored cluster has a new name. */
-    String nameFlag() {
+    private String nameFlag() {
         return "--cluster-name=" + clusterName;
     }
 
@@ -131,6 +148,13 @@ final class BalancedCluster implements AutoCloseable {
     /** Runs {@code kvctl} through the balancer. The arguments have spaces between them. */
     ProgramResult kvctl(String arguments) {
         return kvctlAt(network.address(), arguments);
+    }
+
+    /** An election may leave the outcome unknown. The second attempt may then find it done. */
+    void change(String command) {
+        ProgramResult ended = kvctl(command);
+        if (ended.exitCode() != OUTCOME_UNKNOWN) ended.expect(0);
+        while (ended.exitCode() == OUTCOME_UNKNOWN) ended = kvctl(command);
     }
 
     String endpoints() {

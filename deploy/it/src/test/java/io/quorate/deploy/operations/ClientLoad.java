@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -121,10 +122,17 @@ final class ClientLoad implements AutoCloseable {
         if (hadTxns) beginTxns();
     }
 
-    /** Works on other keys while a task runs, and forgets them: a restore may lack these writes. */
-    void onScratchKeys(Runnable task) {
+    /**
+     * Works on other keys while a task runs, and forgets them: a restore or a promotion may lack
+     * these writes.
+     *
+     * @param isEmptied the keyspaces that must have none of their earlier keys afterwards
+     */
+    void onScratchKeys(Predicate<KeyspaceKind> isEmptied, Runnable task) {
         String scratch = "scratch" + ++scratches + "/";
         Map<KeyspaceKind, CheckedWorkload> lasting = new EnumMap<>(workloads);
+        lasting.replaceAll(
+                (kind, its) -> isEmptied.test(kind) ? new CheckedWorkload(kind, KEYS) : its);
         paused(() -> workloads.replaceAll((kind, _) -> new CheckedWorkload(kind, scratch)));
         Optional<TxnLoad> lastingTxns = txns;
         if (lastingTxns.isPresent()) beginTxns();

@@ -4,7 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.client.Bytes;
 import io.quorate.client.GroupStatus;
+import io.quorate.client.KeyValue;
+import io.quorate.client.RangeQuery;
 import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.deploy.harness.TestCertificates;
 
@@ -24,13 +27,12 @@ import java.util.stream.Stream;
  */
 final class Operator {
 
-    private static final int OUTCOME_UNKNOWN = 4;
-
     private final BalancedCluster cluster;
     private final ClientLoad load;
     private final StepChecks checks;
     private final Random random;
     private int backups;
+    private int deployments;
 
     Operator(BalancedCluster cluster, ClientLoad load, StepChecks checks, Random random) {
         this.cluster = cluster;
@@ -66,7 +68,7 @@ final class Operator {
                 () -> {
                     ProgramResult ended =
                             cluster.kvctl("member write-quorum " + kind.writeQuorum + " " + group);
-                    if (ended.exitCode() == OUTCOME_UNKNOWN) mayBeDone.set(true);
+                    if (ended.exitCode() == BalancedCluster.OUTCOME_UNKNOWN) mayBeDone.set(true);
                     if (mayBeDone.get() && ended.err().contains("would change nothing")) return;
                     ended.expect(0);
                 });
@@ -74,13 +76,13 @@ final class Operator {
 
     void add() {
         OperatedMember added = cluster.provision(cluster.newId());
-        change("member add " + added.process().member());
+        cluster.change("member add " + added.process().member());
         join(added);
     }
 
     void remove() {
         OperatedMember removed = drawVictim();
-        change("member remove " + removed.id + " --wait");
+        cluster.change("member remove " + removed.id + " --wait");
         retire(removed);
     }
 
@@ -90,15 +92,13 @@ final class Operator {
 
     private void replace(OperatedMember old) {
         OperatedMember added = cluster.provision(cluster.newId());
-        change("member replace " + old.id + " " + added.process().member());
+        cluster.change("member replace " + old.id + " " + added.process().member());
         join(added);
         retire(old);
     }
 
     private void join(OperatedMember added) {
-        added.addClusterFlags("--join=" + cluster.network.address() + "," + cluster.endpoints());
-        added.addClusterFlags(cluster.nameFlag());
-        added.start();
+        cluster.startJoining(added, cluster.site);
         added.process().awaitReady();
         Eventually.holds(
                 () -> {
@@ -147,6 +147,7 @@ final class Operator {
     /** The backup is saved under load. The clients then go on with the new cluster. */
     void backUpAndRestore() {
         load.onScratchKeys(
+                _ -> false,
                 () -> {
                     Path backup = saveBackup();
                     load.paused(() -> restore(backup));
@@ -176,7 +177,7 @@ final class Operator {
         load.whileRecreated(
                 kind,
                 () -> {
-                    change("keyspace delete " + name);
+                    cluster.change("keyspace delete " + name);
                     assertRefused("put key value --keyspace " + name, "KEYSPACE_NOT_FOUND", name);
                     create(cluster, kind);
                 });
@@ -192,7 +193,7 @@ final class Operator {
         alterAll(
                 rings,
                 ring -> "--r 2 --w 2 --replicas " + String.join(",", replicas(ring).subList(1, 4)));
-        change("keyspace rebalance --apply");
+        cluster.change("keyspace rebalance --apply");
         for (KeyspaceKind ring : rings) cluster.query("keyspace repair " + ring.keyspace());
     }
 
@@ -206,8 +207,43 @@ final class Operator {
                                                 + " "
                                                 + options.apply(ring))
                         .toList();
-        commands.forEach(this::change);
-        commands.forEach(command -> change(command + " --wait"));
+        commands.forEach(cluster::change);
+        commands.forEach(command -> cluster.change(command + " --wait"));
+    }
+
+    /** A bad deployment changes one key and adds another, in each keyspace with a history. */
+    void rewind() {
+        String prefix = "deployment" + ++deployments + "/";
+        for (KeyspaceKind kind : KeyspaceKind.values()) {
+            String where = " --keyspace " + kind.keyspace();
+            String rewind = "rewind --prefix " + prefix + where + " --to-revision ";
+            if (kind.isRing()) {
+                cluster.kvctl(rewind + 1).expect(1);
+                continue;
+            }
+            cluster.change("put " + prefix + "old good" + where);
+            long good =
+                    cluster.query("get " + prefix + "old" + where).at("/header/revision").asLong();
+            for (String key : List.of("old", "new"))
+                cluster.change("put " + prefix + key + " bad" + where);
+            cluster.change(rewind + good);
+            var left =
+                    cluster.client
+                            .keyspace(kind.keyspace())
+                            .range(RangeQuery.prefix(Bytes.utf8(prefix)));
+            assertEquals(
+                    List.of(Bytes.utf8("good")),
+                    left.kvs().stream().map(KeyValue::value).toList(),
+                    kind::keyspace);
+        }
+    }
+
+    void switchOver() {
+        new SiteOperator(cluster, load).switchOver();
+    }
+
+    void promote() {
+        new SiteOperator(cluster, load).promote();
     }
 
     void changeRights() {
@@ -339,13 +375,6 @@ final class Operator {
 
     private <T> T draw(List<T> choices) {
         return choices.get(random.nextInt(choices.size()));
-    }
-
-    /** An election may leave the outcome unknown. The second attempt may then find it done. */
-    private void change(String command) {
-        ProgramResult ended = cluster.kvctl(command);
-        if (ended.exitCode() != OUTCOME_UNKNOWN) ended.expect(0);
-        while (ended.exitCode() == OUTCOME_UNKNOWN) ended = cluster.kvctl(command);
     }
 
     private void assertRefused(String command, String reason, String words) {

@@ -26,9 +26,13 @@ enum Procedure {
     HUNG_DISK(Operator::hangDisk),
     ROTATE_CA(Operator::rotateCa),
     CHANGE_RIGHTS(Operator::changeRights),
-    ALTER(Operator::alterRings);
+    ALTER(Operator::alterRings),
+    REWIND(Operator::rewind),
+    SWITCHOVER(Operator::switchOver),
+    PROMOTE(Operator::promote, Reason.CLIENT_UNKNOWN, Reason.OTHER_EPOCH);
 
     private static final List<Procedure> OF_SECURITY = List.of(ROTATE_CA, CHANGE_RIGHTS);
+    private static final List<Procedure> OF_DISASTERS = List.of(REWIND, SWITCHOVER, PROMOTE);
 
     final Consumer<Operator> procedure;
 
@@ -47,13 +51,15 @@ enum Procedure {
     /**
      * No operation comes twice before all have come. So a cluster keeps four to six members. With
      * TLS, the CA and some rights change half way, as two more steps. The rings are always altered
-     * early, so that the other steps meet such rings.
+     * early, so that the other steps meet such rings. A promotion leaves three members, so it is
+     * last.
      */
     static List<Procedure> draw(Random random, int steps) {
         List<Procedure> drawn = new ArrayList<>();
         while (drawn.size() < steps) {
             List<Procedure> all = new ArrayList<>(List.of(values()));
             all.removeAll(OF_SECURITY);
+            all.removeAll(OF_DISASTERS);
             all.remove(ALTER);
             Collections.shuffle(all, random);
             drawn.addAll(all);
@@ -61,6 +67,7 @@ enum Procedure {
         drawn.subList(steps, drawn.size()).clear();
         drawn.add(Math.min(1, steps), ALTER);
         if (TestCertificates.isOn()) drawn.addAll(steps / 2, OF_SECURITY);
+        if (OperatedMember.isThisBuild()) drawn.addAll(OF_DISASTERS);
         return List.copyOf(drawn);
     }
 

@@ -86,12 +86,14 @@ final class StepChecks implements AutoCloseable {
     }
 
     private int writeQuorum(GroupStatus group) {
-        return cluster.client
-                .inGroup(group.number())
-                .atMember(healthyMember().id)
-                .statusAsync(cluster.network.address())
-                .join()
-                .writeQuorum();
+        int set =
+                cluster.client
+                        .inGroup(group.number())
+                        .atMember(healthyMember().id)
+                        .statusAsync(cluster.network.address())
+                        .join()
+                        .writeQuorum();
+        return set > 0 ? set : group.voters().size() / 2 + 1;
     }
 
     private OperatedMember healthyMember() {

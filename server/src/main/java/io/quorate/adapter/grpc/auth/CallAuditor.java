@@ -59,6 +59,7 @@ final class CallAuditor implements AuditedCall.Origin {
                     ACCESS_ROOT,
                     ACCESS_ROOT_OR_SELF,
                     ACCESS_OPERATE,
+                    ACCESS_RECOVER,
                     ACCESS_BACKUP ->
                     true;
             case ACCESS_SIGNED_IN,

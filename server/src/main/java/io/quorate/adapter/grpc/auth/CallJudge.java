@@ -173,7 +173,7 @@ final class CallJudge {
                     request.map(this::ofRequest).orElseGet(() -> ofUser(Demands::isSignedIn));
             case ACCESS_LEASE -> ofUser(user -> user.has(Right.LEASE));
             case ACCESS_OBSERVE -> ofUser(user -> user.has(Right.OBSERVE));
-            case ACCESS_OPERATE -> ofUser(user -> user.has(Right.OPERATE));
+            case ACCESS_OPERATE, ACCESS_RECOVER -> ofUser(user -> user.has(Right.OPERATE));
             case ACCESS_BACKUP -> ofUser(user -> user.has(Right.BACKUP));
             case ACCESS_ROOT -> ofUser(user -> user.has(Right.ROOT));
             case ACCESS_MEMBER, ACCESS_POLICY_UNSPECIFIED, UNRECOGNIZED -> rejected(Access.DENIED);
@@ -245,7 +245,7 @@ final class CallJudge {
 
     /** Puts the caller into the permit, or says why the credential does not count. */
     private Optional<Verdict> identify() {
-        if (node.sync().isTooStale() && !isOfDiagnosis())
+        if (node.sync().isTooStale() && !isOfRecovery())
             return Optional.of(new Verdict.Rejected(AccessErrors.notConfirmed()));
         Optional<Caller> caller = node.authenticator().caller(credential);
         if (caller.isEmpty() || (isBound && !caller.equals(permit.caller())))
@@ -255,10 +255,11 @@ final class CallJudge {
         return Optional.empty();
     }
 
-    /** An operator must be able to see why a member has no leader. */
-    private boolean isOfDiagnosis() {
+    /** An operator must be able to see why a member has no leader, and to promote its site. */
+    private boolean isOfRecovery() {
         return policy == AccessPolicy.ACCESS_SIGNED_IN_OR_NODE
-                || policy == AccessPolicy.ACCESS_OBSERVE;
+                || policy == AccessPolicy.ACCESS_OBSERVE
+                || policy == AccessPolicy.ACCESS_RECOVER;
     }
 
     private static Verdict refused(Access why) {

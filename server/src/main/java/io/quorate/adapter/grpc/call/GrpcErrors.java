@@ -133,8 +133,8 @@ public final class GrpcErrors {
                                     + other.floor().epoch()
                                     + ", and the cluster is in epoch "
                                     + other.here().epoch()
-                                    + ", because it was restored from a snapshot: begin a new"
-                                    + " session",
+                                    + ", because it was restored from a snapshot, or a standby site"
+                                    + " was promoted: begin a new session",
                             notDone(ErrorReason.OTHER_EPOCH));
             case Failure.FutureFloor future ->
                     status(
@@ -170,6 +170,11 @@ public final class GrpcErrors {
                                     + by
                                     + " knows it by another one), and takes no part in the cluster:"
                                     + " replace it with 'kvctl member replace'; not done",
+                            notDone(ErrorReason.NO_LEADER).setRetryAfterMs(RETRY_AFTER_MS));
+            case Failure.Fenced(String why) ->
+                    status(
+                            Code.UNAVAILABLE,
+                            "this member " + why + "; not done",
                             notDone(ErrorReason.NO_LEADER).setRetryAfterMs(RETRY_AFTER_MS));
             case Failure.ShuttingDown _ ->
                     status(

@@ -11,13 +11,14 @@ import io.quorate.replica.node.Mailboxes;
 
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
  * The parts of one ring that its services use. Only the loop may use them.
  *
  * @param keyspace as it was created
- * @param epoch that of the cluster
+ * @param epochs that of the cluster
  * @param ring as this node knows it now
  * @param up this node, and the peers that seem to be up
  * @param isRemoved whether this node was removed from the cluster
@@ -26,7 +27,7 @@ import java.util.function.Supplier;
 public record ServedRing(
         GroupId id,
         Keyspace keyspace,
-        long epoch,
+        LongSupplier epochs,
         Mailboxes mailboxes,
         Supplier<Ring> ring,
         Supplier<RingStatus> status,
@@ -46,5 +47,10 @@ public record ServedRing(
     /** Throws the call's status if a request names another keyspace. */
     void checkName(String name) {
         if (!name.equals(keyspace.name())) throw KeyspaceErrors.notFound(name);
+    }
+
+    /** The cluster's epoch. A ring may outlive one. */
+    public long epoch() {
+        return epochs.getAsLong();
     }
 }

@@ -39,6 +39,7 @@ public final class PipelineFailures {
                     Failure.VersionTooOld _,
                     Failure.DigestFailure _,
                     Failure.DiskLost _,
+                    Failure.Fenced _,
                     Failure.ShuttingDown _,
                     Failure.OutcomeUnknown _,
                     Failure.Behind _ ->

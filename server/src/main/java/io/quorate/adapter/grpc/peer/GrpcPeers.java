@@ -35,6 +35,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 
 /**
  * This node's connections to its peers: the links on which it sends, and what it knows of them.
@@ -70,6 +71,7 @@ public final class GrpcPeers implements Outbox {
     private final SortedMap<GroupId, Members> otherGroups = new TreeMap<>();
     private final AddressChanges moves;
     private Members members = Members.NONE;
+    private Predicate<NodeId> isFenced = _ -> false;
     private boolean isOpen;
     private boolean isReportedRemoved;
 
@@ -110,7 +112,17 @@ public final class GrpcPeers implements Outbox {
         directory.setZone(self.node(), self.zone());
         directory.setCapacity(self.node(), self.capacity());
         this.handshake =
-                new Handshake(self, this::status, clusterVersion, known, this::isInOtherGroup);
+                new Handshake(
+                        self,
+                        this::status,
+                        clusterVersion,
+                        known,
+                        node -> isInOtherGroup(node) || isFenced.test(node));
+    }
+
+    /** Lets in the removed nodes that have to learn of a promotion. */
+    public void admit(Predicate<NodeId> fenced) {
+        isFenced = fenced;
     }
 
     private EngineStatus status() {

@@ -41,7 +41,7 @@ final class Handshake {
     /**
      * @param status what this node's engine knows of the members
      * @param clusterVersion the version that every member has to support
-     * @param isStillNeeded whether another group than the first still has a node as a member
+     * @param isStillNeeded whether a node is let in although group 1 has removed it
      */
     Handshake(
             LocalNodeInfo self,
@@ -69,6 +69,7 @@ final class Handshake {
                 .setEngine(self.engine())
                 .setClusterVersion(ClusterVersion.NEWEST)
                 .setZone(self.zone())
+                .setSite(self.site())
                 .setStoresMax(self.capacity().stores())
                 .setStoresLimitedBy(self.capacity().limitedBy())
                 .build();
@@ -137,6 +138,7 @@ final class Handshake {
         }
         if (!NodeId.isValid(hello.getFrom())) return Optional.of("this id is invalid");
         if (!Zones.isName(hello.getZone())) return Optional.of("this zone is invalid");
+        if (!Zones.isName(hello.getSite())) return Optional.of("this site is invalid");
         NodeId from = new NodeId(hello.getFrom());
         if (from.equals(self.node())) return Optional.of("two nodes have the id '" + from + "'");
         if (isRemoved(from) && !isStillNeeded.test(from)) {

@@ -1,6 +1,7 @@
 package io.quorate.adapter.grpc.peer;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.placement.Sites;
 
 /**
  * What this node tells clients and peers about itself.
@@ -12,6 +13,7 @@ import io.quorate.core.NodeId;
  * @param version the release
  * @param engine the consensus engine: "raft" or "paxos"
  * @param zone empty if the node has none
+ * @param site the default one if the node names none
  * @param capacity for how many groups and rings its limits suffice
  */
 public record LocalNodeInfo(
@@ -23,9 +25,10 @@ public record LocalNodeInfo(
         String version,
         String engine,
         String zone,
+        String site,
         StoreCapacity capacity) {
 
-    /** For a node without a limit on groups and rings. */
+    /** For a node without a site, and without a limit on groups and rings. */
     public LocalNodeInfo(
             long clusterId,
             NodeId node,
@@ -44,6 +47,7 @@ public record LocalNodeInfo(
                 version,
                 engine,
                 zone,
+                Sites.DEFAULT,
                 StoreCapacity.UNLIMITED);
     }
 }

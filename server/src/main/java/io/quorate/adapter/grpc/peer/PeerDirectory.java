@@ -19,6 +19,7 @@ public final class PeerDirectory {
     private final Map<NodeId, Integer> clusterVersions = new TreeMap<>();
     private final Map<NodeId, StoreCapacity> capacities = new TreeMap<>();
     private final Map<NodeId, String> zones = new TreeMap<>();
+    private final Map<NodeId, String> sites = new TreeMap<>();
     private final Map<NodeId, Boolean> connected = new TreeMap<>();
 
     /** A directory without a listener. */
@@ -89,6 +90,15 @@ public final class PeerDirectory {
     /** The zones of this node, and of the peers that it has heard from. */
     public Map<NodeId, String> zones() {
         return Collections.unmodifiableMap(zones);
+    }
+
+    void setSite(NodeId peer, String site) {
+        sites.put(peer, site);
+    }
+
+    /** The sites that peers have announced. */
+    public Map<NodeId, String> sites() {
+        return Collections.unmodifiableMap(sites);
     }
 
     void connected(NodeId peer, boolean isConnected) {

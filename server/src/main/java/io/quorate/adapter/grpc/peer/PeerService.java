@@ -6,6 +6,7 @@ import io.grpc.stub.StreamObserver;
 import io.quorate.adapter.grpc.transport.Responses;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.placement.Sites;
 import io.quorate.peer.v1.Hello;
 import io.quorate.peer.v1.PeerFrame;
 import io.quorate.peer.v1.PeerGrpc;
@@ -147,6 +148,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
             directory.announced(peer, hello.getClientAddress(), hello.getIncarnation());
             directory.setClusterVersion(peer, clusterVersion);
             directory.setZone(peer, hello.getZone());
+            directory.setSite(peer, hello.getSite().isEmpty() ? Sites.DEFAULT : hello.getSite());
             directory.setCapacity(peer, StoreCapacity.of(hello));
             if (hello.getMovedFrom().isEmpty()) {
                 peers.onHello(peer, hello.getPeerAddress());

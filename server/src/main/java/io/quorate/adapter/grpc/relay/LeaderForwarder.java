@@ -22,6 +22,7 @@ import io.quorate.v1.LocksGrpc;
 import io.quorate.v1.PipelineOperation;
 import io.quorate.v1.PipelineRequest;
 import io.quorate.v1.RolesGrpc;
+import io.quorate.v1.StandbyGrpc;
 import io.quorate.v1.TransactionsGrpc;
 import io.quorate.v1.UsersGrpc;
 import io.quorate.wire.RedirectHeader;
@@ -76,6 +77,7 @@ public final class LeaderForwarder implements ServerInterceptor {
                             ClusterGrpc.getCheckChangeMethod(),
                             ClusterGrpc.getSetWriteQuorumMethod(),
                             ClusterGrpc.getTransferLeadershipMethod(),
+                            StandbyGrpc.getSwitchoverMethod(),
                             AuthGrpc.getEnableMethod(),
                             AuthGrpc.getDisableMethod(),
                             UsersGrpc.getAddMethod(),

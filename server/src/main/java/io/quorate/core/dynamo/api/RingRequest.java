@@ -15,6 +15,12 @@ public sealed interface RingRequest {
 
     Options options();
 
+    /** Whether it is a read that promises no more than any one replica has. */
+    default boolean readsOneReplica() {
+        return (this instanceof Get || this instanceof Range)
+                && options().quorum().equals(OptionalInt.of(1));
+    }
+
     /**
      * @param quorum R of a read or W of a write; if empty, that of the keyspace
      * @param timeoutNanos 0 for the default of 1 s; more than 5 s count as 5 s

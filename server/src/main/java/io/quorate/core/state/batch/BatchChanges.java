@@ -63,6 +63,11 @@ public final class BatchChanges implements StateTable {
         return ++revision;
     }
 
+    /** Gives none of so many next revisions to a change. */
+    public void skip(long revisions) {
+        revision += revisions;
+    }
+
     /** The live row of a key after the earlier entries of this batch. */
     Optional<VersionRow> latest(Bytes key) {
         Optional<Optional<VersionRow>> changed = rows.get(key);

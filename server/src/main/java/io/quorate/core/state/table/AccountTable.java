@@ -77,6 +77,11 @@ public final class AccountTable implements StateTable {
         if (pending.version() > 0) set(pending.withoutVersion());
     }
 
+    /** A promotion may have lost new users, whose numbers must not be given again. */
+    public void beginEpoch() {
+        if (pending.version() > 0) set(pending.restored());
+    }
+
     private Outcome set(Accounts next) {
         pending = next;
         isChanged = true;

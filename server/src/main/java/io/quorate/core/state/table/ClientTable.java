@@ -65,6 +65,7 @@ public final class ClientTable implements StateTable {
     private final Store store;
     private final IncrementalDigest digest;
     private final BatchCost cost;
+    private final long firstId;
     private int count;
 
     /** The size of the outcomes that were removed since an entry last began to expire clients. */
@@ -74,6 +75,7 @@ public final class ClientTable implements StateTable {
     public ClientTable(Store store, IncrementalDigest digest, BatchCost cost) {
         this.cost = cost;
         this.store = store;
+        this.firstId = LastPromotion.of(store).firstId();
         this.digest = digest;
         try (StoreView view = store.view();
                 StoreCursor rows =
@@ -279,7 +281,7 @@ public final class ClientTable implements StateTable {
     }
 
     private Optional<RegisteredClient> find(long id, Owner owner) {
-        return find(id).filter(client -> owner.sees(client.user()));
+        return find(id).filter(client -> id >= firstId && owner.sees(client.user()));
     }
 
     private Optional<RegisteredClient> find(long id) {

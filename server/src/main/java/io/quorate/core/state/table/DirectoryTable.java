@@ -70,6 +70,16 @@ public final class DirectoryTable implements StateTable {
         return new Outcome.Nothing();
     }
 
+    public Outcome set(Command.SetSites command) {
+        pending = pending.withSites(command.sites());
+        return new Outcome.Nothing();
+    }
+
+    /** See {@link Directory#promoted}. */
+    public void promote(Members members, long epoch) {
+        pending = pending.promoted(members, epoch);
+    }
+
     /** Deletes a keyspace, and its location if it has one. */
     public Outcome delete(Command.DeleteKeyspace command, LongSupplier nextRevision) {
         pending = pending.without(command.keyspace());

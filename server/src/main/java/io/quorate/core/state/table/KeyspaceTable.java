@@ -115,6 +115,11 @@ public final class KeyspaceTable implements StateTable {
         return Optional.ofNullable(names.get(name)).map(keyspaces::get);
     }
 
+    /** Gives none of so many next numbers to a keyspace. */
+    public void skipNumbers(int count) {
+        pendingLast = Math.min(pendingLast, Integer.MAX_VALUE - count) + count;
+    }
+
     /** The keyspaces that the last batch deleted. */
     public List<Integer> lastDeleted() {
         return lastDeleted;

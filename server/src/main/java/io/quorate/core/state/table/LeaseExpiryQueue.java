@@ -22,17 +22,34 @@ final class LeaseExpiryQueue {
 
     private final List<DeadlineQueue> inOrder = List.of(held, ending, ttlKeys);
 
+    private final long promotedNanos;
+
+    /**
+     * @param promotedNanos see {@link LastPromotion#time}
+     */
+    LeaseExpiryQueue(long promotedNanos) {
+        this.promotedNanos = promotedNanos;
+    }
+
+    /**
+     * When a lease is due. A promotion may have lost the last renewal of one that a client holds.
+     */
+    long deadline(long id, LeaseRecord lease) {
+        boolean isRenewed = promotedNanos > 0 && id < LeaseTable.TTL_LEASE_ID_MIN && lease.isLive();
+        return (isRenewed ? lease.renewed(promotedNanos) : lease).deadline();
+    }
+
     private DeadlineQueue of(long id, LeaseRecord lease) {
         if (id >= LeaseTable.TTL_LEASE_ID_MIN) return ttlKeys;
         return lease.isLive() ? held : ending;
     }
 
     void add(long id, LeaseRecord lease) {
-        of(id, lease).add(id, lease.deadline());
+        of(id, lease).add(id, deadline(id, lease));
     }
 
     void remove(long id, LeaseRecord lease) {
-        of(id, lease).remove(id, lease.deadline());
+        of(id, lease).remove(id, deadline(id, lease));
     }
 
     /** The earliest deadline; empty if there is none. */

@@ -62,7 +62,7 @@ public final class LeaseTable implements StateTable {
 
     private final IncrementalDigest digest;
     private final Map<Long, LeaseRecord> leases = new LinkedHashMap<>();
-    private final LeaseExpiryQueue deadlines = new LeaseExpiryQueue();
+    private final LeaseExpiryQueue deadlines;
     private final Map<Long, Optional<LeaseRecord>> changed = new LinkedHashMap<>();
     private final NavigableMap<Bytes, Attachment> attachments = new TreeMap<>();
     private final EmptyRanges empty = new EmptyRanges(ColumnFamily.META);
@@ -80,6 +80,7 @@ public final class LeaseTable implements StateTable {
 
     /** Creates the table of a store. The digest counts the rows that the table changes. */
     public LeaseTable(Store store, IncrementalDigest digest, BatchCost cost, LatestCache cache) {
+        this.deadlines = new LeaseExpiryQueue(LastPromotion.of(store).time());
         this.ttlKeyCache = cache.newSharedCache();
         this.digest = digest;
         this.cost = cost;
@@ -220,8 +221,9 @@ public final class LeaseTable implements StateTable {
         return live(id, owner).map(lease -> leased(id, lease, now)).orElseGet(() -> unknown(id));
     }
 
-    private static Outcome leased(long id, LeaseRecord lease, long now) {
-        return new Outcome.Leased(id, lease.ttlNanos(), Math.max(0, lease.deadline() - now));
+    private Outcome leased(long id, LeaseRecord lease, long now) {
+        return new Outcome.Leased(
+                id, lease.ttlNanos(), Math.max(0, deadlines.deadline(id, lease) - now));
     }
 
     public static Outcome unknown(long id) {

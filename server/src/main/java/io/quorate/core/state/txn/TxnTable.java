@@ -6,6 +6,7 @@ import io.quorate.core.command.Command;
 import io.quorate.core.command.Decision;
 import io.quorate.core.command.OpenTxns;
 import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Rejection;
 import io.quorate.core.command.TxnCodec;
 import io.quorate.core.command.TxnId;
 import io.quorate.core.command.Usage;
@@ -26,8 +27,10 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * The transactions across groups that one group coordinates or has a part of. The locks and the
@@ -186,6 +189,42 @@ public final class TxnTable implements StateTable {
         setLastNumber(lastNumber + NUMBERS_JUMP);
     }
 
+    /**
+     * Begins the epoch of a promotion, which has cut each group's log at another moment. Undecided
+     * transactions are aborted, and committed ones go on. The checksums begin anew without them, so
+     * that a torn transaction spoils no later backup.
+     */
+    public void beginEpoch() {
+        for (Transaction txn : List.copyOf(coordinated.values())) {
+            if (txn.decision().isPresent()) continue;
+            var timedOut = new Rejection.TxnTimedOut(txn.id().coordinator());
+            decide(txn, new Decision.Abort(new Outcome.Refused(timedOut)));
+            drop(txn.id());
+        }
+        new TreeMap<>(parts)
+                .forEach(
+                        (id, part) -> {
+                            if (part instanceof PartState.Prepared its)
+                                vote(
+                                        id,
+                                        new PartState.Prepared(
+                                                its.part(),
+                                                List.of(),
+                                                its.reserved(),
+                                                its.resultBytes()));
+                        });
+        for (GroupId other : List.copyOf(checksums.keySet())) {
+            rows.delete(TxnRows.key(TxnRows.CHECKSUM, other));
+            rows.remove(checksums, other);
+        }
+        skipNumbers();
+    }
+
+    /** What a finished transaction adds to the {@link #checksums}. */
+    public long hash(TxnId id) {
+        return digest.of(TxnRows.key(TxnRows.PART, id), Bytes.EMPTY).low();
+    }
+
     private void setLastNumber(long number) {
         long before = lastNumber;
         rows.onUndo(() -> lastNumber = before);
@@ -232,7 +271,7 @@ public final class TxnTable implements StateTable {
      */
     public void finish(TxnId id, List<GroupId> writers, long revision, List<Outcome> results) {
         set(id, new PartState.Finished(revision), results);
-        long hash = digest.of(TxnRows.key(TxnRows.PART, id), Bytes.EMPTY).low();
+        long hash = hash(id);
         for (GroupId other : writers) {
             long sum = checksums.getOrDefault(other, 0L) + hash;
             rows.put(TxnRows.key(TxnRows.CHECKSUM, other), TxnRows.row(to -> to.fixedLong(sum)));
@@ -252,6 +291,29 @@ public final class TxnTable implements StateTable {
      */
     public SortedMap<GroupId, Long> checksums() {
         return Collections.unmodifiableSortedMap(checksums);
+    }
+
+    /**
+     * The groups that have a transaction which another group lacks, or lack one.
+     *
+     * @param checksums the {@link #checksums} of each group
+     * @param hasEnded whether a group that is not among them was deleted
+     */
+    public static SortedSet<GroupId> torn(
+            Map<GroupId, SortedMap<GroupId, Long>> checksums, Predicate<GroupId> hasEnded) {
+        SortedSet<GroupId> torn = new TreeSet<>();
+        checksums.forEach(
+                (group, its) ->
+                        its.forEach(
+                                (other, sum) -> {
+                                    SortedMap<GroupId, Long> ofOther = checksums.get(other);
+                                    if (ofOther == null) {
+                                        if (!hasEnded.test(other)) torn.add(group);
+                                    } else if (!sum.equals(ofOther.get(group))) {
+                                        torn.addAll(List.of(group, other));
+                                    }
+                                }));
+        return torn;
     }
 
     /**

@@ -59,7 +59,15 @@ class RingRangeStreamTest {
         // A page needs only the mailboxes.
         var ring =
                 new ServedRing(
-                        new GroupId(2), null, 0, mailboxes, null, null, null, () -> false, null);
+                        new GroupId(2),
+                        null,
+                        () -> 0,
+                        mailboxes,
+                        null,
+                        null,
+                        null,
+                        () -> false,
+                        null);
         var headers =
                 new ResponseHeaders(
                         new LocalNodeInfo(7, new NodeId("n1"), 11, "", "", "", "raft", ""));

@@ -36,7 +36,7 @@ final class RingRequestValidatorTest {
                                     KeyspaceLimits.NONE,
                                     null,
                                     null),
-                            0,
+                            () -> 0,
                             null,
                             null,
                             null,

@@ -131,7 +131,7 @@ public final class CheckedRing extends RingView<RingMember> {
 
     /** The directory has this ring now. What only a removed voter holds may be given up. */
     public void update(Ring next, Collection<NodeId> voters) {
-        ring = next;
+        setRing(next);
         members.stream().filter(id -> !voters.contains(id)).forEach(id -> node(id).losses++);
         members.clear();
         members.addAll(voters);

@@ -1,0 +1,231 @@
+package io.quorate.client;
+
+import com.google.protobuf.MessageLite;
+
+import io.grpc.MethodDescriptor;
+import io.quorate.client.core.CallKind;
+import io.quorate.v1.GroupLag;
+import io.quorate.v1.PromoteSiteRequest;
+import io.quorate.v1.PromoteSiteResponse;
+import io.quorate.v1.SiteMemberState;
+import io.quorate.v1.StandbyGrpc;
+import io.quorate.v1.StandbyStatusRequest;
+import io.quorate.v1.StandbyStatusResponse;
+import io.quorate.v1.SwitchoverRequest;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Shows the sites of a cluster, and moves the votes to a standby site. Thread-safe. */
+public final class Standby {
+
+    /** How a member is, as the one that has answered sees it. */
+    public enum State {
+        UP,
+        DOWN,
+        /** It waits for the promotion of its site. */
+        FROZEN,
+        /** A promotion has left it out. */
+        FENCED
+    }
+
+    /** A member of a site. Its address is empty if it is not known. */
+    public record Member(String id, String clientAddress, State state) {}
+
+    /**
+     * How far a site is behind in one group.
+     *
+     * @param keyspace that of the group; {@code default} stands for all keyspaces of group 1
+     * @param behind the site has every write that was acknowledged longer ago; empty if not known
+     */
+    public record Lag(int group, String keyspace, Optional<Duration> behind) {}
+
+    /**
+     * One site.
+     *
+     * @param lags of each consensus group; none in a primary site
+     */
+    public record Site(String name, boolean isPrimary, List<Member> members, List<Lag> lags) {}
+
+    /**
+     * The sites, as one member sees them.
+     *
+     * @param timeout the standby timeout; empty if it is off
+     * @param fence why that member serves only eventual reads, as the words that follow its name
+     * @param isSwitchingOver whether a group has not followed the last switchover yet
+     * @param haveLeaders whether that member knows a leader in every group
+     * @param quorumKeyspaces they have no standby
+     * @param movingKeyspaces those of them that still have replicas outside the primary site
+     */
+    public record Status(
+            Header header,
+            List<Site> sites,
+            Optional<Duration> timeout,
+            Optional<String> fence,
+            boolean isSwitchingOver,
+            boolean haveLeaders,
+            List<String> quorumKeyspaces,
+            List<String> movingKeyspaces)
+            implements CallResult {
+
+        public Optional<Site> site(String name) {
+            return sites.stream().filter(site -> site.name().equals(name)).findAny();
+        }
+    }
+
+    /**
+     * What a promotion keeps and loses.
+     *
+     * @param epoch the one that it begins
+     * @param voters the members from then on
+     * @param lags what each group may lose; none if the promotion was complete before
+     * @param tornKeyspaces they keep parts of transactions across groups, or lack some
+     * @param emptiedKeyspaces quorum keyspaces that lose all their keys
+     */
+    public record Promotion(
+            Header header,
+            long epoch,
+            List<String> voters,
+            List<Lag> lags,
+            List<String> tornKeyspaces,
+            List<String> emptiedKeyspaces)
+            implements CallResult {}
+
+    /** How a promotion is asked for. */
+    public enum Mode {
+        /** It only says what it would lose. */
+        DRY_RUN,
+        /** It is refused if it would tear a transaction across groups. */
+        WHOLE,
+        ALLOW_TORN
+    }
+
+    private final KvClient client;
+
+    Standby(KvClient client) {
+        this.client = client.inGroup(Groups.FIRST);
+    }
+
+    /** Asks the first endpoint that answers. This works without a majority. */
+    public Status status() {
+        var request = StandbyStatusRequest.getDefaultInstance();
+        return client.await(
+                () ->
+                        client.request(
+                                CallKind.LOCAL_READ,
+                                StandbyGrpc.getStatusMethod(),
+                                request,
+                                Standby::read));
+    }
+
+    /** Asks one member. */
+    public Status status(Member member) {
+        var request = StandbyStatusRequest.getDefaultInstance();
+        return ask(member, StandbyGrpc.getStatusMethod(), request, Standby::read);
+    }
+
+    /**
+     * Makes the members of a site the voters, and all others learners. Nothing is lost. This
+     * returns when group 1 has begun; {@link Status#isSwitchingOver} shows the end.
+     *
+     * @throws KvException with {@code UNFIT_CHANGE} if the site is not ready
+     */
+    public ChangeResult switchOver(String site) {
+        var request = SwitchoverRequest.newBuilder().setSite(site).build();
+        return client.await(
+                () ->
+                        client.request(
+                                CallKind.WRITE_ONCE,
+                                StandbyGrpc.getSwitchoverMethod(),
+                                request,
+                                response -> new ChangeResult(Wire.header(response.getHeader()))));
+    }
+
+    /**
+     * Makes a site go on alone, because the primary site is gone. Its members restart when this has
+     * returned. The client's timeout has to be longer than the standby timeout.
+     *
+     * @param coordinator a member of that site
+     * @throws KvException with {@code UNFIT_CHANGE} if this call has changed nothing. After any
+     *     other, repeat it
+     */
+    public Promotion promote(String site, Member coordinator, Mode mode) {
+        var request =
+                PromoteSiteRequest.newBuilder()
+                        .setSite(site)
+                        .setDryRun(mode == Mode.DRY_RUN)
+                        .setAllowTorn(mode == Mode.ALLOW_TORN)
+                        .build();
+        return ask(coordinator, StandbyGrpc.getPromoteMethod(), request, Standby::read);
+    }
+
+    private <Q extends MessageLite, R, T extends CallResult> T ask(
+            Member member, MethodDescriptor<Q, R> method, Q request, Function<R, T> reader) {
+        KvClient there = client.atMember(member.id());
+        return there.await(
+                () -> there.requestFromMember(member.clientAddress(), method, request, reader));
+    }
+
+    private static Status read(StandbyStatusResponse response) {
+        return new Status(
+                Wire.header(response.getHeader()),
+                response.getSitesList().stream().map(Standby::read).toList(),
+                Optional.of(response.getStandbyTimeoutMs())
+                        .filter(millis -> millis > 0)
+                        .map(Duration::ofMillis),
+                Optional.of(response.getFence()).filter(why -> !why.isEmpty()),
+                response.getSwitchingOver(),
+                response.getHaveLeaders(),
+                List.copyOf(response.getQuorumKeyspacesList()),
+                List.copyOf(response.getMovingKeyspacesList()));
+    }
+
+    private static Site read(io.quorate.v1.Site site) {
+        return new Site(
+                site.getName(),
+                site.getPrimary(),
+                site.getMembersList().stream()
+                        .map(
+                                it ->
+                                        new Member(
+                                                it.getId(),
+                                                it.getClientAddress(),
+                                                read(it.getState())))
+                        .toList(),
+                read(site.getLagsList()));
+    }
+
+    private static State read(SiteMemberState state) {
+        return switch (state) {
+            case SITE_MEMBER_STATE_UP -> State.UP;
+            case SITE_MEMBER_STATE_FROZEN -> State.FROZEN;
+            case SITE_MEMBER_STATE_FENCED -> State.FENCED;
+            case SITE_MEMBER_STATE_DOWN, SITE_MEMBER_STATE_UNSPECIFIED, UNRECOGNIZED -> State.DOWN;
+        };
+    }
+
+    private static List<Lag> read(List<GroupLag> lags) {
+        return lags.stream()
+                .map(
+                        lag ->
+                                new Lag(
+                                        lag.getGroup(),
+                                        lag.getKeyspace(),
+                                        lag.hasLagMs()
+                                                ? Optional.of(Duration.ofMillis(lag.getLagMs()))
+                                                : Optional.empty()))
+                .toList();
+    }
+
+    private static Promotion read(PromoteSiteResponse response) {
+        return new Promotion(
+                Wire.header(response.getHeader()),
+                response.getEpoch(),
+                List.copyOf(response.getVotersList()),
+                read(response.getLagsList()),
+                List.copyOf(response.getTornKeyspacesList()),
+                List.copyOf(response.getEmptiedKeyspacesList()));
+    }
+}

@@ -1,0 +1,59 @@
+package io.quorate.cli.standby;
+
+import io.quorate.cli.base.Subcommand;
+import io.quorate.cli.output.Streams;
+import io.quorate.client.KvException;
+import io.quorate.client.Standby;
+import io.quorate.client.core.Reason;
+
+import picocli.CommandLine.Parameters;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+
+/** What the commands that make a site the primary one have in common. */
+abstract class SiteChangeCommand extends Subcommand {
+
+    /** How long a change may take to complete, beyond {@code --timeout}. */
+    static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    @Parameters(paramLabel = "SITE", description = "The site that is to be the primary one.")
+    String site;
+
+    /**
+     * Waits until a member shows that the site is the primary one, and serves. Empty, and says so,
+     * if that takes too long.
+     */
+    final Optional<Standby.Status> awaitPrimary(
+            Supplier<Standby.Status> ask, long epoch, Streams streams) {
+        long deadline = System.nanoTime() + PATIENCE.plus(globals().timeout()).toNanos();
+        while (!wasInterrupted() && System.nanoTime() - deadline < 0) {
+            try {
+                Standby.Status status = ask.get();
+                if (status.header().epoch() >= epoch && serves(status)) return Optional.of(status);
+            } catch (KvException why) {
+                // Members restart, and tokens of the old epoch are refused.
+                if (why.reason() == Reason.PERMISSION_DENIED) throw why;
+            }
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+        streams.err()
+                .println(
+                        "kvctl standby: the change is decided, and site "
+                                + site
+                                + " does not serve all keyspaces yet. See 'kvctl standby status'.");
+        return Optional.empty();
+    }
+
+    private boolean serves(Standby.Status status) {
+        return status.site(site).filter(Standby.Site::isPrimary).isPresent()
+                && !status.isSwitchingOver()
+                && status.haveLeaders()
+                && status.fence().isEmpty();
+    }
+}

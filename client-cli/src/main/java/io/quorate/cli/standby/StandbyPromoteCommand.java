@@ -1,0 +1,154 @@
+package io.quorate.cli.standby;
+
+import io.quorate.cli.output.ErrorMessages;
+import io.quorate.cli.output.ExitCode;
+import io.quorate.cli.output.Json;
+import io.quorate.cli.output.Streams;
+import io.quorate.cli.output.Table;
+import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
+import io.quorate.client.Standby;
+import io.quorate.client.core.Reason;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.stream.Stream;
+
+@Command(
+        name = "promote",
+        description = "Makes a standby site go on alone, because the primary site is gone.",
+        footer = {
+            "",
+            "It first says what may be lost: the writes within the lag, and all keys of quorum",
+            "keyspaces. It needs a majority of the site, and removes all other members for good.",
+            "If it is interrupted, repeat it. Give --endpoints in the standby site.",
+            "",
+            "Examples:",
+            "  kvctl standby promote west --dry-run",
+            "  kvctl standby promote west"
+        })
+final class StandbyPromoteCommand extends SiteChangeCommand {
+
+    @Option(names = "--dry-run", description = "Only say what may be lost.")
+    private boolean isDryRun;
+
+    @Option(
+            names = "--allow-torn",
+            description =
+                    "Go on although only parts of some transactions across groups would stay.")
+    private boolean allowsTorn;
+
+    @Override
+    protected int run(KvClient client, Streams streams) throws IOException {
+        if (isDryRun) rejectOptions("with --dry-run", "--allow-torn");
+        Standby.Status status = client.standby().status();
+        Standby.Member coordinator = coordinator(status);
+        Duration timeout =
+                PATIENCE.plus(status.timeout().orElse(Duration.ZERO)).plus(globals().timeout());
+        Standby patient = client.with(client.options().withTimeout(timeout)).standby();
+        Standby.Promotion plan = patient.promote(site, coordinator, Standby.Mode.DRY_RUN);
+        if (!wantsJson()) describe(plan, streams);
+        if (isDryRun) {
+            if (wantsJson()) streams.line(json(plan, false));
+            return ExitCode.DONE;
+        }
+        Standby.Promotion done;
+        try {
+            done =
+                    patient.promote(
+                            site,
+                            coordinator,
+                            allowsTorn ? Standby.Mode.ALLOW_TORN : Standby.Mode.WHOLE);
+        } catch (KvException why) {
+            if (why.reason() == Reason.UNFIT_CHANGE || ErrorMessages.isDenial(why)) throw why;
+            return interrupted(why, streams);
+        }
+        boolean isAsDescribed =
+                done.voters().equals(plan.voters())
+                        && done.tornKeyspaces().equals(plan.tornKeyspaces());
+        if (!wantsJson() && !isAsDescribed) describe(done, streams);
+        if (awaitPrimary(() -> client.standby().status(coordinator), done.epoch(), streams)
+                .isEmpty()) return ExitCode.UNREACHABLE;
+        streams.line(
+                wantsJson()
+                        ? json(done, true)
+                        : site + " is the primary site, in epoch " + done.epoch());
+        return ExitCode.DONE;
+    }
+
+    /** The client tells only of its last attempt, and an earlier one may have frozen members. */
+    private int interrupted(KvException why, Streams streams) {
+        String facts = ErrorMessages.cause(why) + "; members may be frozen: repeat the command";
+        streams.err()
+                .println(
+                        wantsJson()
+                                ? ErrorMessages.partlyJson("standby promote", why, facts)
+                                : "kvctl standby promote: " + facts + ".");
+        return ExitCode.OUTCOME_UNKNOWN;
+    }
+
+    /** The member that has answered, unless it knows a better one. It refuses a wrong site too. */
+    private Standby.Member coordinator(Standby.Status status) {
+        String asked = status.header().node();
+        Comparator<Standby.Member> askedFirst =
+                Comparator.comparing(member -> !member.id().equals(asked));
+        Stream<Standby.Member> ofSite =
+                status.site(site).stream()
+                        .flatMap(its -> its.members().stream())
+                        .filter(member -> member.state() != Standby.State.DOWN);
+        return ofSite.min(askedFirst)
+                .orElseGet(
+                        () ->
+                                new Standby.Member(
+                                        asked, globals().endpoints().getFirst(), Standby.State.UP));
+    }
+
+    private void describe(Standby.Promotion plan, Streams streams) throws IOException {
+        if (plan.lags().isEmpty()) {
+            streams.line(site + " was promoted already");
+            return;
+        }
+        var table = new Table("GROUP", "KEYSPACE", "MAY LOSE");
+        for (Standby.Lag lag : plan.lags())
+            table.row(
+                    Table.Tone.PLAIN,
+                    Integer.toString(lag.group()),
+                    lag.keyspace(),
+                    lag.behind()
+                            .map(behind -> "the writes of the last " + LagFormatter.seconds(behind))
+                            .orElse("the writes of an unknown time"));
+        table.print(streams);
+        if (!plan.emptiedKeyspaces().isEmpty())
+            streams.line(
+                    "quorum keyspaces, which have no standby and will be empty: "
+                            + String.join(", ", plan.emptiedKeyspaces()));
+        if (!plan.tornKeyspaces().isEmpty())
+            streams.line(
+                    "keyspaces with only parts of some transactions across groups: "
+                            + String.join(", ", plan.tornKeyspaces()));
+        streams.line(
+                "members that go on: "
+                        + String.join(", ", plan.voters())
+                        + "; all others are removed");
+        streams.flush();
+    }
+
+    private String json(Standby.Promotion plan, boolean isDone) {
+        Json json =
+                new Json()
+                        .object()
+                        .field("site", site)
+                        .field("promoted", isDone)
+                        .field("epoch", plan.epoch())
+                        .field("voters", plan.voters());
+        return LagFormatter.json(json, plan.lags())
+                .field("torn_keyspaces", plan.tornKeyspaces())
+                .field("emptied_keyspaces", plan.emptiedKeyspaces())
+                .end()
+                .toString();
+    }
+}

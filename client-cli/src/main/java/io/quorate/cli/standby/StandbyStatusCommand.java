@@ -1,0 +1,119 @@
+package io.quorate.cli.standby;
+
+import io.quorate.cli.base.Subcommand;
+import io.quorate.cli.output.ExitCode;
+import io.quorate.cli.output.Json;
+import io.quorate.cli.output.Streams;
+import io.quorate.cli.output.Table;
+import io.quorate.client.KvClient;
+import io.quorate.client.Standby;
+
+import picocli.CommandLine.Command;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+@Command(
+        name = "status",
+        description = "Shows the sites, and the lag of each group in a standby site.",
+        footer = {
+            "",
+            "Any majority of a standby site has every write that is older than the lag. The",
+            "keyspace 'default' stands for all keyspaces of group 1. This works without a",
+            "majority, too.",
+            "",
+            "Examples:",
+            "  kvctl standby status"
+        })
+final class StandbyStatusCommand extends Subcommand {
+
+    @Override
+    protected int run(KvClient client, Streams streams) throws IOException {
+        Standby.Status status = client.standby().status();
+        if (wantsJson()) streams.line(json(status));
+        else if (status.sites().isEmpty())
+            streams.line("the cluster has no sites: see 'kvd --site'");
+        else print(status, streams);
+        return ExitCode.DONE;
+    }
+
+    private static void print(Standby.Status status, Streams streams) throws IOException {
+        var sites = new Table("SITE", "ROLE", "MEMBERS");
+        var lags = new Table("SITE", "GROUP", "KEYSPACE", "LAG");
+        for (Standby.Site site : status.sites()) {
+            boolean isUp =
+                    site.members().stream().allMatch(member -> member.state() == Standby.State.UP);
+            sites.row(
+                    isUp ? Table.Tone.PLAIN : Table.Tone.BAD,
+                    site.name(),
+                    role(site),
+                    site.members().stream()
+                            .map(StandbyStatusCommand::member)
+                            .collect(Collectors.joining(", ")));
+            for (Standby.Lag lag : site.lags())
+                lags.row(
+                        Table.Tone.PLAIN,
+                        site.name(),
+                        Integer.toString(lag.group()),
+                        lag.keyspace(),
+                        lag.behind().map(LagFormatter::seconds).orElse("unknown"));
+        }
+        sites.print(streams);
+        boolean hasStandby = status.sites().stream().anyMatch(site -> !site.isPrimary());
+        streams.line("");
+        if (hasStandby) lags.print(streams);
+        else streams.line("there is no standby site");
+        streams.line("");
+        streams.line(
+                "standby timeout: " + status.timeout().map(LagFormatter::seconds).orElse("off"));
+        if (status.isSwitchingOver()) streams.line("a switchover is under way");
+        if (!status.quorumKeyspaces().isEmpty())
+            streams.line(
+                    "quorum keyspaces, which have no standby: "
+                            + String.join(", ", status.quorumKeyspaces()));
+        if (!status.movingKeyspaces().isEmpty())
+            streams.line(
+                    "still moving to the primary site: "
+                            + String.join(", ", status.movingKeyspaces()));
+        if (status.fence().isPresent())
+            streams.line(status.header().node() + " " + status.fence().get());
+    }
+
+    private static String role(Standby.Site site) {
+        return site.isPrimary() ? "primary" : "standby";
+    }
+
+    private static String member(Standby.Member member) {
+        return member.state() == Standby.State.UP
+                ? member.id()
+                : member.id() + " (" + state(member) + ")";
+    }
+
+    private static String state(Standby.Member member) {
+        return member.state().name().toLowerCase(Locale.ROOT);
+    }
+
+    private static String json(Standby.Status status) {
+        Json json = new Json().object().list("sites");
+        for (Standby.Site site : status.sites()) {
+            json.object().field("name", site.name()).field("role", role(site)).list("members");
+            site.members()
+                    .forEach(
+                            member ->
+                                    json.object()
+                                            .field("id", member.id())
+                                            .field("state", state(member))
+                                            .end());
+            LagFormatter.json(json.endList(), site.lags()).end();
+        }
+        json.endList()
+                .field("standby_timeout_ms", status.timeout().orElse(Duration.ZERO).toMillis())
+                .field("switching_over", status.isSwitchingOver())
+                .field("quorum_keyspaces", status.quorumKeyspaces())
+                .field("moving_keyspaces", status.movingKeyspaces());
+        status.fence().ifPresent(why -> json.field("fence", why));
+        return json.header(status.header()).end().toString();
+    }
+}

@@ -1,0 +1,87 @@
+package io.quorate.deploy.membership;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.LocalCluster;
+import io.quorate.deploy.harness.NodeEnvironment;
+import io.quorate.deploy.harness.ProgramResult;
+import io.quorate.deploy.harness.TwoSites;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/** The primary site stops with its standby, and each way out that the manual names works. */
+@Timeout(300)
+class StandbyTimeoutIT {
+    private static final Duration DEADLINE = Duration.ofMinutes(1);
+
+    private TwoSites sites;
+    private LocalCluster cluster;
+    private KvdProcess primary;
+
+    @BeforeEach
+    void loseTheStandby() {
+        var withTimeout = Map.of("KVD_STANDBY_TIMEOUT", "5s");
+        sites =
+                new TwoSites(
+                        "standby-timeout", List.of(NodeEnvironment.onLoopback().with(withTimeout)));
+        cluster = sites.cluster();
+        primary = sites.east().getFirst();
+        cluster.kvctl(0, "keyspace", "create", "orders", "--group", "new");
+        sites.addStandbys(List.of(NodeEnvironment.onLoopback()));
+        String check = cluster.kvctl(1, "member", "can-stop", "w1").text();
+        assertTrue(check.contains("would stop by the standby timeout"), check);
+
+        sites.west().getFirst().kill();
+
+        primary.await(DEADLINE, "has stopped", () -> !primary.isReady());
+        ProgramResult refused = cluster.kvctl(3, "put", "key", "value", "--timeout=1s");
+        assertTrue(refused.err().contains("within the standby timeout"), refused::toString);
+    }
+
+    @AfterEach
+    void stop() {
+        sites.close();
+    }
+
+    @Test
+    void itGoesOnOnceTheStandbyIsRemoved() {
+        cluster.changeMembers("member", "remove", "w1");
+
+        assertServes(primary);
+    }
+
+    @Test
+    void itGoesOnAfterARestartWithoutTheTimeout() {
+        primary.terminate();
+        cluster.start(primary, "--standby-timeout=off");
+
+        assertServes(primary);
+    }
+
+    @Test
+    void aStandbyGoesOnAsTheSoleSurvivor() {
+        primary.kill();
+        KvdProcess standby = sites.west().getFirst();
+        standby.awaitEnd();
+        cluster.rejoin(standby, "--sole-survivor");
+        assertEquals(0, standby.awaitEnd(), standby::log);
+        cluster.rejoin(standby);
+
+        assertServes(standby);
+    }
+
+    private void assertServes(KvdProcess node) {
+        node.awaitReady();
+        for (String keyspace : List.of("default", "orders"))
+            cluster.kvctl(0, "put", "key", "value", "--keyspace", keyspace);
+    }
+}

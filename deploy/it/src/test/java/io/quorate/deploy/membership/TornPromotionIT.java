@@ -1,0 +1,91 @@
+package io.quorate.deploy.membership;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorate.client.Bytes;
+import io.quorate.client.GroupStatus;
+import io.quorate.client.KvClient;
+import io.quorate.client.MultiTxn;
+import io.quorate.client.Txn;
+import io.quorate.deploy.harness.DataAssertions;
+import io.quorate.deploy.harness.GroupKeyspaces;
+import io.quorate.deploy.harness.InProcessKvctl;
+import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.LocalCluster;
+import io.quorate.deploy.harness.LongTimeoutClient;
+import io.quorate.deploy.harness.NodeEnvironment;
+import io.quorate.deploy.harness.PartitionableCluster;
+import io.quorate.deploy.harness.ProgramResult;
+import io.quorate.deploy.harness.TcpProxy;
+import io.quorate.deploy.harness.TwoSites;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** A standby gets the log of one group of a transaction, and not that of the other. */
+@Timeout(300)
+class TornPromotionIT {
+    private static final Duration DEADLINE = Duration.ofMinutes(2);
+    private static final Bytes KEY = Bytes.utf8("key");
+
+    @Test
+    void thePromotionNamesTheKeyspacesAndNeedsAnOption() {
+        try (var cluster = LocalCluster.startedWithStableLeader("torn-promotion", 3);
+                var client = LongTimeoutClient.of(cluster.endpoints())) {
+            GroupKeyspaces.create(client, "orders");
+            NodeEnvironment far = NodeEnvironment.onLoopback();
+            try (var link = TcpProxy.to(far.host() + ":" + far.peerPort())) {
+                KvdProcess standby =
+                        cluster.joining(
+                                "w1",
+                                far.with(
+                                        Map.of(
+                                                "KVD_SITE",
+                                                "west",
+                                                "KVD_ADVERTISE_PEER",
+                                                link.address())));
+                cluster.changeMembers("member", "add", "--learner", "w1=" + link.address());
+                TwoSites.awaitLag(standby, "west", 1);
+                standby.await(
+                        DEADLINE,
+                        "sees two leaders",
+                        () -> Set.copyOf(leaders(client)).size() == 2);
+                String hello = PartitionableCluster.hello(leaders(client).getLast(), "w1");
+                link.block(opening -> opening.contains(hello));
+
+                Txn put = Txn.when().then(Txn.put(KEY, KEY));
+                client.txn(MultiTxn.in("default", put).and("orders", put));
+
+                DataAssertions.awaitRevision(standby, client.get(KEY).header().revision());
+                cluster.nodes().stream().filter(node -> node != standby).forEach(KvdProcess::kill);
+                promote(standby.clientAddress());
+            }
+        }
+    }
+
+    private static List<String> leaders(KvClient client) {
+        return client.groups().list().groups().stream().map(GroupStatus::leader).toList();
+    }
+
+    private static void promote(String endpoint) {
+        ProgramResult refused =
+                InProcessKvctl.kvctl(endpoint, "standby", "promote", "west").expect(1);
+        assertTrue(
+                refused.err().contains("across default, orders: it needs --allow-torn"),
+                refused::toString);
+
+        InProcessKvctl.kvctl(endpoint, "standby", "promote", "west", "--allow-torn").expect(0);
+
+        try (var west = LongTimeoutClient.of(endpoint)) {
+            assertTrue(west.get(KEY).kv().isPresent());
+            assertEquals(Optional.empty(), west.keyspace("orders").get(KEY).kv());
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package io.quorate.boot.storage;
+
+import io.quorate.core.Bytes;
+import io.quorate.replica.standby.PromotionState;
+import io.quorate.replica.standby.StandbyCodec;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The file {@code promotion}: what a node has promised, accepted and learned about the promotion of
+ * a standby site. Most nodes never have one.
+ */
+public final class PromotionFile {
+
+    public static final String FILE = "promotion";
+
+    private static final Pattern TEXT = Pattern.compile("state: ((?:[0-9a-f]{2})++)\n");
+
+    private PromotionFile() {}
+
+    public static void write(Path dataDir, PromotionState state) throws IOException {
+        String encoded = HexFormat.of().formatHex(StandbyCodec.encode(state).toArray());
+        ChecksummedFile.write(dataDir.resolve(FILE), "state: " + encoded + "\n");
+    }
+
+    /** Ends a freeze or a fence, durably. */
+    public static void delete(Path dataDir) throws IOException {
+        if (Files.deleteIfExists(dataDir.resolve(FILE))) ChecksummedFile.syncDirectory(dataDir);
+    }
+
+    /**
+     * @throws DataDirectoryException if the file is corrupt
+     */
+    static PromotionState read(Path dataDir) throws IOException {
+        Optional<PromotionState> state =
+                switch (ChecksummedFile.read(dataDir.resolve(FILE))) {
+                    case ChecksummedFile.Content.Missing _ -> Optional.of(PromotionState.NONE);
+                    case ChecksummedFile.Content.Corrupt _ -> Optional.empty();
+                    case ChecksummedFile.Content.Valid(String text) ->
+                            Optional.of(TEXT.matcher(text))
+                                    .filter(Matcher::matches)
+                                    .map(
+                                            parts ->
+                                                    Bytes.wrap(
+                                                            HexFormat.of()
+                                                                    .parseHex(parts.group(1))))
+                                    .flatMap(StandbyCodec::state);
+                };
+        return state.orElseThrow(
+                () ->
+                        new DataDirectoryException(
+                                DataDirectoryException.Reason.DAMAGED,
+                                dataDir,
+                                "its file '"
+                                        + FILE
+                                        + "' is damaged, and without it kvd cannot tell whether"
+                                        + " this node is frozen or fenced"));
+    }
+}

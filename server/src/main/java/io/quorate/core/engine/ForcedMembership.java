@@ -1,0 +1,49 @@
+package io.quorate.core.engine;
+
+import io.quorate.core.NodeId;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Puts a membership into one node's log without a quorum, for an operator who knows better. */
+public final class ForcedMembership {
+
+    private ForcedMembership() {}
+
+    /**
+     * The journal records that end the log with a membership, in a new term. It is committed, and
+     * so is the log before it.
+     *
+     * @param index that of the membership's entry. Entries from there on are dropped
+     */
+    public static List<JournalRecord> records(
+            NodeId self, EngineKind engine, RecoveredState found, Members members, long index) {
+        // A snapshot can be durable before the term that came with it.
+        long term =
+                1
+                        + Stream.of(
+                                        Stream.of(found.base()),
+                                        found.skipped().lastOfTerms().stream(),
+                                        found.tail().stream().map(Entry::id))
+                                .flatMap(ids -> ids)
+                                .mapToLong(LogId::term)
+                                .reduce(found.hardState().round(), Math::max);
+        List<JournalRecord> records = new ArrayList<>();
+        records.add(new JournalRecord.Promised(new HardState(term, Optional.of(self))));
+        long base = found.base().index();
+        if (engine == EngineKind.RAFT && !found.tailFollows())
+            records.add(new JournalRecord.Rebased(found.base()));
+        if (engine == EngineKind.PAXOS && found.acceptedRounds().learned() < base)
+            records.add(new JournalRecord.Superseded(base));
+        records.add(new JournalRecord.Truncated(index));
+        records.add(new JournalRecord.Written(List.of(members.entry(term, index))));
+        records.add(
+                switch (engine) {
+                    case RAFT -> new JournalRecord.Committed(index);
+                    case PAXOS -> new JournalRecord.Learned(index);
+                });
+        return records;
+    }
+}

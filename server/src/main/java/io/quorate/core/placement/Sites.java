@@ -1,0 +1,127 @@
+package io.quorate.core.placement;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.store.RowReader;
+import io.quorate.core.store.RowWriter;
+
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * The sites of the members, once any member names one. A majority of a site decides on its
+ * promotion. So a site changes by one member at a time, and the majorities before and after a
+ * change meet.
+ *
+ * @param version grows by one with each change
+ * @param timeoutNanos a node serves only while a majority of each site has answered it within this
+ *     time; 0 if that is off
+ * @param firstEpoch the cluster's epoch before its first promotion; empty until then
+ */
+public record Sites(
+        long version,
+        SortedMap<NodeId, String> byNode,
+        long timeoutNanos,
+        OptionalLong firstEpoch) {
+
+    /** The site of the nodes that name none. */
+    public static final String DEFAULT = "default";
+
+    /** No member has named a site. */
+    public static final Sites NONE = new Sites(0, new TreeMap<>(), 0, OptionalLong.empty());
+
+    public Sites {
+        byNode = Collections.unmodifiableSortedMap(new TreeMap<>(byNode));
+    }
+
+    public SortedSet<String> names() {
+        return new TreeSet<>(byNode.values());
+    }
+
+    /** Whether there is more than one site. */
+    public boolean areSeveral() {
+        return names().size() > 1;
+    }
+
+    /** The site of a node; the empty text if none is recorded. */
+    public String of(NodeId node) {
+        return byNode.getOrDefault(node, "");
+    }
+
+    public SortedSet<NodeId> members(String site) {
+        var members = new TreeSet<>(byNode.keySet());
+        members.removeIf(node -> !of(node).equals(site));
+        return members;
+    }
+
+    /** How many members of a site are its majority. */
+    public int majority(String site) {
+        return members(site).size() / 2 + 1;
+    }
+
+    /** Whether the members of a site that meet a condition are its majority. */
+    public boolean isMajority(String site, Predicate<NodeId> counts) {
+        return members(site).stream().filter(counts).count() >= majority(site);
+    }
+
+    /**
+     * The next step towards the sites that the members want; empty if there is none now.
+     *
+     * @param wanted the site of each member
+     * @param hasStored whether a node has this version on its disk. A site changes again only when
+     *     its majority has, and takes in only such a node
+     */
+    public Optional<Sites> next(
+            Map<NodeId, String> wanted, long wantedTimeoutNanos, Predicate<NodeId> hasStored) {
+        Set<String> changeable = names();
+        // A removed node takes part in no promotion, and may never answer again.
+        changeable.removeIf(
+                site -> !isMajority(site, hasStored.or(node -> !wanted.containsKey(node))));
+        Predicate<String> mayChange = site -> changeable.contains(site) || members(site).isEmpty();
+        var next = new TreeMap<>(byNode);
+        var nodes = new TreeSet<>(byNode.keySet());
+        nodes.addAll(wanted.keySet());
+        for (NodeId node : nodes) {
+            String from = of(node);
+            String to = wanted.getOrDefault(node, "");
+            if (from.equals(to) || !mayChange.test(from) || !mayChange.test(to)) continue;
+            if (to.isEmpty()) next.remove(node);
+            else if (hasStored.test(node)) next.put(node, to);
+            else continue;
+            changeable.remove(from);
+            changeable.remove(to);
+        }
+        if (next.equals(byNode) && wantedTimeoutNanos == timeoutNanos) return Optional.empty();
+        return Optional.of(new Sites(version + 1, next, wantedTimeoutNanos, firstEpoch));
+    }
+
+    /** After a promotion in an epoch, which leaves these members. */
+    public Sites promoted(Set<NodeId> members, long epoch) {
+        var left = new TreeMap<>(byNode);
+        left.keySet().retainAll(members);
+        return new Sites(
+                version + 1, left, timeoutNanos, OptionalLong.of(firstEpoch.orElse(epoch)));
+    }
+
+    public void write(RowWriter to) {
+        new Zones(byNode).write(to.varint(version).varint(timeoutNanos));
+        to.optional(firstEpoch.stream().boxed().findAny(), to::varint);
+    }
+
+    public static Sites read(RowReader from) {
+        long version = from.varint();
+        long timeoutNanos = from.varint();
+        return new Sites(
+                version,
+                Zones.read(from).byNode(),
+                timeoutNanos,
+                from.optional(from::varint).map(OptionalLong::of).orElseGet(OptionalLong::empty));
+    }
+}

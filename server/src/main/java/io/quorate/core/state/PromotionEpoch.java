@@ -1,0 +1,66 @@
+package io.quorate.core.state;
+
+import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.Members;
+import io.quorate.core.state.batch.BatchChanges;
+import io.quorate.core.state.digest.IncrementalDigest;
+import io.quorate.core.state.row.RowLayout;
+import io.quorate.core.state.table.AccountTable;
+import io.quorate.core.state.table.DirectoryTable;
+import io.quorate.core.state.table.InitialState;
+import io.quorate.core.state.table.KeyspaceTable;
+import io.quorate.core.state.table.LastPromotion;
+import io.quorate.core.state.table.RevisionJumps;
+import io.quorate.core.state.txn.TxnTable;
+import io.quorate.core.store.ColumnFamily;
+import io.quorate.core.store.Store;
+import io.quorate.core.store.StoreBatch;
+
+/**
+ * Begins a new epoch at the membership entry of a promotion. The lost site may have given out
+ * revisions, ids and numbers that this state does not know, so they all jump, as after a restore
+ * ({@link RestoreEpoch}). The entry has a batch of its own, after which the state is loaded again.
+ */
+record PromotionEpoch(
+        Store store,
+        IncrementalDigest digest,
+        BatchChanges changes,
+        KeyspaceTable keyspaces,
+        DirectoryTable directory,
+        AccountTable accounts,
+        TxnTable txns) {
+
+    /**
+     * @param epoch the one that ends
+     * @param now the time of the log
+     */
+    void begin(Entry entry, long epoch, long now, StoreBatch batch) {
+        Members members = Members.of(entry);
+        // A group that has missed a whole epoch must pass the revisions of that one too.
+        long missed =
+                (members.epoch() - epoch - 1) * RestoreEpoch.DISTANCES * RestoreEpoch.JUMP_MIN;
+        long jump = missed + RestoreEpoch.jump(members.voters().first().name().hashCode());
+        long last = changes.revision();
+        changes.skip(jump);
+        batch.put(
+                ColumnFamily.META,
+                RevisionJumps.KEY,
+                RevisionJumps.of(store).encodeWith(last, changes.revision()));
+        digest.put(batch, RowLayout.EPOCH_KEY, RowLayout.epoch(members.epoch()));
+
+        long idBase = InitialState.idBase(store);
+        long skipped = LastPromotion.of(store).idsSkipped() + jump;
+        digest.put(
+                batch,
+                LastPromotion.KEY,
+                new LastPromotion(skipped, idBase + skipped + entry.index(), now).encode());
+        txns.beginEpoch();
+        if (idBase != 0) {
+            accounts.expireCopy();
+            return;
+        }
+        accounts.beginEpoch();
+        keyspaces.skipNumbers(RestoreEpoch.KEYSPACES_JUMP);
+        directory.promote(members, epoch);
+    }
+}

@@ -1,0 +1,39 @@
+package io.quorate.core.state.table;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.store.ColumnFamily;
+import io.quorate.core.store.RowReader;
+import io.quorate.core.store.RowWriter;
+import io.quorate.core.store.Store;
+import io.quorate.core.store.Varints;
+
+/**
+ * What the last promotion of a standby site means for the leases and clients from before it. They
+ * may be many, so the promotion rewrites none of their rows.
+ *
+ * @param idsSkipped how many ids of leases and clients all promotions have skipped
+ * @param firstId clients below this id are refused: they may have got responses that are lost
+ * @param time the time of the log at which every lease got its full time again
+ */
+public record LastPromotion(long idsSkipped, long firstId, long time) {
+
+    /** The row of {@link ColumnFamily#META}. */
+    public static final Bytes KEY = Bytes.utf8("gp");
+
+    private static final LastPromotion NONE = new LastPromotion(0, 0, 0);
+
+    public static LastPromotion of(Store store) {
+        return store.get(ColumnFamily.META, KEY)
+                .map(row -> new RowReader(row, "the last promotion"))
+                .map(from -> new LastPromotion(from.varint(), from.varint(), from.varint()))
+                .orElse(NONE);
+    }
+
+    public Bytes encode() {
+        return new RowWriter(3 * Varints.BYTES_MAX)
+                .varint(idsSkipped)
+                .varint(firstId)
+                .varint(time)
+                .done();
+    }
+}

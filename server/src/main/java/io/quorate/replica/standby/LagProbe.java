@@ -1,0 +1,66 @@
+package io.quorate.replica.standby;
+
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.GroupReplica;
+import io.quorate.replica.api.ReadCallback;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaPosition;
+
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Measures the lag of one replica, by its node's own clock. A linearizable read shows an index that
+ * covers every write from before the read. The measurement counts once a restart would find that
+ * index committed, because a promotion keeps no more.
+ */
+final class LagProbe implements ReadCallback {
+
+    /** A hung disk must not let the measurements pile up. */
+    private static final int PENDING_MAX = 16;
+
+    private record Reading(long askedNanos, long index) {}
+
+    private final GroupReplica replica;
+    private final ArrayDeque<Reading> pending = new ArrayDeque<>();
+    private OptionalLong askedNanos = OptionalLong.empty();
+    private OptionalLong asOfNanos = OptionalLong.empty();
+
+    LagProbe(GroupReplica replica) {
+        this.replica = replica;
+    }
+
+    /** The read that begins a measurement; empty while one is under way. */
+    Optional<ReplicaInput> begin(long nowNanos) {
+        settle();
+        if (askedNanos.isPresent() || pending.size() >= PENDING_MAX) return Optional.empty();
+        askedNanos = OptionalLong.of(nowNanos);
+        return Optional.of(new ReplicaInput.Read(ReplicaInput.ReadLevel.LINEARIZABLE, this));
+    }
+
+    @Override
+    public void serve(KeyValueMachine state, ReplicaPosition position) {
+        pending.add(new Reading(askedNanos.orElseThrow(), state.applied().index()));
+        askedNanos = OptionalLong.empty();
+    }
+
+    @Override
+    public void failed(Failure failure) {
+        askedNanos = OptionalLong.empty();
+    }
+
+    /**
+     * The replica's disk has every write that was acknowledged before this time, if one is known.
+     */
+    OptionalLong asOfNanos() {
+        settle();
+        return asOfNanos;
+    }
+
+    private void settle() {
+        while (!pending.isEmpty() && pending.peek().index <= replica.durableCommit())
+            asOfNanos = OptionalLong.of(pending.remove().askedNanos);
+    }
+}

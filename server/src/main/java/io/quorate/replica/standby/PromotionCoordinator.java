@@ -1,0 +1,267 @@
+package io.quorate.replica.standby;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.engine.GroupId;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * Leads one request for a promotion through its steps. It first inspects the nodes of its site,
+ * which changes nothing. Then it freezes them, and has them choose a plan by one round of Paxos. It
+ * repeats its requests until it has the responses, and stores nothing: any later coordinator
+ * completes its work.
+ */
+final class PromotionCoordinator {
+
+    /** How long a step may take, in periods. Freezing also waits for the standby timeout. */
+    private static final int STEP_PERIODS_MAX = 20;
+
+    /** Once a majority has responded, the others get so many periods. They are removed if late. */
+    private static final int GRACE_PERIODS = 6;
+
+    private static final String RIVAL = "another promotion is under way, which ";
+
+    private enum Step {
+        INSPECT,
+        FREEZE,
+        ACCEPT,
+        ENDED
+    }
+
+    private final StandbyContext context;
+    private final PromotionAcceptor acceptor;
+    private final PromotionRequest request;
+    private final Consumer<PromotionPlan> chosen;
+    private final long epoch;
+    private final SortedSet<NodeId> asked;
+
+    /** The responses that count for the current step. */
+    private final SortedMap<NodeId, StandbyMessage.Reply> replies = new TreeMap<>();
+
+    private Step step = Step.INSPECT;
+    private StandbyMessage.Request current;
+    private long beganNanos;
+    private long askAllNanos = Long.MIN_VALUE;
+    private OptionalLong quorumNanos = OptionalLong.empty();
+    private Optional<PromotionState.Ballot> ballot = Optional.empty();
+    private Optional<PromotionRequest.Result> result = Optional.empty();
+
+    PromotionCoordinator(
+            StandbyContext context,
+            PromotionAcceptor acceptor,
+            PromotionRequest request,
+            Consumer<PromotionPlan> chosen) {
+        this.context = context;
+        this.acceptor = acceptor;
+        this.request = request;
+        this.chosen = chosen;
+        epoch = acceptor.nextEpoch();
+        asked = context.sites().members(request.site());
+        current = new StandbyMessage.Inspect(epoch);
+        beganNanos = context.host.nowNanos();
+    }
+
+    boolean hasEnded() {
+        return step == Step.ENDED;
+    }
+
+    /**
+     * Repeats the current request, and takes the next step if it is due. Reports may be large, so a
+     * node that has sent one is asked only once a period.
+     */
+    void tick(long nowNanos) {
+        if (acceptor.state().epoch() >= epoch) fail("another promotion has come first");
+        boolean asksAll = nowNanos >= askAllNanos;
+        if (asksAll) askAllNanos = nowNanos + context.config.periodNanos();
+        for (NodeId node : List.copyOf(asked)) {
+            if (hasEnded()) return;
+            if (node.equals(context.self))
+                acceptor.respond(nowNanos, current).ifPresent(reply -> receive(node, reply));
+            else if (asksAll || !replies.containsKey(node)) context.send(node, current);
+        }
+        if (!hasEnded()) advance(nowNanos);
+    }
+
+    void receive(NodeId from, StandbyMessage.Reply reply) {
+        if (hasEnded() || reply.epoch() != epoch || !asked.contains(from)) return;
+        PromotionState its = reply.state();
+        if (ballot.filter(its::forbids).isPresent()) {
+            fail(RIVAL + its.promised().orElseThrow().coordinator() + " leads");
+            return;
+        }
+        boolean counts =
+                switch (step) {
+                    case INSPECT -> true;
+                    case FREEZE -> reply.isFinal() && its.promised().equals(ballot);
+                    case ACCEPT ->
+                            reply.isFinal()
+                                    && its.vote().map(PromotionState.Vote::ballot).equals(ballot);
+                    case ENDED -> false;
+                };
+        if (counts) replies.put(from, reply);
+        if (step == Step.INSPECT) asked.addAll(reports().electorate());
+    }
+
+    private Reports reports() {
+        SortedMap<NodeId, NodeReport> byNode = new TreeMap<>();
+        replies.forEach((node, reply) -> byNode.put(node, reply.report()));
+        return new Reports(request.site(), byNode);
+    }
+
+    private void advance(long nowNanos) {
+        long periodNanos = context.config.periodNanos();
+        long waitNanos = step == Step.FREEZE ? context.sites().timeoutNanos() : 0;
+        // This node's own promise keeps it from using a ballot twice.
+        if (!replies.containsKey(context.self) || !reports().isQuorum()) {
+            if (nowNanos - beganNanos > waitNanos + STEP_PERIODS_MAX * periodNanos)
+                fail(whyNoQuorum());
+            return;
+        }
+        if (quorumNanos.isEmpty()) quorumNanos = OptionalLong.of(nowNanos);
+        boolean isLate = nowNanos - quorumNanos.getAsLong() > GRACE_PERIODS * periodNanos;
+        boolean haveAll = replies.keySet().containsAll(asked);
+        switch (step) {
+            case INSPECT -> {
+                if (isLate || (haveAll && answering().isEmpty())) inspected(nowNanos);
+            }
+            case FREEZE -> {
+                if (isLate || haveAll) propose(nowNanos);
+            }
+            case ACCEPT -> finish();
+            case ENDED -> {}
+        }
+    }
+
+    private String whyNoQuorum() {
+        var missing = new TreeSet<>(asked);
+        missing.removeAll(replies.keySet());
+        return "a promotion needs "
+                + context.self
+                + " and a majority of site "
+                + request.site()
+                + ", and these are down, corrupt, without disk space or"
+                + " still starting: "
+                + StandbyContext.names(missing);
+    }
+
+    private SortedSet<NodeId> answering() {
+        var voters = new TreeSet<NodeId>();
+        replies.values().forEach(reply -> voters.addAll(reply.answering()));
+        return voters;
+    }
+
+    /** Of the plans that may be chosen already, that of the highest ballot. */
+    private Optional<PromotionPlan> binding() {
+        return replies.values().stream()
+                .flatMap(reply -> reply.state().vote().stream())
+                .max(Comparator.comparing(PromotionState.Vote::ballot))
+                .map(PromotionState.Vote::plan);
+    }
+
+    private void inspected(long nowNanos) {
+        Optional<NodeId> rival =
+                replies.values().stream()
+                        .filter(StandbyMessage.Reply::isBusy)
+                        .flatMap(reply -> reply.state().promised().stream())
+                        .map(PromotionState.Ballot::coordinator)
+                        .filter(node -> !node.equals(context.self))
+                        .findAny();
+        if (rival.isPresent()) {
+            fail(RIVAL + rival.get() + " leads");
+        } else if (binding().isEmpty() && !answering().isEmpty()) {
+            fail(whyPrimaryAnswers());
+        } else if (request.isDryRun()) {
+            step = Step.ENDED;
+            request.callback().done(outcome());
+        } else if (isAllowed(outcome())) {
+            long round =
+                    replies.values().stream()
+                            .flatMap(reply -> reply.state().promised().stream())
+                            .mapToLong(PromotionState.Ballot::round)
+                            .max()
+                            .orElse(0);
+            ballot = Optional.of(new PromotionState.Ballot(round + 1, context.self));
+            begin(nowNanos, Step.FREEZE, new StandbyMessage.Freeze(epoch, ballot.get()));
+        }
+    }
+
+    private String whyPrimaryAnswers() {
+        boolean areFrozen =
+                replies.values().stream().anyMatch(reply -> reply.state().promised().isPresent());
+        return "the primary site still answers ("
+                + StandbyContext.names(answering())
+                + "): stop these members, or "
+                + (areFrozen
+                        ? "replace those that an earlier attempt has frozen"
+                        : "use 'kvctl standby switchover'");
+    }
+
+    private PromotionRequest.Result outcome() {
+        Reports reports = reports();
+        PromotionPlan plan = binding().orElseGet(() -> reports.plan(epoch));
+        GroupId last = context.host.directory().last();
+        return new PromotionRequest.Result(
+                plan,
+                reports.lagMillis(plan),
+                reports.torn(plan, group -> group.compareTo(last) <= 0),
+                binding().isPresent());
+    }
+
+    /** Fails the request if its plan would tear transactions, and that is not allowed. */
+    private boolean isAllowed(PromotionRequest.Result outcome) {
+        if (outcome.torn().isEmpty() || request.allowsTorn() || outcome.wasChosen()) return true;
+        Directory directory = context.host.directory();
+        fail(
+                "the promotion would keep only parts of some transactions across "
+                        + outcome.torn().stream()
+                                .map(group -> StandbyStatus.keyspaceOf(directory, group))
+                                .collect(Collectors.joining(", "))
+                        + ": it needs --allow-torn");
+        return false;
+    }
+
+    private void propose(long nowNanos) {
+        PromotionRequest.Result outcome = outcome();
+        if (!isAllowed(outcome)) return;
+        result = Optional.of(outcome);
+        begin(
+                nowNanos,
+                Step.ACCEPT,
+                new StandbyMessage.Accept(
+                        new PromotionState.Vote(ballot.orElseThrow(), outcome.plan())));
+    }
+
+    /** Only the nodes that have responded take the next step. */
+    private void begin(long nowNanos, Step next, StandbyMessage.Request message) {
+        asked.retainAll(replies.keySet());
+        replies.clear();
+        step = next;
+        current = message;
+        beganNanos = nowNanos;
+        quorumNanos = OptionalLong.empty();
+        tick(nowNanos);
+    }
+
+    private void finish() {
+        step = Step.ENDED;
+        chosen.accept(result.orElseThrow().plan());
+        request.callback().done(result.orElseThrow());
+    }
+
+    /** Ends the request, unless it has ended. */
+    void fail(String why) {
+        if (hasEnded()) return;
+        step = Step.ENDED;
+        request.callback().failed(why, ballot.isPresent());
+    }
+}

@@ -1,0 +1,75 @@
+package io.quorate.replica.standby;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.EngineKind;
+import io.quorate.core.engine.ForcedMembership;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.JournalRecord;
+import io.quorate.core.engine.LogId;
+import io.quorate.core.engine.Members;
+import io.quorate.core.engine.RecoveredState;
+import io.quorate.replica.journal.GroupAppend;
+import io.quorate.replica.journal.Journal;
+import io.quorate.replica.journal.JournalCorruptException;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.SortedMap;
+
+/**
+ * What the nodes of a site agree on to promote it.
+ *
+ * @param members those of every group from then on, with the new epoch
+ * @param sources for each group, the log that goes on
+ */
+public record PromotionPlan(String site, Members members, SortedMap<GroupId, Source> sources) {
+
+    /** A node's log, up to an index. */
+    public record Source(NodeId node, long index) {}
+
+    public long epoch() {
+        return members.epoch();
+    }
+
+    public boolean includes(NodeId node) {
+        return members.find(node).isPresent();
+    }
+
+    /** Whether a node was a member before it, or still is. */
+    public boolean names(NodeId node) {
+        return includes(node) || members.isRemoved(node);
+    }
+
+    /**
+     * Carries it out in one group's log, before a voter starts that group. Every voter drops the
+     * entries that it does not know as committed. The source then appends the new members. This may
+     * be repeated after a crash, until the node exchanges messages.
+     *
+     * @param applied the last entry that the group's state has durably applied
+     * @throws IOException also if this node is the source, and no longer has the log that it has
+     *     reported
+     */
+    public void carryOut(
+            NodeId self, GroupId group, EngineKind engine, Journal journal, LogId applied)
+            throws IOException, JournalCorruptException {
+        RecoveredState found = journal.recovered(group, applied);
+        boolean hasTail = found.tailFollows() || engine == EngineKind.PAXOS;
+        long committed = Math.max(applied.index(), hasTail ? found.acceptedRounds().learned() : 0);
+        Source source = sources.get(group);
+        List<JournalRecord> records;
+        if (source == null || !source.node.equals(self))
+            records = List.of(new JournalRecord.Truncated(committed + 1));
+        else if (committed == source.index + 1) return;
+        else if (committed == source.index && found.hole().isEmpty())
+            records = ForcedMembership.records(self, engine, found, members, committed + 1);
+        else
+            throw new IOException(
+                    "the promotion goes on from entry "
+                            + source.index
+                            + " of group "
+                            + group.value()
+                            + ", which this node's journal has lost: run --sole-survivor"
+                            + " on another member of the site");
+        journal.write(List.of(new GroupAppend(group, records)));
+    }
+}

@@ -1,0 +1,78 @@
+package io.quorate.replica.standby;
+
+import io.quorate.core.NodeId;
+
+import java.util.Optional;
+
+/**
+ * What a node keeps on its disk about promotions.
+ *
+ * @param plan the last chosen one that it knows
+ * @param isCut whether it has carried that plan out in its journal
+ * @param promised its promise for the next epoch. With one, the node is frozen
+ * @param vote what it has accepted for the next epoch
+ */
+public record PromotionState(
+        Optional<PromotionPlan> plan,
+        boolean isCut,
+        Optional<Ballot> promised,
+        Optional<Vote> vote) {
+
+    /** Of a node that has never heard of a promotion. */
+    public static final PromotionState NONE =
+            new PromotionState(Optional.empty(), false, Optional.empty(), Optional.empty());
+
+    /** One attempt of one coordinator. */
+    public record Ballot(long round, NodeId coordinator) implements Comparable<Ballot> {
+
+        @Override
+        public int compareTo(Ballot other) {
+            int byRound = Long.compare(round, other.round);
+            return byRound != 0 ? byRound : coordinator.compareTo(other.coordinator);
+        }
+    }
+
+    public record Vote(Ballot ballot, PromotionPlan plan) {}
+
+    /** Of a node that has just learned a chosen plan. */
+    static PromotionState of(PromotionPlan chosen) {
+        return new PromotionState(Optional.of(chosen), false, Optional.empty(), Optional.empty());
+    }
+
+    /** The plan that a node has to carry out in its journal before it starts its groups. */
+    public Optional<PromotionPlan> pending(NodeId self) {
+        return plan.filter(its -> !isCut && its.includes(self));
+    }
+
+    /** After the {@link #pending} plan is carried out. */
+    public PromotionState cut() {
+        return new PromotionState(plan, true, promised, vote);
+    }
+
+    /** The epoch of its plan; 0 without one. */
+    public long epoch() {
+        return plan.map(PromotionPlan::epoch).orElse(0L);
+    }
+
+    StandbyMessage.Mode mode(NodeId self) {
+        if (plan.isPresent() && !plan.get().includes(self)) return StandbyMessage.Mode.FENCED;
+        return promised.isPresent() || pending(self).isPresent()
+                ? StandbyMessage.Mode.FROZEN
+                : StandbyMessage.Mode.ACTIVE;
+    }
+
+    /** Whether it has promised a later ballot than this one. */
+    boolean forbids(Ballot ballot) {
+        return promised.filter(its -> its.compareTo(ballot) > 0).isPresent();
+    }
+
+    PromotionState promise(Ballot ballot) {
+        return forbids(ballot) ? this : new PromotionState(plan, isCut, Optional.of(ballot), vote);
+    }
+
+    PromotionState accept(Vote asked) {
+        return forbids(asked.ballot)
+                ? this
+                : new PromotionState(plan, isCut, Optional.of(asked.ballot), Optional.of(asked));
+    }
+}

@@ -1,0 +1,24 @@
+package io.quorate.replica.standby;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.PeerMessage;
+
+import java.util.List;
+
+/**
+ * Messages for the learners of one site. They go from their origin to one node there, which passes
+ * each on to its other receivers.
+ */
+public record Relayed(NodeId origin, List<Item> items) implements PeerMessage {
+
+    /** One message, and all nodes that are to get it. */
+    public record Item(GroupId group, List<NodeId> receivers, PeerMessage message) {}
+
+    @Override
+    public int bytes() {
+        return items.stream()
+                .mapToInt(item -> item.message.bytes() + 8 * item.receivers.size())
+                .sum();
+    }
+}

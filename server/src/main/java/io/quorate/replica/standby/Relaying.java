@@ -1,0 +1,232 @@
+package io.quorate.replica.standby;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
+import io.quorate.core.engine.PeerMessage;
+import io.quorate.core.placement.Sites;
+import io.quorate.replica.snapshot.SnapshotMessage;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Chain replication between sites. All messages for the learners of another site go to one node
+ * there, the relay, which passes them on. Equal messages travel once. Responses return directly.
+ * Both directions leave in batches, because nothing waits for a learner.
+ *
+ * <p>Messages between voters are never relayed or delayed. Engines repeat what a dead relay loses.
+ */
+final class Relaying {
+
+    /** A far node gets at most so many batches a period. */
+    private static final int BATCHES_PER_PERIOD = 20;
+
+    /** A path that delivers nothing for so many periods is broken. */
+    private static final int SILENT_PERIODS_MAX = 2;
+
+    /** A broken path is not used for so many periods. */
+    private static final int AVOIDED_PERIODS = 60;
+
+    /** A batch of this size leaves at once. */
+    private static final int BATCH_BYTES = 256 << 10;
+
+    /** How far back an equal or a replaced message is looked for. */
+    private static final int LOOK_BACK = 64;
+
+    private record Path(NodeId relay, NodeId receiver) {}
+
+    /** The messages that wait for one far node. */
+    private final class Batch {
+        final NodeId to;
+        final boolean isRelayed;
+        final List<Relayed.Item> items = new ArrayList<>();
+        long bytes;
+        long dueNanos = Long.MIN_VALUE;
+
+        Batch(NodeId to, boolean isRelayed) {
+            this.to = to;
+            this.isRelayed = isRelayed;
+        }
+
+        /** Each receiver gets its messages of a group in their order. */
+        void add(GroupId group, NodeId receiver, PeerMessage message) {
+            for (int i = items.size() - 1; i >= Math.max(0, items.size() - LOOK_BACK); i--) {
+                Relayed.Item item = items.get(i);
+                if (!item.group().equals(group)) continue;
+                if (!isRelayed && message.replaces(item.message())) {
+                    bytes -= items.remove(i).message().bytes();
+                    break;
+                }
+                if (!isRelayed) continue;
+                if (item.receivers().contains(receiver)) break;
+                if (!item.message().equals(message)) continue;
+                item.receivers().add(receiver);
+                return;
+            }
+            items.add(new Relayed.Item(group, new ArrayList<>(List.of(receiver)), message));
+            bytes += message.bytes();
+        }
+
+        void flushIfDue(long nowNanos) {
+            if (items.isEmpty() || (nowNanos < dueNanos && bytes < BATCH_BYTES)) return;
+            List<Relayed.Item> leaving = List.copyOf(items);
+            items.clear();
+            bytes = 0;
+            dueNanos = nowNanos + context.config.periodNanos() / BATCHES_PER_PERIOD;
+            if (isRelayed) sendInFrames(to, context.self, leaving);
+            else leaving.forEach(item -> context.host.send(item.group(), to, item.message()));
+        }
+    }
+
+    private final StandbyContext context;
+    private final SiteMonitor monitor;
+    private final SortedMap<String, NodeId> relays = new TreeMap<>();
+    private final SortedMap<NodeId, Batch> toRelays = new TreeMap<>();
+    private final SortedMap<NodeId, Batch> responses = new TreeMap<>();
+
+    /** For each receiver, since when it has confirmed nothing of what was relayed to it. */
+    private final SortedMap<NodeId, Long> unconfirmedNanos = new TreeMap<>();
+
+    private final Map<Path, Long> avoidedUntilNanos = new LinkedHashMap<>();
+    private Sites sites = Sites.NONE;
+
+    Relaying(StandbyContext context, SiteMonitor monitor) {
+        this.context = context;
+        this.monitor = monitor;
+    }
+
+    /** Sends a message of a consensus group by the best path. */
+    void send(GroupId group, NodeId to, PeerMessage message) {
+        if (!isFar(to)
+                || message instanceof SnapshotMessage
+                || !context.groups.containsKey(group)) {
+            context.host.send(group, to, message);
+            return;
+        }
+        Members members = context.groups.get(group).engine().members();
+        NodeId relay = relays.get(sites.of(to));
+        if (members.staysLearner(context.self)) {
+            respond(group, to, message);
+        } else if (members.staysLearner(to) && relay != null && isUsable(relay, to)) {
+            unconfirmedNanos.putIfAbsent(to, context.host.nowNanos());
+            toRelays.computeIfAbsent(relay, _ -> new Batch(relay, true)).add(group, to, message);
+        } else {
+            context.host.send(group, to, message);
+        }
+    }
+
+    private boolean isFar(NodeId node) {
+        return sites.byNode().containsKey(node) && !sites.of(node).equals(sites.of(context.self));
+    }
+
+    private boolean isUsable(NodeId relay, NodeId receiver) {
+        Set<NodeId> connected = context.host.connected();
+        return connected.contains(relay)
+                && connected.contains(receiver)
+                && !avoidedUntilNanos.containsKey(new Path(relay, receiver));
+    }
+
+    private void respond(GroupId group, NodeId to, PeerMessage message) {
+        responses.computeIfAbsent(to, _ -> new Batch(to, false)).add(group, to, message);
+    }
+
+    /** No frame holds much more than its largest message, so that it fits the link's limit. */
+    private void sendInFrames(NodeId to, NodeId origin, List<Relayed.Item> items) {
+        int first = 0;
+        long bytes = 0;
+        for (int i = 0; i < items.size(); i++) {
+            bytes += items.get(i).message().bytes();
+            if (bytes < BATCH_BYTES && i < items.size() - 1) continue;
+            context.host.send(GroupId.FIRST, to, new Relayed(origin, items.subList(first, i + 1)));
+            first = i + 1;
+            bytes = 0;
+        }
+    }
+
+    /** Passes messages on if they come from their origin, and returns those for this node. */
+    List<Relayed.Item> receive(NodeId from, Relayed relayed) {
+        SortedMap<NodeId, List<Relayed.Item>> byReceiver = new TreeMap<>();
+        for (Relayed.Item item : relayed.items()) {
+            for (NodeId receiver : item.receivers())
+                byReceiver
+                        .computeIfAbsent(receiver, _ -> new ArrayList<>())
+                        .add(new Relayed.Item(item.group(), List.of(receiver), item.message()));
+        }
+        List<Relayed.Item> own = byReceiver.getOrDefault(context.self, List.of());
+        byReceiver.remove(context.self);
+        if (from.equals(relayed.origin()))
+            byReceiver.forEach((receiver, items) -> sendInFrames(receiver, from, items));
+        if (!own.isEmpty())
+            respond(GroupId.FIRST, relayed.origin(), new StandbyMessage.Delivered());
+        return own;
+    }
+
+    /** A receiver has got relayed messages. */
+    void delivered(NodeId receiver) {
+        unconfirmedNanos.remove(receiver);
+    }
+
+    /** Finds broken paths, and chooses the relay of each site. */
+    void tick(long nowNanos) {
+        long periodNanos = context.config.periodNanos();
+        sites = context.sites();
+        avoidedUntilNanos.values().removeIf(until -> nowNanos >= until);
+        unconfirmedNanos.forEach(
+                (receiver, since) -> {
+                    NodeId relay = relays.get(sites.of(receiver));
+                    if (relay != null && nowNanos - since >= SILENT_PERIODS_MAX * periodNanos)
+                        avoidedUntilNanos.put(
+                                new Path(relay, receiver),
+                                nowNanos + AVOIDED_PERIODS * periodNanos);
+                });
+        unconfirmedNanos
+                .values()
+                .removeIf(since -> nowNanos - since >= SILENT_PERIODS_MAX * periodNanos);
+        relays.entrySet().removeIf(relay -> !mayRelay(nowNanos, relay.getValue(), relay.getKey()));
+        for (String site : sites.names()) {
+            if (relays.containsKey(site)) continue;
+            unconfirmedNanos.keySet().removeAll(sites.members(site));
+            sites.members(site).stream()
+                    .filter(node -> mayRelay(nowNanos, node, site))
+                    .findFirst()
+                    .ifPresent(node -> relays.put(site, node));
+        }
+        for (SortedMap<NodeId, Batch> batches : List.of(toRelays, responses))
+            batches.values().removeIf(batch -> batch.items.isEmpty() && nowNanos >= batch.dueNanos);
+    }
+
+    private boolean mayRelay(long nowNanos, NodeId node, String site) {
+        return sites.of(node).equals(site)
+                && isFar(node)
+                && isUsable(node, node)
+                && monitor.isUp(nowNanos, node);
+    }
+
+    /** Sends the batches that are due. */
+    void flush(long nowNanos) {
+        for (Batch batch : toRelays.values()) batch.flushIfDue(nowNanos);
+        for (Batch batch : responses.values()) batch.flushIfDue(nowNanos);
+    }
+
+    /** Drops what waits. */
+    void clear() {
+        toRelays.clear();
+        responses.clear();
+    }
+
+    /** When the next batch is due. */
+    long wakeNanos() {
+        long first = Long.MAX_VALUE;
+        for (Batch batch : toRelays.values())
+            if (!batch.items.isEmpty()) first = Math.min(first, batch.dueNanos);
+        for (Batch batch : responses.values())
+            if (!batch.items.isEmpty()) first = Math.min(first, batch.dueNanos);
+        return first;
+    }
+}

@@ -1,0 +1,111 @@
+package io.quorate.replica.standby;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.command.TxnId;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.state.txn.TxnTable;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/** The reports of some nodes of one site, and the promotion that follows from them. */
+record Reports(String site, SortedMap<NodeId, NodeReport> byNode) {
+
+    /** The report with the longest log of group 1. It has the newest sites. */
+    private NodeReport newest() {
+        return byNode.get(longest(GroupId.FIRST, byNode.keySet()));
+    }
+
+    private NodeId longest(GroupId group, Collection<NodeId> nodes) {
+        return Collections.max(
+                nodes, Comparator.comparingLong(node -> byNode.get(node).index(group)));
+    }
+
+    /** The members of the site, by the newest report. */
+    SortedSet<NodeId> electorate() {
+        return byNode.isEmpty() ? new TreeSet<>() : newest().sites().members(site);
+    }
+
+    /** Any two such sets of frozen nodes meet, because a site changes by one node at a time. */
+    boolean isQuorum() {
+        return !byNode.isEmpty()
+                && newest().sites().isMajority(site, byNode::containsKey)
+                && !voters().isEmpty();
+    }
+
+    /** The nodes that go on. */
+    SortedSet<NodeId> voters() {
+        SortedSet<NodeId> voters = electorate();
+        voters.retainAll(byNode.keySet());
+        voters.retainAll(newest().members().ids());
+        return voters;
+    }
+
+    /** For each group, the voter with the longest log. */
+    PromotionPlan plan(long epoch) {
+        SortedSet<NodeId> voters = voters();
+        NodeReport first = byNode.get(longest(GroupId.FIRST, voters));
+        SortedMap<GroupId, PromotionPlan.Source> sources = new TreeMap<>();
+        for (GroupId group : first.groups().keySet()) {
+            NodeId node = longest(group, voters);
+            sources.put(group, new PromotionPlan.Source(node, byNode.get(node).index(group)));
+        }
+        return new PromotionPlan(site, newest().members().promoted(voters, epoch), sources);
+    }
+
+    /** For each group of a plan: it keeps every write that is older; empty if no voter can tell. */
+    SortedMap<GroupId, Optional<Long>> lagMillis(PromotionPlan plan) {
+        SortedMap<GroupId, Optional<Long>> lags = new TreeMap<>();
+        for (GroupId group : plan.sources().keySet()) {
+            lags.put(
+                    group,
+                    plan.members().ids().stream()
+                            .flatMap(node -> cut(node, group).stream())
+                            .flatMap(cut -> cut.lagMillis().stream())
+                            .min(Long::compare));
+        }
+        return lags;
+    }
+
+    private Optional<NodeReport.Cut> cut(NodeId node, GroupId group) {
+        return Optional.ofNullable(byNode.get(node)).map(report -> report.groups().get(group));
+    }
+
+    /**
+     * The groups of a plan that would have a part of a transaction which another group lacks, or
+     * lack one. Committed transactions are finished where they are prepared, and all others are
+     * aborted.
+     *
+     * @param hasEnded whether a group was deleted
+     */
+    SortedSet<GroupId> torn(PromotionPlan plan, Predicate<GroupId> hasEnded) {
+        SortedMap<GroupId, NodeReport.Cut> cuts = new TreeMap<>();
+        plan.sources()
+                .forEach(
+                        (group, source) ->
+                                cut(source.node(), group).ifPresent(its -> cuts.put(group, its)));
+        Set<TxnId> committed = new TreeSet<>();
+        cuts.values().forEach(cut -> committed.addAll(cut.committed()));
+        SortedMap<GroupId, SortedMap<GroupId, Long>> sums = new TreeMap<>();
+        cuts.forEach((group, cut) -> sums.put(group, checksumsInTheEnd(cut, committed)));
+        return TxnTable.torn(sums, hasEnded);
+    }
+
+    private static SortedMap<GroupId, Long> checksumsInTheEnd(
+            NodeReport.Cut cut, Set<TxnId> committed) {
+        SortedMap<GroupId, Long> sums = new TreeMap<>(cut.checksums());
+        for (NodeReport.Prepared part : cut.prepared()) {
+            if (committed.contains(part.id()))
+                part.writers().forEach(other -> sums.merge(other, part.hash(), Long::sum));
+        }
+        return sums;
+    }
+}

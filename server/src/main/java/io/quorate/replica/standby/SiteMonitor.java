@@ -1,0 +1,185 @@
+package io.quorate.replica.standby;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.placement.Sites;
+
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
+
+/**
+ * Exchanges heartbeats with the other nodes, and so knows their lags and whether they are up.
+ *
+ * <p>The heartbeats also carry the leases of the standby timeout. A node that echoes one grants its
+ * sender a lease: until that ends, it reports to no promotion. A node serves while it holds the
+ * leases of a majority of each site.
+ */
+final class SiteMonitor {
+
+    /** Clocks may differ in their rates, so a time on another clock counts for this share only. */
+    private static final double TRUSTED_SHARE = 0.8;
+
+    private static final long NANOS_PER_MILLI = 1_000_000;
+
+    /** What this node knows of another. Times are on this node's clock. */
+    private static final class Peer {
+        StandbyMessage.Heartbeat last;
+        long heardNanos;
+        long leaseEndNanos = Long.MIN_VALUE;
+        SortedMap<GroupId, Long> asOfNanos = new TreeMap<>();
+    }
+
+    private final StandbyContext context;
+    private final SortedMap<NodeId, Peer> peers = new TreeMap<>();
+    private final long startNanos;
+    private long grantEndNanos;
+
+    SiteMonitor(StandbyContext context) {
+        this.context = context;
+        startNanos = context.host.nowNanos();
+        // The process before this one may have granted a lease just now.
+        grantEndNanos = startNanos + context.host.storedDirectory().sites().timeoutNanos();
+    }
+
+    /** Sends a heartbeat. Only an active node grants leases. */
+    void send(long nowNanos, NodeId to, long epoch, StandbyMessage.Mode mode) {
+        Sites stored = context.host.storedDirectory().sites();
+        long grantNanos = mode == StandbyMessage.Mode.ACTIVE ? stored.timeoutNanos() : 0;
+        if (grantNanos > 0) grantEndNanos = Math.max(grantEndNanos, nowNanos + grantNanos);
+        Optional<StandbyMessage.Echo> echo =
+                Optional.ofNullable(peers.get(to))
+                        .map(
+                                peer ->
+                                        new StandbyMessage.Echo(
+                                                peer.last.sent(),
+                                                nowNanos - peer.heardNanos,
+                                                grantNanos));
+        SortedMap<GroupId, Long> lags = new TreeMap<>();
+        for (GroupId group : context.groups.keySet())
+            lagMillis(nowNanos, context.self, group).ifPresent(lag -> lags.put(group, lag));
+        var sent = new StandbyMessage.Stamp(context.config.process(), nowNanos);
+        context.send(
+                to, new StandbyMessage.Heartbeat(sent, echo, stored.version(), epoch, mode, lags));
+    }
+
+    /** Returns whether the sender has just started, and should be answered at once. */
+    boolean receive(long nowNanos, NodeId from, StandbyMessage.Heartbeat heartbeat) {
+        Peer peer = peers.computeIfAbsent(from, _ -> new Peer());
+        boolean isNew =
+                peer.last == null || peer.last.sent().process() != heartbeat.sent().process();
+        if (!isNew && heartbeat.sent().nanos() < peer.last.sent().nanos()) return false;
+        peer.last = heartbeat;
+        peer.heardNanos = nowNanos;
+        heartbeat
+                .echo()
+                .filter(echo -> echo.sent().process() == context.config.process())
+                .ifPresent(echo -> confirmed(peer, echo));
+        return isNew;
+    }
+
+    private void confirmed(Peer peer, StandbyMessage.Echo echo) {
+        long sentNanos = echo.sent().nanos();
+        // The majority of a site that has changed since may be another.
+        if (peer.last.sitesVersion() <= context.sites().version())
+            peer.leaseEndNanos =
+                    Math.max(
+                            peer.leaseEndNanos,
+                            sentNanos + (long) (TRUSTED_SHARE * echo.grantNanos()));
+        peer.last
+                .lagMillis()
+                .forEach(
+                        (group, lag) ->
+                                peer.asOfNanos.put(
+                                        group,
+                                        sentNanos
+                                                + (long) (TRUSTED_SHARE * echo.heldNanos())
+                                                - lag * NANOS_PER_MILLI));
+        peer.asOfNanos.keySet().retainAll(context.groups.keySet());
+    }
+
+    /** Forgets the nodes that are neither among some, nor up. */
+    void retain(long nowNanos, Set<NodeId> nodes) {
+        peers.keySet().removeIf(node -> !nodes.contains(node) && !isUp(nowNanos, node));
+    }
+
+    /** The lease that ends first. */
+    record Lease(String site, long endNanos) {}
+
+    /** Until when this node may serve; empty without a standby timeout. */
+    Optional<Lease> lease() {
+        Sites sites = context.sites();
+        if (sites.timeoutNanos() == 0 || !sites.areSeveral()) return Optional.empty();
+        return sites.names().stream()
+                .map(site -> new Lease(site, ofMajority(sites, site, this::leaseEndNanos)))
+                .min(Comparator.comparingLong(Lease::endNanos));
+    }
+
+    private long leaseEndNanos(NodeId node) {
+        if (node.equals(context.self)) return Long.MAX_VALUE;
+        return peers.containsKey(node) ? peers.get(node).leaseEndNanos : Long.MIN_VALUE;
+    }
+
+    /** The latest time that a majority of a site has reached. */
+    private static long ofMajority(Sites sites, String site, ToLongFunction<NodeId> time) {
+        long[] times = sites.members(site).stream().mapToLong(time).sorted().toArray();
+        return times[times.length - sites.majority(site)];
+    }
+
+    /** Whether all leases that this node has granted have ended. */
+    boolean haveGrantsEnded(long nowNanos) {
+        return nowNanos >= grantEndNanos;
+    }
+
+    /** A node's disk has every write of a group that is older than this; empty if not known. */
+    Optional<Long> lagMillis(long nowNanos, NodeId node, GroupId group) {
+        return lagMillis(nowNanos, asOfNanos(node, group));
+    }
+
+    /** The same for every majority of a site, since any of them may promote it. */
+    Optional<Long> lagMillis(long nowNanos, String site, GroupId group) {
+        return lagMillis(
+                nowNanos, ofMajority(context.sites(), site, node -> asOfNanos(node, group)));
+    }
+
+    private static Optional<Long> lagMillis(long nowNanos, long asOfNanos) {
+        if (asOfNanos == Long.MIN_VALUE) return Optional.empty();
+        return Optional.of(Math.ceilDiv(Math.max(0, nowNanos - asOfNanos), NANOS_PER_MILLI));
+    }
+
+    private long asOfNanos(NodeId node, GroupId group) {
+        if (node.equals(context.self)) {
+            StandbyContext.Group own = context.groups.get(group);
+            return own == null ? Long.MIN_VALUE : own.lag().asOfNanos().orElse(Long.MIN_VALUE);
+        }
+        Peer peer = peers.get(node);
+        return peer == null ? Long.MIN_VALUE : peer.asOfNanos.getOrDefault(group, Long.MIN_VALUE);
+    }
+
+    boolean isUp(long nowNanos, NodeId node) {
+        return node.equals(context.self) || (peers.containsKey(node) && !isSilent(nowNanos, node));
+    }
+
+    /** Whether this node has listened for long enough, and has not heard another. */
+    boolean isSilent(long nowNanos, NodeId node) {
+        long heardNanos = peers.containsKey(node) ? peers.get(node).heardNanos : startNanos;
+        return nowNanos - heardNanos > context.config.silenceNanos();
+    }
+
+    /** A peer's last heartbeat. */
+    Optional<StandbyMessage.Heartbeat> last(NodeId node) {
+        return Optional.ofNullable(peers.get(node)).map(peer -> peer.last);
+    }
+
+    /** Whether a node has a version of the sites on its disk. */
+    boolean hasStored(NodeId node, long version) {
+        // The first record names one node, so the others have its timeout before they count.
+        if (version == Sites.NONE.version()) return node.equals(context.self);
+        if (node.equals(context.self))
+            return context.host.storedDirectory().sites().version() >= version;
+        return last(node).filter(heartbeat -> heartbeat.sitesVersion() >= version).isPresent();
+    }
+}

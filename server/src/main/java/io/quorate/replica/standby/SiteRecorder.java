@@ -1,0 +1,76 @@
+package io.quorate.replica.standby;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.command.ClusterVersion;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.placement.Sites;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaPosition;
+import io.quorate.replica.api.WriteCallback;
+
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * On the leader of group 1: records the members' sites and the standby timeout in the directory.
+ */
+final class SiteRecorder implements WriteCallback {
+
+    private final StandbyContext context;
+    private final SiteMonitor monitor;
+    private boolean isProposing;
+
+    SiteRecorder(StandbyContext context, SiteMonitor monitor) {
+        this.context = context;
+        this.monitor = monitor;
+    }
+
+    /** Whether any member has named a site, and all members know of sites. */
+    boolean areSitesUsed() {
+        if (!context.sites().equals(Sites.NONE)) return true;
+        return context.first().state().clusterVersion() >= ClusterVersion.WITH_SITES
+                && context.members().ids().stream()
+                        .anyMatch(
+                                member ->
+                                        !context.siteOf(member)
+                                                .orElse(Sites.DEFAULT)
+                                                .equals(Sites.DEFAULT));
+    }
+
+    /** Proposes the next step, if this node leads and there is one. */
+    void tick() {
+        StandbyContext.Group first = context.first();
+        // Only a leader that has applied an entry of its own knows which members are removed.
+        if (isProposing
+                || !first.engine().leads()
+                || first.state().applied().term() != first.engine().round()) return;
+        SortedMap<NodeId, String> wanted = new TreeMap<>();
+        for (NodeId member : first.state().members().orElse(context.members()).ids())
+            context.siteOf(member).ifPresent(site -> wanted.put(member, site));
+        Sites now = first.state().directory().sites();
+        long timeoutNanos = context.config.timeoutNanos().orElse(now.timeoutNanos());
+        now.next(wanted, timeoutNanos, node -> monitor.hasStored(node, now.version()))
+                .ifPresent(this::propose);
+    }
+
+    private void propose(Sites next) {
+        isProposing = true;
+        context.host.post(
+                GroupId.FIRST,
+                new ReplicaInput.Write(CommandCodec.encode(new Command.SetSites(next)), this));
+    }
+
+    @Override
+    public void done(Outcome outcome, ReplicaPosition position) {
+        isProposing = false;
+    }
+
+    @Override
+    public void failed(Failure failure) {
+        isProposing = false;
+    }
+}

@@ -1,0 +1,238 @@
+package io.quorate.replica.standby;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
+import io.quorate.core.command.RouteCodec;
+import io.quorate.core.command.TxnCodec;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
+import io.quorate.core.engine.MembersCodec;
+import io.quorate.core.placement.Sites;
+import io.quorate.core.store.RowReader;
+import io.quorate.core.store.RowWriter;
+
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Encodes {@link StandbyMessage}s for the wire, and a {@link PromotionState} for the disk. */
+public final class StandbyCodec {
+
+    private static final int HEARTBEAT = 1;
+    private static final int DELIVERED = 2;
+    private static final int PROMOTED = 3;
+    private static final int INSPECT = 4;
+    private static final int FREEZE = 5;
+    private static final int ACCEPT = 6;
+    private static final int REPLY = 7;
+
+    /** More than the groups of a cluster, or its open transactions. */
+    private static final int ELEMENTS_MAX = 1 << 16;
+
+    private StandbyCodec() {}
+
+    public static Bytes encode(StandbyMessage message) {
+        var to = new RowWriter(message.bytes());
+        switch (message) {
+            case StandbyMessage.Heartbeat it -> write(to.unsignedByte(HEARTBEAT), it);
+            case StandbyMessage.Delivered() -> to.unsignedByte(DELIVERED);
+            case StandbyMessage.Promoted it -> write(to.unsignedByte(PROMOTED), it.plan());
+            case StandbyMessage.Inspect it -> to.unsignedByte(INSPECT).varint(it.epoch());
+            case StandbyMessage.Freeze it ->
+                    write(to.unsignedByte(FREEZE).varint(it.epoch()), it.ballot());
+            case StandbyMessage.Accept it -> write(to.unsignedByte(ACCEPT), it.vote());
+            case StandbyMessage.Reply it -> write(to.unsignedByte(REPLY), it);
+        }
+        return to.done();
+    }
+
+    /** Decodes bytes from any source; empty if they are no message. */
+    public static Optional<StandbyMessage> message(Bytes bytes) {
+        return RowReader.untrusted(bytes, StandbyCodec::message);
+    }
+
+    private static StandbyMessage message(RowReader from) {
+        int kind = from.unsignedByte();
+        return switch (kind) {
+            case HEARTBEAT -> heartbeat(from);
+            case DELIVERED -> new StandbyMessage.Delivered();
+            case PROMOTED -> new StandbyMessage.Promoted(plan(from));
+            case INSPECT -> new StandbyMessage.Inspect(from.varint());
+            case FREEZE -> new StandbyMessage.Freeze(from.varint(), ballot(from));
+            case ACCEPT -> new StandbyMessage.Accept(vote(from));
+            case REPLY ->
+                    new StandbyMessage.Reply(
+                            from.varint(),
+                            state(from),
+                            report(from),
+                            flag(from),
+                            from.list(ELEMENTS_MAX, () -> node(from)),
+                            flag(from));
+            default -> throw from.malformed("is of the unknown kind " + kind);
+        };
+    }
+
+    public static Bytes encode(PromotionState state) {
+        var to = new RowWriter(256);
+        write(to, state);
+        return to.done();
+    }
+
+    /** Decodes bytes from any source; empty if they are no state. */
+    public static Optional<PromotionState> state(Bytes bytes) {
+        return RowReader.untrusted(bytes, StandbyCodec::state);
+    }
+
+    private static void write(RowWriter to, StandbyMessage.Heartbeat it) {
+        write(to, it.sent());
+        to.optional(
+                it.echo(),
+                echo -> write(to, echo.sent()).varint(echo.heldNanos()).varint(echo.grantNanos()));
+        to.varint(it.sitesVersion()).varint(it.epoch()).choice(it.mode());
+        write(to, it.lagMillis(), to::varint);
+    }
+
+    private static StandbyMessage heartbeat(RowReader from) {
+        return new StandbyMessage.Heartbeat(
+                stamp(from),
+                from.optional(
+                        () -> new StandbyMessage.Echo(stamp(from), from.varint(), from.varint())),
+                from.varint(),
+                from.varint(),
+                from.choice(StandbyMessage.Mode.values()),
+                byGroup(from, from::varint));
+    }
+
+    private static RowWriter write(RowWriter to, StandbyMessage.Stamp stamp) {
+        return to.fixedLong(stamp.process()).fixedLong(stamp.nanos());
+    }
+
+    private static StandbyMessage.Stamp stamp(RowReader from) {
+        return new StandbyMessage.Stamp(from.fixedLong(), from.fixedLong());
+    }
+
+    private static void write(RowWriter to, StandbyMessage.Reply it) {
+        write(to.varint(it.epoch()), it.state());
+        it.report().sites().write(to);
+        write(
+                to.sized(it.report().members().encode()),
+                it.report().groups(),
+                cut -> write(to, cut));
+        write(to, it.isFinal());
+        write(to.list(it.answering(), node -> to.text(node.name())), it.isBusy());
+    }
+
+    private static NodeReport report(RowReader from) {
+        return new NodeReport(Sites.read(from), members(from), byGroup(from, () -> cut(from)));
+    }
+
+    private static void write(RowWriter to, NodeReport.Cut cut) {
+        write(
+                to.varint(cut.index()).optional(cut.lagMillis(), to::varint),
+                cut.checksums(),
+                to::fixedLong);
+        to.list(cut.committed(), id -> TxnCodec.write(to, id));
+        to.list(
+                cut.prepared(),
+                part -> {
+                    TxnCodec.write(to, part.id());
+                    TxnCodec.write(to.fixedLong(part.hash()), part.writers());
+                });
+    }
+
+    private static NodeReport.Cut cut(RowReader from) {
+        return new NodeReport.Cut(
+                from.varint(),
+                from.optional(from::varint),
+                byGroup(from, from::fixedLong),
+                from.list(ELEMENTS_MAX, () -> TxnCodec.id(from)),
+                from.list(
+                        ELEMENTS_MAX,
+                        () ->
+                                new NodeReport.Prepared(
+                                        TxnCodec.id(from),
+                                        from.fixedLong(),
+                                        TxnCodec.groups(from))));
+    }
+
+    private static void write(RowWriter to, PromotionState state) {
+        write(to.optional(state.plan(), plan -> write(to, plan)), state.isCut());
+        to.optional(state.promised(), ballot -> write(to, ballot));
+        to.optional(state.vote(), vote -> write(to, vote));
+    }
+
+    private static PromotionState state(RowReader from) {
+        return new PromotionState(
+                from.optional(() -> plan(from)),
+                flag(from),
+                from.optional(() -> ballot(from)),
+                from.optional(() -> vote(from)));
+    }
+
+    private static void write(RowWriter to, PromotionState.Vote vote) {
+        write(to, vote.ballot());
+        write(to, vote.plan());
+    }
+
+    private static PromotionState.Vote vote(RowReader from) {
+        return new PromotionState.Vote(ballot(from), plan(from));
+    }
+
+    private static void write(RowWriter to, PromotionState.Ballot ballot) {
+        to.varint(ballot.round()).text(ballot.coordinator().name());
+    }
+
+    private static PromotionState.Ballot ballot(RowReader from) {
+        return new PromotionState.Ballot(from.varint(), node(from));
+    }
+
+    private static void write(RowWriter to, PromotionPlan plan) {
+        to.text(plan.site()).sized(plan.members().encode());
+        write(to, plan.sources(), source -> to.text(source.node().name()).varint(source.index()));
+    }
+
+    private static PromotionPlan plan(RowReader from) {
+        return new PromotionPlan(
+                from.text(),
+                members(from),
+                byGroup(from, () -> new PromotionPlan.Source(node(from), from.varint())));
+    }
+
+    private static Members members(RowReader from) {
+        return MembersCodec.read(from.sized())
+                .filter(members -> !members.isEmpty())
+                .orElseThrow(() -> from.malformed("has no members"));
+    }
+
+    private static NodeId node(RowReader from) {
+        String name = from.text();
+        if (!NodeId.isValid(name)) throw from.malformed("has an invalid id");
+        return new NodeId(name);
+    }
+
+    private static void write(RowWriter to, boolean flag) {
+        to.unsignedByte(flag ? 1 : 0);
+    }
+
+    private static boolean flag(RowReader from) {
+        return from.unsignedByte() != 0;
+    }
+
+    private static <T> void write(RowWriter to, SortedMap<GroupId, T> byGroup, Consumer<T> value) {
+        to.list(
+                byGroup.entrySet(),
+                entry -> {
+                    to.varint(entry.getKey().value());
+                    value.accept(entry.getValue());
+                });
+    }
+
+    private static <T> SortedMap<GroupId, T> byGroup(RowReader from, Supplier<T> value) {
+        SortedMap<GroupId, T> byGroup = new TreeMap<>();
+        for (int left = from.intVarint(); left > 0; left--)
+            byGroup.put(RouteCodec.group(from), value.get());
+        return byGroup;
+    }
+}

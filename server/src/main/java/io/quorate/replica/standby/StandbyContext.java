@@ -1,0 +1,115 @@
+package io.quorate.replica.standby;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.engine.EngineView;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
+import io.quorate.core.placement.Sites;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.api.GroupReplica;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** What the parts of the {@link StandbyDriver} share: the node, and its consensus groups. */
+final class StandbyContext {
+
+    /** This node's replica of one group. */
+    record Group(
+            GroupId id,
+            EngineView engine,
+            KeyValueMachine state,
+            GroupReplica replica,
+            LagProbe lag) {
+
+        /** The members that vote, now or after the change under way. */
+        Stream<NodeId> voters() {
+            Members members = engine.members();
+            return Stream.concat(members.voters().stream(), members.nextVoters().stream());
+        }
+    }
+
+    final StandbyConfig config;
+    final NodeId self;
+    final StandbyHost host;
+    final SortedMap<GroupId, Group> groups = new TreeMap<>();
+
+    StandbyContext(StandbyConfig config, StandbyHost host) {
+        this.config = config;
+        this.self = config.self();
+        this.host = host;
+    }
+
+    Group first() {
+        return groups.get(GroupId.FIRST);
+    }
+
+    /** The members of group 1, committed or not. */
+    Members members() {
+        return first().engine.members();
+    }
+
+    Sites sites() {
+        return host.directory().sites();
+    }
+
+    /** Group 1, and the consensus groups that a directory names. */
+    static List<GroupId> groupsOf(Directory directory) {
+        return Stream.concat(
+                        Stream.of(GroupId.FIRST),
+                        directory.locations().stream()
+                                .filter(it -> it.ring().isEmpty())
+                                .map(KeyspaceLocation::group))
+                .toList();
+    }
+
+    /** The site that a node has named, or else its recorded one. */
+    Optional<String> siteOf(NodeId node) {
+        if (node.equals(self)) return Optional.of(config.site());
+        return Optional.ofNullable(host.announcedSites().get(node))
+                .or(() -> Optional.ofNullable(sites().byNode().get(node)));
+    }
+
+    boolean isIn(String site, NodeId node) {
+        return siteOf(node).equals(Optional.of(site));
+    }
+
+    /** The nodes outside a site that vote in any group. */
+    SortedSet<NodeId> votersOutside(String site) {
+        var voters = new TreeSet<NodeId>();
+        groups.values().forEach(group -> group.voters().forEach(voters::add));
+        voters.removeIf(voter -> sites().of(voter).equals(site) || isIn(site, voter));
+        return voters;
+    }
+
+    /** Why a name means no site; empty if it does. */
+    Optional<String> whyNoSite(String site) {
+        SortedSet<String> names = sites().names();
+        if (names.contains(site)) return Optional.empty();
+        return Optional.of(
+                names.isEmpty()
+                        ? "the cluster has no sites: start its members with --site"
+                        : "no member is in site '"
+                                + site
+                                + "'; the sites are "
+                                + String.join(", ", names));
+    }
+
+    void send(NodeId to, StandbyMessage message) {
+        host.send(GroupId.FIRST, to, message);
+    }
+
+    /** Some nodes, for a sentence. */
+    static String names(Collection<NodeId> nodes) {
+        return nodes.stream().map(NodeId::name).collect(Collectors.joining(", "));
+    }
+}

@@ -1,0 +1,372 @@
+package io.quorate.replica.standby;
+
+import io.quorate.core.Alarm;
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.EngineView;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.MembershipChange;
+import io.quorate.core.engine.PeerMessage;
+import io.quorate.core.placement.Sites;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.api.ChangeCallback;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.GroupReplica;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaPosition;
+import io.quorate.replica.api.SiteStatus;
+import io.quorate.replica.node.Mailboxes;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * Does one node's work for standby sites. It stands between the node's replicas and its peers, so
+ * it can relay their messages, or stop them. In a cluster without sites it sends nothing. The loop
+ * owns it. {@code docs/internals/sites.md} has the protocols.
+ */
+public final class StandbyDriver {
+
+    /** A coordinator repeats its requests, and relays are checked, so many times a period. */
+    private static final int TICKS_PER_PERIOD = 5;
+
+    private final StandbyContext context;
+    private final StandbyHost host;
+    private final SiteMonitor monitor;
+    private final SiteRecorder recorder;
+    private final PromotionAcceptor acceptor;
+    private final SiteInspector inspector;
+    private final Relaying relaying;
+    private Optional<PromotionCoordinator> promotion = Optional.empty();
+
+    /** The status while the lease lasts, and that after it. */
+    private SiteStatus site;
+
+    private SiteStatus expired;
+    private long leaseEndNanos = Long.MAX_VALUE;
+    private boolean isActive = true;
+    private boolean areSitesUsed;
+    private long tickNanos = Long.MIN_VALUE;
+    private long heartbeatNanos = Long.MIN_VALUE;
+
+    /**
+     * @param stored what is on the node's disk. Its {@link PromotionState#pending} plan is carried
+     *     out before the first pass
+     */
+    public StandbyDriver(StandbyConfig config, StandbyHost host, PromotionState stored) {
+        this.host = host;
+        context = new StandbyContext(config, host);
+        monitor = new SiteMonitor(context);
+        recorder = new SiteRecorder(context, monitor);
+        acceptor =
+                new PromotionAcceptor(
+                        context,
+                        monitor,
+                        stored.pending(config.self()).isPresent() ? stored.cut() : stored);
+        inspector = new SiteInspector(context, monitor, acceptor);
+        relaying = new Relaying(context, monitor);
+        site = SiteStatus.plain(config.self());
+        expired = site;
+    }
+
+    /** Group 1 comes before the first pass. */
+    public void register(
+            GroupId group, EngineView engine, KeyValueMachine state, GroupReplica replica) {
+        context.groups.put(
+                group,
+                new StandbyContext.Group(group, engine, state, replica, new LagProbe(replica)));
+        updateSite(host.nowNanos());
+    }
+
+    public void unregister(GroupId group) {
+        context.groups.remove(group);
+    }
+
+    /** The status for the node's replicas at this moment. */
+    public SiteStatus site() {
+        return leaseEndNanos == Long.MAX_VALUE || host.nowNanos() < leaseEndNanos ? site : expired;
+    }
+
+    private void updateSite(long nowNanos) {
+        // A new node has no directory yet, and needs to know this for its first snapshot.
+        Map<NodeId, String> far = new TreeMap<>(host.announcedSites());
+        far.values().removeIf(context.config.site()::equals);
+        var neighbours = new TreeSet<>(host.connected());
+        neighbours.removeIf(
+                node -> far.containsKey(node) || (areSitesUsed && !monitor.isUp(nowNanos, node)));
+        neighbours.add(context.self);
+        boolean wasActive = isActive;
+        isActive = acceptor.mode() == StandbyMessage.Mode.ACTIVE;
+        var next =
+                new SiteStatus(
+                        context.self,
+                        List.copyOf(neighbours),
+                        far,
+                        acceptor.state().epoch(),
+                        isolation().map(Failure.Fenced::new),
+                        !isActive);
+        if (!next.equals(site)) site = next; // Each turn of a replica compares it.
+        Optional<SiteMonitor.Lease> lease = monitor.lease().filter(_ -> isActive);
+        leaseEndNanos = lease.map(SiteMonitor.Lease::endNanos).orElse(Long.MAX_VALUE);
+        expired =
+                lease.map(
+                                its ->
+                                        site.fenced(
+                                                new Failure.Fenced(
+                                                        "has stopped, because no majority of site "
+                                                                + its.site()
+                                                                + " has answered it within the"
+                                                                + " standby timeout")))
+                        .orElse(site);
+        if (isActive || !wasActive) return;
+        relaying.clear();
+        context.groups.keySet().forEach(group -> host.post(group, new ReplicaInput.Tick()));
+    }
+
+    private Optional<String> isolation() {
+        return switch (acceptor.mode()) {
+            case ACTIVE -> Optional.empty();
+            case FROZEN ->
+                    Optional.of(
+                            "is frozen until 'kvctl standby promote "
+                                    + context.config.site()
+                                    + "' is complete");
+            case FENCED ->
+                    Optional.of(
+                            "is fenced, because site "
+                                    + acceptor.state().plan().orElseThrow().site()
+                                    + " was promoted without it");
+        };
+    }
+
+    /** Why this node serves only eventual reads, as the words that follow its name. */
+    public Optional<String> fence() {
+        return site().fence().map(Failure.Fenced::why);
+    }
+
+    /** Whether an epoch shows that a promotion may have left this node behind. */
+    public boolean isBefore(long epoch) {
+        return epoch > context.first().state().epoch() && context.sites().areSeveral();
+    }
+
+    /**
+     * Whether a promotion has removed a node. It must be let in, so that it learns of its fence.
+     */
+    public boolean hasFenced(NodeId node) {
+        return acceptor.state().plan().filter(plan -> plan.members().isRemoved(node)).isPresent();
+    }
+
+    /** Does what is due. The loop calls this after each pass, before it sends. */
+    public void run(long nowNanos) {
+        if (nowNanos >= tickNanos) tick(nowNanos);
+        if (areSitesUsed) relaying.flush(nowNanos);
+    }
+
+    /** When {@link #run} is due, unless something arrives before. */
+    public long wakeNanos() {
+        return areSitesUsed ? Math.min(tickNanos, relaying.wakeNanos()) : Long.MAX_VALUE;
+    }
+
+    private void tick(long nowNanos) {
+        tickNanos = Alarm.nextMultiple(nowNanos, context.config.periodNanos() / TICKS_PER_PERIOD);
+        areSitesUsed = recorder.areSitesUsed() || acceptor.promotedEpoch() > 0 || !isActive;
+        promotion.ifPresent(coordinator -> coordinator.tick(nowNanos));
+        promotion = promotion.filter(coordinator -> !coordinator.hasEnded());
+        updateSite(nowNanos);
+        if (!areSitesUsed) return;
+        relaying.tick(nowNanos);
+        if (isActive) recorder.tick();
+        if (nowNanos < heartbeatNanos) return;
+        heartbeatNanos = Alarm.nextMultiple(nowNanos, context.config.periodNanos());
+        var peers = new TreeSet<>(host.connected());
+        if (context.members().find(context.self).isPresent()) peers.addAll(context.members().ids());
+        peers.remove(context.self);
+        monitor.retain(nowNanos, peers);
+        peers.forEach(peer -> greet(nowNanos, peer));
+        if (isActive && context.sites().areSeveral()) measureLags(nowNanos);
+    }
+
+    /** Sends a heartbeat, and the last plan to a node that may need it. */
+    private void greet(long nowNanos, NodeId peer) {
+        monitor.send(nowNanos, peer, acceptor.promotedEpoch(), acceptor.mode());
+        acceptor.state()
+                .plan()
+                .filter(plan -> plan.names(peer) || acceptor.mode() == StandbyMessage.Mode.FENCED)
+                .filter(
+                        plan ->
+                                monitor.last(peer).stream()
+                                        .allMatch(its -> its.epoch() < plan.epoch()))
+                .ifPresent(plan -> context.send(peer, new StandbyMessage.Promoted(plan)));
+    }
+
+    private void measureLags(long nowNanos) {
+        Sites sites = context.sites();
+        for (StandbyContext.Group group : context.groups.values()) {
+            if (group.voters().allMatch(voter -> sites.of(voter).equals(sites.of(context.self))))
+                continue;
+            group.lag().begin(nowNanos).ifPresent(read -> host.post(group.id(), read));
+        }
+    }
+
+    /** Sends a message of a consensus group, unless this node is frozen or fenced. */
+    public void send(GroupId group, NodeId to, PeerMessage message) {
+        if (!isActive) return;
+        if (areSitesUsed) relaying.send(group, to, message);
+        else host.send(group, to, message);
+    }
+
+    /** Mailboxes for the messages of peers, which pass on those that the replicas may get. */
+    public Mailboxes intercept(Mailboxes others) {
+        return new Mailboxes() {
+            @Override
+            public void post(GroupId group, ReplicaInput input) {
+                if (!(input instanceof ReplicaInput.FromPeer(NodeId from, PeerMessage message)))
+                    others.post(group, input);
+                else if (context.groups.isEmpty()) return;
+                else if (message instanceof StandbyMessage own) receive(from, own);
+                else if (!listensTo(from)) return;
+                else if (message instanceof Relayed relayed) receive(from, relayed, others);
+                else others.post(group, input);
+            }
+
+            @Override
+            public void postAll(ReplicaInput input) {
+                others.postAll(input);
+            }
+        };
+    }
+
+    /** After a promotion, the old site may have members that this one has never heard of. */
+    private boolean listensTo(NodeId peer) {
+        if (!isActive) return false;
+        long epoch = acceptor.promotedEpoch();
+        if (epoch == 0) return true;
+        Optional<PromotionPlan> plan = acceptor.state().plan();
+        if (plan.isPresent() && plan.get().names(peer)) return plan.get().includes(peer);
+        return (context.members().epoch() == epoch && context.members().find(peer).isPresent())
+                || monitor.last(peer)
+                        .filter(
+                                its ->
+                                        its.epoch() >= epoch
+                                                && its.mode() == StandbyMessage.Mode.ACTIVE)
+                        .isPresent();
+    }
+
+    private void receive(NodeId from, Relayed relayed, Mailboxes replicas) {
+        NodeId origin = relayed.origin();
+        if (!host.connected().contains(origin) || !listensTo(origin)) return;
+        for (Relayed.Item item : relaying.receive(from, relayed))
+            replicas.post(item.group(), new ReplicaInput.FromPeer(origin, item.message()));
+    }
+
+    private void receive(NodeId from, StandbyMessage message) {
+        long now = host.nowNanos();
+        switch (message) {
+            case StandbyMessage.Delivered() -> {
+                relaying.delivered(from);
+                return;
+            }
+            case StandbyMessage.Heartbeat heartbeat -> {
+                if (monitor.receive(now, from, heartbeat)) greet(now, from);
+            }
+            case StandbyMessage.Promoted(PromotionPlan plan) -> acceptor.learn(plan);
+            case StandbyMessage.Request request ->
+                    acceptor.respond(now, request).ifPresent(reply -> context.send(from, reply));
+            case StandbyMessage.Reply reply ->
+                    promotion.ifPresent(coordinator -> coordinator.receive(from, reply));
+        }
+        updateSite(now);
+    }
+
+    public StandbyStatus status() {
+        return context.groups.isEmpty() ? StandbyStatus.NONE : inspector.status(fence());
+    }
+
+    /**
+     * Makes the members of a site the voters of group 1. The other groups follow it.
+     *
+     * @param refused learns why that is not safe now. The callback is then not called
+     */
+    public void switchOver(String to, Consumer<String> refused, ChangeCallback callback) {
+        EngineView first = context.first().engine();
+        SortedSet<NodeId> voters = inspector.members(to);
+        Optional<String> why = inspector.whyNoSwitchover(to);
+        if (!first.leads()) {
+            callback.failed(new Failure.NotLeader(first.leader()));
+        } else if (voters.equals(first.members().nextVoters())) {
+            callback.done(
+                    ReplicaPosition.of(first.round(), context.first().state()), first.leader());
+        } else if (why.isPresent()) {
+            refused.accept(why.get());
+        } else {
+            var change = new MembershipChange.Switchover(voters, first.members().switchovers() + 1);
+            host.post(GroupId.FIRST, new ReplicaInput.Change(change, callback));
+        }
+    }
+
+    /** Begins to promote this node's site. */
+    public void promote(PromotionRequest request) {
+        Optional<PromotionPlan> done =
+                acceptor.state()
+                        .plan()
+                        .filter(
+                                plan ->
+                                        plan.includes(context.self)
+                                                && plan.site().equals(request.site()))
+                        .filter(
+                                plan ->
+                                        plan.epoch() >= acceptor.nextEpoch()
+                                                || context.votersOutside(plan.site()).stream()
+                                                        .allMatch(plan.members()::isRemoved));
+        if (done.isPresent()) {
+            request.callback()
+                    .done(
+                            new PromotionRequest.Result(
+                                    done.get(), new TreeMap<>(), new TreeSet<>(), true));
+            return;
+        }
+        Optional<String> why = whyNoPromotion(request.site());
+        if (why.isPresent()) {
+            request.callback().failed(why.get(), false);
+            return;
+        }
+        promotion =
+                Optional.of(new PromotionCoordinator(context, acceptor, request, this::announce));
+        tickNanos = Long.MIN_VALUE;
+    }
+
+    private Optional<String> whyNoPromotion(String name) {
+        if (acceptor.mode() == StandbyMessage.Mode.FENCED)
+            return isolation().map(why -> context.self + " " + why);
+        SortedSet<NodeId> members = context.sites().members(name);
+        if (members.isEmpty()) return context.whyNoSite(name);
+        if (!members.contains(context.self))
+            return Optional.of(
+                    context.self
+                            + " is not in site "
+                            + name
+                            + ": ask one of "
+                            + StandbyContext.names(members));
+        if (isActive && context.votersOutside(name).isEmpty())
+            return Optional.of("site " + name + " is the primary site already");
+        return promotion
+                .filter(its -> !its.hasEnded())
+                .map(_ -> "another promotion is under way, which " + context.self + " leads");
+    }
+
+    private void announce(PromotionPlan plan) {
+        for (NodeId voter : plan.members().ids()) {
+            if (!voter.equals(context.self)) context.send(voter, new StandbyMessage.Promoted(plan));
+        }
+        acceptor.learn(plan);
+    }
+
+    /** Ends the request that is under way, because the node stops. */
+    public void stop() {
+        promotion.ifPresent(coordinator -> coordinator.fail(context.self + " is restarting"));
+    }
+}

@@ -1,0 +1,39 @@
+package io.quorate.replica.standby;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.PeerMessage;
+import io.quorate.replica.api.ReplicaInput;
+
+import java.util.Map;
+import java.util.Set;
+
+/** The node, as the {@link StandbyDriver} needs it. Called on the loop. */
+public interface StandbyHost {
+
+    long nowNanos();
+
+    void post(GroupId group, ReplicaInput input);
+
+    /** Sends a message straight to a peer. It may be lost. */
+    void send(GroupId group, NodeId to, PeerMessage message);
+
+    /** This node, and the peers whose hellos it has accepted on connections that are open. */
+    Set<NodeId> connected();
+
+    /** The newest directory that this node has seen. */
+    Directory directory();
+
+    /** The directory that is on this node's disk. */
+    Directory storedDirectory();
+
+    /** The sites that peers have named in their hellos. */
+    Map<NodeId, String> announcedSites();
+
+    /** Stores a state durably, however long that takes, and then runs an action on the loop. */
+    void store(PromotionState state, Runnable whenDurable);
+
+    /** Stops this node, and starts it again from its disk. */
+    void restart();
+}

@@ -1,0 +1,117 @@
+package io.quorate.core.state;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Decision;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Rejection;
+import io.quorate.core.engine.Members;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Optional;
+
+/** The lost site has gone on after the standby's last entry. */
+class PromotionEpochTest {
+    private static final long TTL = 60_000_000_000L;
+    private static final NodeId EAST = new NodeId("e1");
+    private static final NodeId WEST = new NodeId("w1");
+    private static final Members BOTH = Members.withoutAddresses(List.of(EAST), List.of(WEST));
+
+    private final TxnGroups groups = new TxnGroups(TxnGroups.Hardship.RESTART);
+    private final TxnGroups.Group first = groups.a;
+
+    private static void promote(TxnGroups.Group group, long epoch) {
+        group.apply(
+                BOTH.promoted(List.of(WEST), epoch).entry(1, group.state.applied().index() + 1));
+    }
+
+    @Test
+    void revisionsJumpAndWatchesOfLostOnesEnd() {
+        first.apply(first.put("k", "kept"));
+        long last = first.state.revision();
+
+        promote(first, 1);
+
+        assertEquals(1, first.state.epoch());
+        assertEquals(Optional.of("kept"), first.get("k"));
+        assertTrue(first.state.revision() >= last + RestoreEpoch.JUMP_MIN);
+        assertEquals(last + 1, first.state.jumps().watchableFrom(last + 1));
+        assertEquals(first.state.revision(), first.state.jumps().watchableFrom(last + 2));
+    }
+
+    @Test
+    void aLaterMembershipOfTheSameEpochChangesNothing() {
+        promote(first, 1);
+        long revision = first.state.revision();
+
+        promote(first, 1);
+
+        assertEquals(revision, first.state.revision());
+    }
+
+    @Test
+    void aGroupThatHasMissedAnEpochPassesItsRevisions() {
+        promote(groups.b, 1);
+        promote(groups.c, 2);
+
+        assertTrue(groups.c.state.revision() >= groups.b.state.revision() + RestoreEpoch.JUMP_MIN);
+    }
+
+    @Test
+    void aLeaseGetsItsFullTimeAgain() {
+        first.apply(new Command.GrantLease(7, TTL));
+        first.apply(new Command.ExpireLeases(TTL - 1));
+
+        promote(first, 1);
+
+        first.apply(new Command.ExpireLeases(2 * TTL - 2));
+        assertEquals(1, first.state.leases().size());
+        first.apply(new Command.ExpireLeases(2 * TTL));
+        assertEquals(0, first.state.leases().size());
+    }
+
+    @Test
+    void registeredClientsAreRefusedAndIdsAreNotGivenAgain() {
+        long old = register();
+
+        promote(first, 1);
+
+        var put = new Command.Once(old, 1, 1, CommandCodec.encode(first.put("k", "v")));
+        assertEquals(TxnGroups.refused(new Rejection.UnknownClient(old)), first.apply(put));
+        assertTrue(register() >= old + RestoreEpoch.JUMP_MIN);
+    }
+
+    private long register() {
+        Outcome outcome = first.apply(new Command.RegisterClient(TTL, Command.Order.ANY));
+        return assertInstanceOf(Outcome.Registered.class, outcome).client();
+    }
+
+    @Test
+    void numbersOfKeyspacesAreNotGivenAgain() {
+        promote(first, 1);
+
+        first.apply(UsersFixture.create("new"));
+
+        int id = first.state.keyspaces().named("new").orElseThrow().id();
+        assertTrue(id > groups.c.keyspace + RestoreEpoch.KEYSPACES_JUMP);
+    }
+
+    @Test
+    void anUndecidedTransactionIsAborted() {
+        first.apply(TxnGroups.txn(first.writes("1"), groups.b.writes("1")));
+
+        promote(first, 1);
+
+        assertInstanceOf(Outcome.Put.class, first.apply(first.put("k", "unlocked")));
+        assertInstanceOf(
+                Decision.Abort.class,
+                first.state.txns().coordinated().iterator().next().decision().orElseThrow());
+    }
+}

@@ -1,0 +1,88 @@
+package io.quorate.replica.standby;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
+import io.quorate.core.placement.Sites;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+class StandbyCodecTest {
+    private static final NodeId WEST = new NodeId("w1");
+    private static final Members MEMBERS =
+            Members.withoutAddresses(List.of(new NodeId("e1")), List.of(WEST));
+    private static final PromotionPlan PLAN =
+            new PromotionPlan(
+                    "west",
+                    MEMBERS.promoted(List.of(WEST), 1),
+                    ofGroupOne(new PromotionPlan.Source(WEST, 9)));
+    private static final PromotionState.Vote VOTE =
+            new PromotionState.Vote(new PromotionState.Ballot(2, WEST), PLAN);
+    private static final PromotionState STATE = PromotionState.of(PLAN).accept(VOTE);
+
+    private static <T> SortedMap<GroupId, T> ofGroupOne(T value) {
+        return new TreeMap<>(Map.of(GroupId.FIRST, value));
+    }
+
+    static List<StandbyMessage> messages() {
+        var stamp = new StandbyMessage.Stamp(-1, -2);
+        var cut = new NodeReport.Cut(9, Optional.of(5L), ofGroupOne(-7L), List.of(), List.of());
+        var sites = new Sites(3, new TreeMap<>(Map.of(WEST, "west")), 4, OptionalLong.of(0));
+        return List.of(
+                new StandbyMessage.Heartbeat(
+                        stamp,
+                        Optional.of(new StandbyMessage.Echo(stamp, 1, 2)),
+                        3,
+                        4,
+                        StandbyMessage.Mode.FROZEN,
+                        ofGroupOne(5L)),
+                new StandbyMessage.Delivered(),
+                new StandbyMessage.Promoted(PLAN),
+                new StandbyMessage.Inspect(1),
+                new StandbyMessage.Freeze(1, VOTE.ballot()),
+                new StandbyMessage.Accept(VOTE),
+                new StandbyMessage.Reply(
+                        1,
+                        STATE,
+                        new NodeReport(sites, MEMBERS, ofGroupOne(cut)),
+                        true,
+                        List.of(WEST),
+                        false));
+    }
+
+    @ParameterizedTest
+    @MethodSource("messages")
+    void aMessageArrivesWholeOrNotAtAll(StandbyMessage message) {
+        byte[] bytes = StandbyCodec.encode(message).toArray();
+
+        assertEquals(Optional.of(message), StandbyCodec.message(Bytes.wrap(bytes)));
+        for (int i = 0; i < bytes.length; i++) {
+            assertEquals(
+                    Optional.empty(), StandbyCodec.message(Bytes.wrap(Arrays.copyOf(bytes, i))));
+            for (int bit = 0; bit < Byte.SIZE; bit++) {
+                byte[] damaged = bytes.clone();
+                damaged[i] ^= (byte) (1 << bit);
+                assertDoesNotThrow(() -> StandbyCodec.message(Bytes.wrap(damaged)));
+            }
+        }
+    }
+
+    @Test
+    void aStateIsReadAsItWasStored() {
+        assertEquals(Optional.of(STATE), StandbyCodec.state(StandbyCodec.encode(STATE)));
+    }
+}
