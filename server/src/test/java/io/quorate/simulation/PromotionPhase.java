@@ -39,6 +39,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -277,24 +278,26 @@ final class PromotionPhase {
 
     /** Every group takes a write. Then all nodes have the same states, and no open transaction. */
     private void requireService(List<SimulatedHost> hosts) {
-        for (GroupId group : check.plan().orElseThrow().sources().keySet()) {
+        Set<GroupId> all = check.plan().orElseThrow().sources().keySet();
+        for (GroupId group : all) {
             var isDone = new AtomicBoolean();
-            BooleanSupplier hasEnded =
-                    () -> hosts.stream().allMatch(host -> host.storage().roster().hasEnded(group));
             waiter.until(
                     "a promoted site that writes in " + group,
                     () -> {
                         if (isTimeToAsk())
                             hosts.forEach(host -> host.propose(group, PUT, () -> isDone.set(true)));
-                        return isDone.get() || hasEnded.getAsBoolean();
+                        return isDone.get() || hasEnded(hosts, group);
                     });
             waiter.until(
-                    "equal states at the promoted site in " + group,
-                    () -> hasEnded.getAsBoolean() || areEqual(hosts, group));
+                    "equal states at the promoted site in " + group, () -> areEqual(hosts, group));
         }
+        // A node may have restarted meanwhile, and be replaying its log.
+        waiter.until(
+                "equal states in all groups at once",
+                () -> all.stream().allMatch(group -> areEqual(hosts, group)));
         Map<GroupId, SortedMap<GroupId, Long>> checksums = new TreeMap<>();
         SimulatedHost any = hosts.getFirst();
-        for (GroupId group : check.plan().orElseThrow().sources().keySet())
+        for (GroupId group : all)
             state(any, group).ifPresent(its -> checksums.put(group, its.txns().checksums()));
         InvariantViolation.require(
                 TxnTable.torn(checksums, _ -> true).isEmpty(),
@@ -302,7 +305,12 @@ final class PromotionPhase {
                 checksums);
     }
 
+    private static boolean hasEnded(List<SimulatedHost> hosts, GroupId group) {
+        return hosts.stream().allMatch(host -> host.storage().roster().hasEnded(group));
+    }
+
     private boolean areEqual(List<SimulatedHost> hosts, GroupId group) {
+        if (hasEnded(hosts, group)) return true;
         List<KeyValueMachine> states =
                 hosts.stream().flatMap(host -> state(host, group).stream()).toList();
         return states.size() == hosts.size()
