@@ -66,6 +66,9 @@ final class UnusedOptionsTest {
         example("keyspace repair", "x");
         example("keyspace rebalance", "");
         example("transactions list", "");
+        example("standby status", "");
+        example("standby switchover", "west");
+        example("standby promote", "west");
         example("group list", "");
         example("group describe", "2");
         example("group transfer-leader", "2", "x n2");

@@ -82,6 +82,7 @@ final class AccessPoliciesTest {
             Maintenance BACKUP, Roles ROOT, Groups SIGNED_IN_OR_NODE, Watch READ, Locks LOCK,
             Kv WRITE, Kv/Get READ, Kv/Range READ,
             Transactions OBSERVE, Transactions/Pause BACKUP,
+            Standby OPERATE, Standby/Status OBSERVE, Standby/Promote RECOVER,
             Elections LOCK, Elections/Leader READ, Elections/Observe READ,
             Cluster OPERATE, Cluster/Status SIGNED_IN_OR_NODE,
             Keyspaces OPERATE, Keyspaces/List SIGNED_IN, Keyspaces/Describe VISIBLE,
@@ -210,6 +211,7 @@ final class AccessPoliciesTest {
             case "VISIBLE" -> Set.of(RIGHT_READ);
             case "LOCK" -> Set.of(RIGHT_LOCK, RIGHT_LEASE);
             case "ROOT_OR_SELF" -> Set.of(RIGHT_ROOT);
+            case "RECOVER" -> Set.of(RIGHT_OPERATE);
             default -> Set.of(Right.valueOf("RIGHT_" + demand));
         };
     }

@@ -60,10 +60,11 @@ class ClientApiIT {
             Input$Refused.clusterId Input$Refused.new Input$Refused.receipt Piped.markAsIndependent
             PipelineEffect$Finish PipelineInput$NotSignedIn
             PipelineMachine.isStuck Routing.UNUSED_NANOS_MAX Routing.alsoGiven Routing.clusterId
-            Routing.forAnotherGroup Routing.isHandedOn Routing.isSilent Routing.isTroubled
-            Routing.learnMembers Routing.markAsRing Routing.mayBeBalanced Routing.met
-            Routing.missesMember Routing.new Tenure.againNanos WatchInput$NotSignedIn
-            WatchInput$Refused.clusterId WatchInput$Refused.new WatchMachine.clusterId
+            Routing.epoch Routing.forAnotherGroup Routing.isHandedOn Routing.isSilent
+            Routing.isTroubled Routing.learnMembers Routing.markAsRing Routing.mayBeBalanced
+            Routing.met Routing.met Routing.missesMember Routing.new Tenure.againNanos
+            WatchInput$NotSignedIn WatchInput$Refused.clusterId WatchInput$Refused.new
+            WatchMachine.clusterId
             """;
 
     private static List<JApiClass> classes;

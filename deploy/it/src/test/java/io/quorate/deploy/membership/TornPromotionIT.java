@@ -65,7 +65,11 @@ class TornPromotionIT {
 
                 DataAssertions.awaitRevision(standby, client.get(KEY).header().revision());
                 cluster.nodes().stream().filter(node -> node != standby).forEach(KvdProcess::kill);
-                promote(standby.clientAddress());
+                String endpoint = standby.clientAddress();
+                assertRefused(endpoint);
+                InProcessKvctl.kvctl(endpoint, "standby", "promote", "west", "--allow-torn")
+                        .expect(0);
+                assertTorn(endpoint);
             }
         }
     }
@@ -74,15 +78,15 @@ class TornPromotionIT {
         return client.groups().list().groups().stream().map(GroupStatus::leader).toList();
     }
 
-    private static void promote(String endpoint) {
+    private static void assertRefused(String endpoint) {
         ProgramResult refused =
                 InProcessKvctl.kvctl(endpoint, "standby", "promote", "west").expect(1);
         assertTrue(
                 refused.err().contains("across default, orders: it needs --allow-torn"),
                 refused::toString);
+    }
 
-        InProcessKvctl.kvctl(endpoint, "standby", "promote", "west", "--allow-torn").expect(0);
-
+    private static void assertTorn(String endpoint) {
         try (var west = LongTimeoutClient.of(endpoint)) {
             assertTrue(west.get(KEY).kv().isPresent());
             assertEquals(Optional.empty(), west.keyspace("orders").get(KEY).kv());
