@@ -56,7 +56,7 @@ public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
         ring().ifPresent(
                         its ->
                                 its.replicas().stream()
-                                        .filter(cluster::staysLearner)
+                                        .filter(cluster.target().ids()::contains)
                                         .forEach(hosts::add));
         return List.copyOf(hosts);
     }
