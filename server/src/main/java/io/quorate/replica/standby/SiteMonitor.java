@@ -45,10 +45,15 @@ final class SiteMonitor {
         grantEndNanos = startNanos + context.host.storedDirectory().sites().timeoutNanos();
     }
 
-    /** Sends a heartbeat. Only an active node grants leases. */
+    /**
+     * Sends a heartbeat. Only an active node grants leases, and none to a node of an earlier epoch.
+     */
     void send(long nowNanos, NodeId to, long epoch, StandbyMessage.Mode mode) {
         Sites stored = context.host.storedDirectory().sites();
-        long grantNanos = mode == StandbyMessage.Mode.ACTIVE ? stored.timeoutNanos() : 0;
+        boolean grants =
+                mode == StandbyMessage.Mode.ACTIVE
+                        && last(to).stream().allMatch(its -> its.epoch() >= epoch);
+        long grantNanos = grants ? stored.timeoutNanos() : 0;
         if (grantNanos > 0) grantEndNanos = Math.max(grantEndNanos, nowNanos + grantNanos);
         Optional<StandbyMessage.Echo> echo =
                 Optional.ofNullable(peers.get(to))
