@@ -24,7 +24,7 @@ import java.util.stream.Stream;
         footer = {
             "",
             "It first says what may be lost: the writes within the lag, and all keys of quorum",
-            "keyspaces. It needs a majority of the site, and removes all other members for good.",
+            "keyspaces. It needs a majority of the site, and removes all other members.",
             "If it is interrupted, repeat it. Give --endpoints in the standby site.",
             "",
             "Examples:",

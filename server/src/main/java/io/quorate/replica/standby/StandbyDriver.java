@@ -40,7 +40,7 @@ public final class StandbyDriver {
     private final SiteRecorder recorder;
     private final PromotionAcceptor acceptor;
     private final SiteInspector inspector;
-    private final Relaying relaying;
+    private final RelayRouter router;
     private Optional<PromotionCoordinator> promotion = Optional.empty();
 
     /** The status while the lease lasts, and that after it. */
@@ -68,7 +68,7 @@ public final class StandbyDriver {
                         monitor,
                         stored.pending(config.self()).isPresent() ? stored.cut() : stored);
         inspector = new SiteInspector(context, monitor, acceptor);
-        relaying = new Relaying(context, monitor);
+        router = new RelayRouter(context, monitor);
         site = SiteStatus.plain(config.self());
         expired = site;
     }
@@ -123,7 +123,7 @@ public final class StandbyDriver {
                                                                 + " standby timeout")))
                         .orElse(site);
         if (isActive || !wasActive) return;
-        relaying.clear();
+        router.clear();
         context.groups.keySet().forEach(group -> host.post(group, new ReplicaInput.Tick()));
     }
 
@@ -163,12 +163,12 @@ public final class StandbyDriver {
     /** Does what is due. The loop calls this after each pass, before it sends. */
     public void run(long nowNanos) {
         if (nowNanos >= tickNanos) tick(nowNanos);
-        if (areSitesUsed) relaying.flush(nowNanos);
+        if (areSitesUsed) router.flush(nowNanos);
     }
 
     /** When {@link #run} is due, unless something arrives before. */
     public long wakeNanos() {
-        return areSitesUsed ? Math.min(tickNanos, relaying.wakeNanos()) : Long.MAX_VALUE;
+        return areSitesUsed ? Math.min(tickNanos, router.wakeNanos()) : Long.MAX_VALUE;
     }
 
     private void tick(long nowNanos) {
@@ -178,7 +178,7 @@ public final class StandbyDriver {
         promotion = promotion.filter(coordinator -> !coordinator.hasEnded());
         updateSite(nowNanos);
         if (!areSitesUsed) return;
-        relaying.tick(nowNanos);
+        router.tick(nowNanos);
         if (isActive) recorder.tick();
         if (nowNanos < heartbeatNanos) return;
         heartbeatNanos = Alarm.nextMultiple(nowNanos, context.config.periodNanos());
@@ -215,7 +215,7 @@ public final class StandbyDriver {
     /** Sends a message of a consensus group, unless this node is frozen or fenced. */
     public void send(GroupId group, NodeId to, PeerMessage message) {
         if (!isActive) return;
-        if (areSitesUsed) relaying.send(group, to, message);
+        if (areSitesUsed) router.send(group, to, message);
         else host.send(group, to, message);
     }
 
@@ -259,7 +259,7 @@ public final class StandbyDriver {
     private void receive(NodeId from, Relayed relayed, Mailboxes replicas) {
         NodeId origin = relayed.origin();
         if (!host.connected().contains(origin) || !listensTo(origin)) return;
-        for (Relayed.Item item : relaying.receive(from, relayed))
+        for (Relayed.Item item : router.receive(from, relayed))
             replicas.post(item.group(), new ReplicaInput.FromPeer(origin, item.message()));
     }
 
@@ -267,7 +267,7 @@ public final class StandbyDriver {
         long now = host.nowNanos();
         switch (message) {
             case StandbyMessage.Delivered() -> {
-                relaying.delivered(from);
+                router.delivered(from);
                 return;
             }
             case StandbyMessage.Heartbeat heartbeat -> {

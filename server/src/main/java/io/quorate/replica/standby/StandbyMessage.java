@@ -81,7 +81,7 @@ public sealed interface StandbyMessage extends PeerMessage {
     /** Asks for a {@link Reply}, and changes nothing. */
     record Inspect(long epoch) implements Request {}
 
-    /** Phase 1 of Paxos: the node stops its logs for good, and promises a ballot. */
+    /** Phase 1 of Paxos: the node freezes its logs, and promises a ballot. */
     record Freeze(long epoch, PromotionState.Ballot ballot) implements Request {}
 
     /** Phase 2 of Paxos. */

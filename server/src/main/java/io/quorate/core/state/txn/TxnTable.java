@@ -191,7 +191,7 @@ public final class TxnTable implements StateTable {
 
     /**
      * Begins the epoch of a promotion, which has cut each group's log at another moment. Undecided
-     * transactions are aborted, and committed ones go on. The checksums begin anew without them, so
+     * transactions are aborted, and committed ones go on. The checksums restart without them, so
      * that a torn transaction spoils no later backup.
      */
     public void beginEpoch() {

@@ -22,7 +22,7 @@ import java.util.TreeMap;
  *
  * <p>Messages between voters are never relayed or delayed. Engines repeat what a dead relay loses.
  */
-final class Relaying {
+final class RelayRouter {
 
     /** A far node gets at most so many batches a period. */
     private static final int BATCHES_PER_PERIOD = 20;
@@ -96,7 +96,7 @@ final class Relaying {
     private final Map<Path, Long> avoidedUntilNanos = new LinkedHashMap<>();
     private Sites sites = Sites.NONE;
 
-    Relaying(StandbyContext context, SiteMonitor monitor) {
+    RelayRouter(StandbyContext context, SiteMonitor monitor) {
         this.context = context;
         this.monitor = monitor;
     }
