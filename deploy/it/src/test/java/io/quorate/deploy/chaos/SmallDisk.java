@@ -65,9 +65,12 @@ public final class SmallDisk implements AutoCloseable {
     }
 
     private static boolean possible() {
-        try (var tried = new SmallDisk(Files.createTempDirectory("quorate-disk"))) {
+        try (var tried =
+                new SmallDisk(
+                        Distribution.freshDirectory(
+                                "trial-disk-" + ProcessHandle.current().pid()))) {
             return tried.mounted.toFile().getUsableSpace() > 0;
-        } catch (IOException | UncheckedIOException | AssertionError cannot) {
+        } catch (UncheckedIOException | AssertionError cannot) {
             RequiredTools.expect(
                     false, "a way to fill a disk (root, mkfs.ext4, mount, loop devices)");
             return false;

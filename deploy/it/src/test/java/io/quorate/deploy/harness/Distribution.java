@@ -56,6 +56,7 @@ public final class Distribution {
     public static Path freshDirectory(String test) {
         Path directory = HOME.resolveSibling("it").resolve(test);
         deleteTree(directory);
+        TestDataCleaner.register(directory);
         try {
             return Files.createDirectories(directory);
         } catch (IOException cannotMake) {

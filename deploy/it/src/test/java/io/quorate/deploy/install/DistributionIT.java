@@ -34,6 +34,9 @@ import java.util.stream.Stream;
 @RunsAlone
 class DistributionIT {
 
+    /** The playgrounds keep their data here, and not in /tmp. */
+    private static final Path PLAYGROUNDS = Distribution.freshDirectory("playgrounds");
+
     private static final Duration QUICK = Duration.ofMillis(400);
 
     @Test
@@ -235,8 +238,7 @@ class DistributionIT {
         // Nobody reads what it prints, as after '| head'.
         String kvctl = Distribution.program("kvctl").toString();
         Process unread =
-                new ProcessBuilder(kvctl, "playground", "--detach", "--fresh", "--port", port)
-                        .start();
+                inPlaygrounds(kvctl, "playground", "--detach", "--fresh", "--port", port).start();
         unread.getInputStream().close();
         unread.waitFor();
         try {
@@ -248,7 +250,6 @@ class DistributionIT {
         assertEquals(1, playground("--status", "--port", port), "none runs");
     }
 
-    /** They would take each other's nodes for their own, and leave some running. */
     @Test
     @Timeout(300)
     void thePlaygroundWithTlsSaysHowToConnect() throws IOException, InterruptedException {
@@ -256,7 +257,15 @@ class DistributionIT {
         String script = Distribution.program("playground.sh").toString();
         try {
             String said =
-                    SystemCommands.run(script, "--tls", "--detach", "--fresh", "--port", port);
+                    SystemCommands.run(
+                            "env",
+                            "TMPDIR=" + PLAYGROUNDS,
+                            script,
+                            "--tls",
+                            "--detach",
+                            "--fresh",
+                            "--port",
+                            port);
             String kvctl = said.replaceFirst("(?s).*alias kvctl='(.*?)'.*", "$1");
             assertEquals(0, playground("--end", "1", "--port", port));
             assertEquals(0, playground("--start", "1", "--port", port));
@@ -270,11 +279,12 @@ class DistributionIT {
         }
     }
 
+    /** They would take each other's nodes for their own, and leave some running. */
     @Test
     void ofTwoPlaygroundsAtOnceOneStartsTheNodes() throws IOException, InterruptedException {
         String port = String.valueOf(FreePorts.take());
         var other =
-                new ProcessBuilder(
+                inPlaygrounds(
                                 Distribution.program("playground.sh").toString(),
                                 "--detach",
                                 "--port",
@@ -290,18 +300,20 @@ class DistributionIT {
         }
     }
 
+    private static ProcessBuilder inPlaygrounds(String... command) {
+        var builder = new ProcessBuilder(command);
+        builder.environment().put("TMPDIR", PLAYGROUNDS.toString());
+        return builder;
+    }
+
     private static int playground(String... arguments) throws IOException, InterruptedException {
-        Path log = Distribution.home().resolveSibling("it").resolve("playground.log");
-        Files.createDirectories(log.getParent());
+        Path log = PLAYGROUNDS.resolve("playground.log");
         String[] command = new String[arguments.length + 1];
         command[0] = Distribution.program("playground.sh").toString();
         System.arraycopy(arguments, 0, command, 1, arguments.length);
         var output = ProcessBuilder.Redirect.appendTo(log.toFile());
         Process process =
-                new ProcessBuilder(command)
-                        .redirectErrorStream(true)
-                        .redirectOutput(output)
-                        .start();
+                inPlaygrounds(command).redirectErrorStream(true).redirectOutput(output).start();
         if (!process.waitFor(50, TimeUnit.SECONDS)) {
             process.destroy();
             throw new AssertionError("the playground hangs; see " + log);
