@@ -72,6 +72,10 @@ final class NodeSupervisor implements AutoCloseable {
         if (closed.getCount() == 0 || !node.equals(Optional.of(frozen))) return;
         LOG.warn("this node restarts for the promotion of its site");
         frozen.close(SNAPSHOT_WORK_MAX, FROZEN_DRAIN_MAX);
+        startNext();
+    }
+
+    private void startNext() {
         node = Optional.empty();
         try {
             supervise(Node.restart(config, fatal));
@@ -95,24 +99,23 @@ final class NodeSupervisor implements AutoCloseable {
                 if (node.filter(Node::isStoppedByQuota).isEmpty()) {
                     pause = CHECK_INTERVAL;
                 } else if (DiskReserve.probeFreeSpace(config.node().dataDir())) {
-                    restart();
+                    restartAfterQuota();
                     pause = RESTART_INTERVAL_MIN;
                 } else if (pause.compareTo(RESTART_INTERVAL_MIN) < 0) {
                     // A trial uses the quota up for a moment, also for others who share it.
                     pause = pause.plus(CHECK_INTERVAL);
                 }
             }
-        } catch (StartupException | InterruptedException failure) {
+        } catch (InterruptedException failure) {
             fatal.accept(failure);
         }
     }
 
-    private synchronized void restart() throws StartupException {
+    private synchronized void restartAfterQuota() {
         if (closed.getCount() == 0) return;
         LOG.warn("a disk quota stopped the store, and there is space again: this node restarts");
         node.ifPresent(old -> old.close(SNAPSHOT_WORK_MAX));
-        node = Optional.empty();
-        supervise(Node.restart(config, fatal));
+        startNext();
     }
 
     /** Stops the node, after a restart that is under way. */

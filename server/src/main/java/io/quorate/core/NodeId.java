@@ -1,5 +1,8 @@
 package io.quorate.core;
 
+import java.util.Collection;
+import java.util.stream.Collectors;
+
 /**
  * The name of a member, unique in its cluster and never used again after the member is removed.
  *
@@ -44,5 +47,10 @@ public record NodeId(String name) implements Comparable<NodeId> {
     @Override
     public String toString() {
         return name;
+    }
+
+    /** Some ids with commas between, for a message. */
+    public static String join(Collection<NodeId> nodes) {
+        return nodes.stream().map(NodeId::name).collect(Collectors.joining(", "));
     }
 }

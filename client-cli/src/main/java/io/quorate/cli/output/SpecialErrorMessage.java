@@ -69,6 +69,21 @@ record SpecialErrorMessage(Reason reason, String marker, String description, Str
                             "the node is no longer a member",
                             "Give --endpoints the address of a member"),
                     new SpecialErrorMessage(
+                            Reason.NO_LEADER,
+                            "is fenced, because",
+                            "the member's site no longer serves",
+                            "Give --endpoints the addresses of the promoted site"),
+                    new SpecialErrorMessage(
+                            Reason.NO_LEADER,
+                            "is frozen until",
+                            "the member waits for a promotion",
+                            "Repeat 'kvctl standby promote'"),
+                    new SpecialErrorMessage(
+                            Reason.NO_LEADER,
+                            "within the standby timeout",
+                            "the member has lost touch with a site",
+                            "See 'kvctl standby status'"),
+                    new SpecialErrorMessage(
                             Reason.BEHIND,
                             "has no data yet",
                             "the member has no data yet",

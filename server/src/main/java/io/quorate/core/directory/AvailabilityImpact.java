@@ -5,7 +5,6 @@ import io.quorate.core.NodeId;
 import java.util.Collection;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /**
  * What a change of the members, or the stop of some, would do to one group or ring.
@@ -34,12 +33,8 @@ public record AvailabilityImpact(boolean isSafe, String reason) {
         return common;
     }
 
-    static String names(Collection<NodeId> nodes) {
-        return nodes.stream().map(NodeId::name).collect(Collectors.joining(", "));
-    }
-
     /** A remark such as "; down: n1, n2"; empty without nodes. */
     static String remark(String label, Collection<NodeId> nodes) {
-        return nodes.isEmpty() ? "" : "; " + label + ": " + names(nodes);
+        return nodes.isEmpty() ? "" : "; " + label + ": " + NodeId.join(nodes);
     }
 }

@@ -82,7 +82,7 @@ public record GroupAvailability(
                                 newcomers.isEmpty()
                                         ? "is changing its members"
                                         : "waits for "
-                                                + AvailabilityImpact.names(newcomers)
+                                                + NodeId.join(newcomers)
                                                 + " to catch up"
                                                 + remark("down", without(newcomers, up)));
     }

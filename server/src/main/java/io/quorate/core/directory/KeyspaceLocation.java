@@ -53,11 +53,10 @@ public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
     /** The members on which its ring may lie: the voters, and former ones that have a copy. */
     public List<NodeId> hosts(Members cluster) {
         var hosts = new TreeSet<>(cluster.voters());
-        ring().ifPresent(
-                        its ->
-                                its.replicas().stream()
-                                        .filter(cluster.target().ids()::contains)
-                                        .forEach(hosts::add));
+        for (NodeId replica : ring().map(Ring::replicas).orElse(List.of())) {
+            if (!hosts.contains(replica) && cluster.target().ids().contains(replica))
+                hosts.add(replica);
+        }
         return List.copyOf(hosts);
     }
 

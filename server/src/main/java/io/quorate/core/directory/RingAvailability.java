@@ -1,7 +1,6 @@
 package io.quorate.core.directory;
 
 import static io.quorate.core.directory.AvailabilityImpact.among;
-import static io.quorate.core.directory.AvailabilityImpact.names;
 import static io.quorate.core.directory.AvailabilityImpact.remark;
 import static io.quorate.core.directory.AvailabilityImpact.without;
 
@@ -35,7 +34,7 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
             return AvailabilityImpact.safe("is not concerned");
         SortedSet<NodeId> leavers = among(among(ring.at(Ring.Stage.LEAVING), stopped), up);
         if (!leavers.isEmpty())
-            return AvailabilityImpact.unsafe("still takes keys over from " + names(leavers));
+            return AvailabilityImpact.unsafe("still takes keys over from " + NodeId.join(leavers));
         int left = without(among(ring.replicas(), serving), stopped).size();
         if (left >= needed()) return AvailabilityImpact.safe(count(left));
         SortedSet<NodeId> others = without(ring.replicas(), stopped);

@@ -113,17 +113,15 @@ public final class RingReconciler {
                 || aheadOfDirectory(ring).isPresent()) return;
         Directory applied = firstGroup.state.directory();
         Members cluster = firstGroup.state.members().orElse(Members.NONE);
-        for (KeyspaceLocation location : applied.find(ring).stream().toList()) {
-            var sameLimits =
-                    new Command.AlterKeyspace(
-                            location.keyspace().id(),
-                            new KeyspaceLimits.Alteration(
-                                    OptionalLong.empty(),
-                                    OptionalLong.empty(),
-                                    OptionalLong.empty()));
-            Optional<Ring.Target> target = location.move(cluster, applied.zones());
-            if (target.isPresent()) firstGroup.propose(new Command.AlterRing(sameLimits, target));
-        }
+        Optional<KeyspaceLocation> location = applied.find(ring);
+        Optional<Ring.Target> target = location.flatMap(its -> its.move(cluster, applied.zones()));
+        if (target.isEmpty()) return;
+        var sameLimits =
+                new Command.AlterKeyspace(
+                        location.get().keyspace().id(),
+                        new KeyspaceLimits.Alteration(
+                                OptionalLong.empty(), OptionalLong.empty(), OptionalLong.empty()));
+        firstGroup.propose(new Command.AlterRing(sameLimits, target));
     }
 
     private void adoptIfAhead(GroupId ring) {

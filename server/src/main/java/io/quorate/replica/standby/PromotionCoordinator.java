@@ -151,7 +151,7 @@ final class PromotionCoordinator {
                 + request.site()
                 + ", and these are down, corrupt, without disk space or"
                 + " still starting: "
-                + StandbyContext.names(missing);
+                + NodeId.join(missing);
     }
 
     private SortedSet<NodeId> answering() {
@@ -199,7 +199,7 @@ final class PromotionCoordinator {
         boolean areFrozen =
                 replies.values().stream().anyMatch(reply -> reply.state().promised().isPresent());
         return "the primary site still answers ("
-                + StandbyContext.names(answering())
+                + NodeId.join(answering())
                 + "): stop these members, or "
                 + (areFrozen
                         ? "replace those that an earlier attempt has frozen"

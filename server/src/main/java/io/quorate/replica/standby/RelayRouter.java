@@ -41,46 +41,55 @@ final class RelayRouter {
 
     private record Path(NodeId relay, NodeId receiver) {}
 
-    /** The messages that wait for one far node. */
+    /**
+     * The messages that wait for one far node. Each receiver gets those of a group in their order.
+     */
     private final class Batch {
-        final NodeId to;
-        final boolean isRelayed;
         final List<Relayed.Item> items = new ArrayList<>();
         long bytes;
         long dueNanos = Long.MIN_VALUE;
 
-        Batch(NodeId to, boolean isRelayed) {
-            this.to = to;
-            this.isRelayed = isRelayed;
-        }
-
-        /** Each receiver gets its messages of a group in their order. */
-        void add(GroupId group, NodeId receiver, PeerMessage message) {
-            for (int i = items.size() - 1; i >= Math.max(0, items.size() - LOOK_BACK); i--) {
-                Relayed.Item item = items.get(i);
+        /** Adds a receiver to an equal message that waits already, if it can. */
+        void share(GroupId group, NodeId receiver, PeerMessage message) {
+            for (Relayed.Item item : latest().reversed()) {
                 if (!item.group().equals(group)) continue;
-                if (!isRelayed && message.replaces(item.message())) {
-                    bytes -= items.remove(i).message().bytes();
-                    break;
-                }
-                if (!isRelayed) continue;
                 if (item.receivers().contains(receiver)) break;
                 if (!item.message().equals(message)) continue;
                 item.receivers().add(receiver);
                 return;
             }
+            add(group, receiver, message);
+        }
+
+        /** Drops a waiting message that this one makes needless. */
+        void replace(GroupId group, NodeId receiver, PeerMessage message) {
+            List<Relayed.Item> latest = latest();
+            for (int i = latest.size() - 1; i >= 0; i--) {
+                Relayed.Item item = latest.get(i);
+                if (!item.group().equals(group) || !message.replaces(item.message())) continue;
+                bytes -= latest.remove(i).message().bytes();
+                break;
+            }
+            add(group, receiver, message);
+        }
+
+        private List<Relayed.Item> latest() {
+            return items.subList(Math.max(0, items.size() - LOOK_BACK), items.size());
+        }
+
+        private void add(GroupId group, NodeId receiver, PeerMessage message) {
             items.add(new Relayed.Item(group, new ArrayList<>(List.of(receiver)), message));
             bytes += message.bytes();
         }
 
-        void flushIfDue(long nowNanos) {
-            if (items.isEmpty() || (nowNanos < dueNanos && bytes < BATCH_BYTES)) return;
+        /** Empties the batch if it is due, and returns what it held. */
+        List<Relayed.Item> takeIfDue(long nowNanos) {
+            if (items.isEmpty() || (nowNanos < dueNanos && bytes < BATCH_BYTES)) return List.of();
             List<Relayed.Item> leaving = List.copyOf(items);
             items.clear();
             bytes = 0;
             dueNanos = nowNanos + context.config.periodNanos() / BATCHES_PER_PERIOD;
-            if (isRelayed) sendInFrames(to, context.self, leaving);
-            else leaving.forEach(item -> context.host.send(item.group(), to, item.message()));
+            return leaving;
         }
     }
 
@@ -115,7 +124,7 @@ final class RelayRouter {
             respond(group, to, message);
         } else if (members.staysLearner(to) && relay != null && isUsable(relay, to)) {
             unconfirmedNanos.putIfAbsent(to, context.host.nowNanos());
-            toRelays.computeIfAbsent(relay, _ -> new Batch(relay, true)).add(group, to, message);
+            toRelays.computeIfAbsent(relay, _ -> new Batch()).share(group, to, message);
         } else {
             context.host.send(group, to, message);
         }
@@ -133,7 +142,7 @@ final class RelayRouter {
     }
 
     private void respond(GroupId group, NodeId to, PeerMessage message) {
-        responses.computeIfAbsent(to, _ -> new Batch(to, false)).add(group, to, message);
+        responses.computeIfAbsent(to, _ -> new Batch()).replace(group, to, message);
     }
 
     /** No frame holds much more than its largest message, so that it fits the link's limit. */
@@ -210,8 +219,13 @@ final class RelayRouter {
 
     /** Sends the batches that are due. */
     void flush(long nowNanos) {
-        for (Batch batch : toRelays.values()) batch.flushIfDue(nowNanos);
-        for (Batch batch : responses.values()) batch.flushIfDue(nowNanos);
+        toRelays.forEach(
+                (relay, batch) -> sendInFrames(relay, context.self, batch.takeIfDue(nowNanos)));
+        responses.forEach(
+                (to, batch) -> {
+                    for (Relayed.Item item : batch.takeIfDue(nowNanos))
+                        context.host.send(item.group(), to, item.message());
+                });
     }
 
     /** Drops what waits. */

@@ -108,7 +108,7 @@ record SiteInspector(StandbyContext context, SiteMonitor monitor, PromotionAccep
                     "site "
                             + site
                             + " lacks members that are down, frozen or still joining: "
-                            + StandbyContext.names(missing));
+                            + NodeId.join(missing));
         if (members.isEmpty())
             return context.whyNoSite(site)
                     .or(() -> Optional.of("site " + site + " has no members left"));

@@ -10,14 +10,12 @@ import io.quorate.core.placement.Sites;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.api.GroupReplica;
 
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What the parts of the {@link StandbyDriver} share: the node, and its consensus groups. */
@@ -106,10 +104,5 @@ final class StandbyContext {
 
     void send(NodeId to, StandbyMessage message) {
         host.send(GroupId.FIRST, to, message);
-    }
-
-    /** Some nodes, for a sentence. */
-    static String names(Collection<NodeId> nodes) {
-        return nodes.stream().map(NodeId::name).collect(Collectors.joining(", "));
     }
 }

@@ -350,7 +350,7 @@ public final class StandbyDriver {
                             + " is not in site "
                             + name
                             + ": ask one of "
-                            + StandbyContext.names(members));
+                            + NodeId.join(members));
         if (isActive && context.votersOutside(name).isEmpty())
             return Optional.of("site " + name + " is the primary site already");
         return promotion
