@@ -1,5 +1,6 @@
 package io.quorate.deploy.bench;
 
+import io.quorate.deploy.chaos.Polling;
 import io.quorate.deploy.harness.SystemCommands;
 
 import java.io.BufferedReader;
@@ -12,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Two network namespaces with a link between them, whose delay can change. This machine reaches
@@ -41,12 +41,9 @@ final class DistantNetworks {
     }
 
     private static void await(Path socket) {
-        long end = System.nanoTime() + DEADLINE.toNanos();
-        while (!Files.exists(socket)) {
-            Scenario.check(
-                    System.nanoTime() - end < 0, "run: apt-get install vde-switch vde-wirefilter");
-            LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
-        }
+        Scenario.check(
+                Polling.within(DEADLINE, () -> Files.exists(socket)),
+                "run: apt-get install vde-switch vde-wirefilter");
     }
 
     void setRoundTrip(int millis) throws IOException {

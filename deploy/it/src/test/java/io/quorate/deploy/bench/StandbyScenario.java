@@ -2,10 +2,10 @@ package io.quorate.deploy.bench;
 
 import io.quorate.client.Bytes;
 import io.quorate.client.KvClient;
-import io.quorate.client.RangeQuery;
 import io.quorate.client.RequestOptions;
 import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.SystemCommands;
+import io.quorate.deploy.harness.TwoSites;
 import io.quorate.testkit.process.NodeProcess;
 
 import picocli.CommandLine.Command;
@@ -23,6 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 @Command(
         name = "standby",
@@ -189,31 +190,46 @@ final class StandbyScenario extends Scenario {
             print("switchover to %s: the slowest put took %.0f ms", site, slowest);
         }
         long found =
-                KEYSPACES.stream()
-                        .mapToLong(
-                                name ->
-                                        client.keyspace(name)
-                                                .count(RangeQuery.prefix(Bytes.EMPTY))
-                                                .count())
-                        .sum();
+                LongStream.rangeClosed(1, keys.get())
+                        .filter(number -> isStored(client, number))
+                        .count();
         print("%d of %d acknowledged keys are there", found, keys.get());
         check(found == keys.get(), "keys are lost");
     }
 
+    private boolean isStored(KvClient client, long number) {
+        return client.keyspace(keyspace(number))
+                .get(key(number))
+                .kv()
+                .filter(kv -> kv.value().equals(value(number)))
+                .isPresent();
+    }
+
+    private static String keyspace(long number) {
+        return KEYSPACES.get((int) (number % KEYSPACES.size()));
+    }
+
+    private static Bytes key(long number) {
+        return Bytes.utf8("key/" + number);
+    }
+
+    private Bytes value(long number) {
+        return Bytes.utf8((number + "v".repeat(valueBytes)).substring(0, valueBytes));
+    }
+
     /** Sends each put when it is due, whatever has become of the others. All must succeed. */
     private Period load(KvClient client, int duration) {
-        Bytes value = Bytes.utf8("v".repeat(valueBytes));
-        List<KvClient> keyspaces = KEYSPACES.stream().map(client.exactlyOnce()::keyspace).toList();
+        KvClient once = client.exactlyOnce();
         List<CompletableFuture<Double>> puts = new ArrayList<>();
         List<CompletableFuture<Double>> lags = new ArrayList<>();
         long startNanos = System.nanoTime();
         for (int i = 0; i < rate * duration; i++) {
             LockSupport.parkNanos(startNanos + i * 1_000_000_000L / rate - System.nanoTime());
+            long number = keys.incrementAndGet();
             long sentNanos = System.nanoTime();
             puts.add(
-                    keyspaces
-                            .get(i % keyspaces.size())
-                            .putAsync(Bytes.utf8("key/" + keys.incrementAndGet()), value)
+                    once.keyspace(keyspace(number))
+                            .putAsync(key(number), value(number))
                             .thenApply(_ -> (System.nanoTime() - sentNanos) / 1e6));
             if (i % (rate / 3 + 1) == 0)
                 lags.add(
@@ -227,10 +243,10 @@ final class StandbyScenario extends Scenario {
 
     private static double lagSeconds(KvClient client) {
         return client.standby().status().sites().stream()
-                .flatMap(site -> site.lags().stream())
+                .filter(site -> !site.isPrimary())
                 .mapToDouble(
-                        lag ->
-                                lag.behind()
+                        site ->
+                                TwoSites.lag(site)
                                         .map(it -> it.toMillis() / 1e3)
                                         .orElse(Double.POSITIVE_INFINITY))
                 .max()

@@ -7,12 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.client.Bytes;
 import io.quorate.client.KvClient;
 import io.quorate.client.Standby;
+import io.quorate.deploy.chaos.Polling;
 import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.InProcessKvctl;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.deploy.harness.Transcripts;
 import io.quorate.deploy.harness.TwoSites;
+import io.quorate.deploy.operations.Eventually;
 import io.quorate.testkit.process.FreePorts;
 
 import org.junit.jupiter.api.AfterEach;
@@ -34,7 +36,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -44,7 +45,7 @@ import java.util.regex.Pattern;
 @Timeout(900)
 class StandbyDrillIT {
     private static final Duration DEADLINE = Duration.ofMinutes(3);
-    private static final Duration POLL = Duration.ofMillis(100);
+
     private static final Pattern BLOCK = Pattern.compile("(?s)```console\n.*?```");
     private static final String VARYING = "\\d+\\.\\ds|revision \\d+|entry \\d+";
 
@@ -106,8 +107,17 @@ class StandbyDrillIT {
                 };
         try {
             var _ = writer.scheduleWithFixedDelay(put, 0, 20, TimeUnit.MILLISECONDS);
-            await("100 writes", () -> acknowledgedNanos.size() >= 100);
-            long coveredNanos = System.nanoTime() - awaitLag(west, "west").toNanos();
+            long coveredNanos =
+                    Eventually.get(
+                            () -> {
+                                long covered = System.nanoTime() - awaitLag(west, "west").toNanos();
+                                long older =
+                                        acknowledgedNanos.values().stream()
+                                                .filter(nanos -> nanos - covered < 0)
+                                                .count();
+                                assertTrue(older >= 100, older + " writes are older than the lag");
+                                return covered;
+                            });
 
             run("standby promote");
 
@@ -168,10 +178,7 @@ class StandbyDrillIT {
     }
 
     private static void await(String what, BooleanSupplier condition) {
-        long end = System.nanoTime() + DEADLINE.toNanos();
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() - end < 0, () -> "not within " + DEADLINE + ": " + what);
-            LockSupport.parkNanos(POLL.toNanos());
-        }
+        assertTrue(
+                Polling.within(DEADLINE, condition), () -> "not within " + DEADLINE + ": " + what);
     }
 }

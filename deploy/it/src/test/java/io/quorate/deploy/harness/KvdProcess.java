@@ -148,30 +148,25 @@ public final class KvdProcess implements AutoCloseable {
      * ready.
      */
     public void start(String initialCluster, String... extraFlags) {
-        List<String> flags = new ArrayList<>(flags(initialCluster));
-        flags.addAll(List.of(extraFlags));
-        startWith(flags);
+        startWith(flags(initialCluster), extraFlags);
     }
 
     /** Starts the process as a node that waits to be added; does not wait for that. */
     void join(String clientAddresses, String... extraFlags) {
-        List<String> flags = new ArrayList<>(flags("--join", clientAddresses));
-        flags.addAll(List.of(extraFlags));
-        startWith(flags);
+        startWith(flags("--join", clientAddresses), extraFlags);
     }
 
     /** Starts the process with exactly these flags, and the timeouts of all nodes here. */
     public void startAs(List<String> flags) {
-        List<String> all = new ArrayList<>(flags);
-        all.addAll(List.of("--election-timeout", "1s", "--heartbeat", "100ms"));
-        startWith(all);
+        startWith(flags, "--election-timeout", "1s", "--heartbeat", "100ms");
     }
 
     /** Starts the process with exactly these flags. */
-    public void startWith(List<String> flags) {
+    public void startWith(List<String> flags, String... extraFlags) {
         List<String> command = new ArrayList<>(environment.launcher());
         command.add(Distribution.program(distribution, "kvd").toString());
         command.addAll(flags);
+        command.addAll(List.of(extraFlags));
         command.addAll(moreFlags);
         Map<String, String> tls = TestCertificates.isOn() ? prepareTls(command) : Map.of();
         process.start(

@@ -3,6 +3,12 @@ package io.quorate.deploy.membership;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthCheckResponse;
+import io.grpc.health.v1.HealthGrpc;
 import io.quorate.deploy.harness.KvdProcess;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.NodeEnvironment;
@@ -54,9 +60,28 @@ class StandbyTimeoutIT {
 
     @Test
     void itGoesOnOnceTheStandbyIsRemoved() {
+        awaitGrpcHealth(HealthCheckResponse.ServingStatus.NOT_SERVING);
         cluster.changeMembers("member", "remove", "w1");
-
         assertServes(primary);
+        awaitGrpcHealth(HealthCheckResponse.ServingStatus.SERVING);
+    }
+
+    /** A load balancer must avoid a stopped site, although that keeps its leader. */
+    private void awaitGrpcHealth(HealthCheckResponse.ServingStatus expected) {
+        ManagedChannel channel =
+                Grpc.newChannelBuilder(primary.clientAddress(), InsecureChannelCredentials.create())
+                        .build();
+        try {
+            var health = HealthGrpc.newBlockingStub(channel);
+            primary.await(
+                    DEADLINE,
+                    "is " + expected,
+                    () ->
+                            health.check(HealthCheckRequest.getDefaultInstance()).getStatus()
+                                    == expected);
+        } finally {
+            channel.shutdownNow();
+        }
     }
 
     @Test
