@@ -1,0 +1,124 @@
+package io.quorate.replica.standby;
+
+import static io.quorate.replica.standby.StandbyNode.E1;
+import static io.quorate.replica.standby.StandbyNode.MEMBERS;
+import static io.quorate.replica.standby.StandbyNode.TIMEOUT_NANOS;
+import static io.quorate.replica.standby.StandbyNode.W1;
+import static io.quorate.replica.standby.StandbyNode.W2;
+import static io.quorate.replica.standby.StandbyNode.W3;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.raft.RaftMessage;
+import io.quorate.replica.api.ReplicaInput;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/** Rules of a promotion that few seeds of the simulator depend on. */
+class StandbyDriverTest {
+
+    private static final PromotionState.Ballot BALLOT = new PromotionState.Ballot(1, W1);
+    private static final PromotionPlan PLAN =
+            new PromotionPlan(
+                    "west",
+                    MEMBERS.promoted(List.of(W1, W2), 1),
+                    new TreeMap<>(Map.of(GroupId.FIRST, new PromotionPlan.Source(W1, 3))));
+
+    @Test
+    void aFrozenNodeNeitherTakesNorSendsMessagesOfItsGroups() {
+        var node = new StandbyNode(W2, PromotionState.NONE);
+        var message = new RaftMessage.TimeoutNow(1);
+        node.receive(E1, message);
+        assertEquals(List.of(new ReplicaInput.FromPeer(E1, message)), node.inputs);
+
+        node.receive(W1, new StandbyMessage.Freeze(1, BALLOT));
+        node.inputs.clear();
+        node.sent.clear();
+        node.receive(E1, message);
+        node.receive(
+                E1,
+                new Relayed(
+                        E1, List.of(new Relayed.Item(GroupId.FIRST, List.of(W2, W3), message))));
+        node.driver.send(GroupId.FIRST, W1, message);
+
+        assertEquals(List.of(), node.inputs);
+        assertEquals(List.of(), List.copyOf(node.sent));
+    }
+
+    /** w1 has had its plan accepted by w2, and may have carried it out. Then it was lost. */
+    @Test
+    void aLaterCoordinatorCompletesThePlanThatMayBeChosen() {
+        var voted =
+                new StandbyNode(
+                        W2, PromotionState.NONE.accept(new PromotionState.Vote(BALLOT, PLAN)));
+        var coordinator = new StandbyNode(W3, PromotionState.NONE);
+        var result = new CompletableFuture<PromotionRequest.Result>();
+        coordinator.driver.promote(
+                new PromotionRequest(
+                        "west",
+                        false,
+                        false,
+                        new PromotionRequest.Callback() {
+                            @Override
+                            public void done(PromotionRequest.Result outcome) {
+                                result.complete(outcome);
+                            }
+
+                            @Override
+                            public void failed(String why, boolean hasFrozen) {
+                                fail(why);
+                            }
+                        }));
+
+        while (!result.isDone()) {
+            voted.tick();
+            coordinator.tick();
+            deliver(coordinator, voted);
+            deliver(voted, coordinator);
+        }
+
+        assertEquals(PLAN, result.join().plan());
+        assertTrue(coordinator.driver.fence().orElseThrow().startsWith("is fenced"));
+    }
+
+    private static void deliver(StandbyNode from, StandbyNode to) {
+        while (!from.sent.isEmpty()) {
+            StandbyNode.Sent next = from.sent.remove();
+            if (next.to().equals(to.id)) to.receive(from.id, next.message());
+        }
+    }
+
+    @Test
+    void aPromotedNodeGrantsLeasesOnlyInItsEpoch() {
+        var node = new StandbyNode(W1, PromotionState.of(PLAN).cut());
+
+        assertEquals(TIMEOUT_NANOS, grantNanos(node, W2, 1));
+        assertEquals(0, grantNanos(node, E1, 0));
+    }
+
+    private static long grantNanos(StandbyNode node, NodeId to, long itsEpoch) {
+        node.sent.clear();
+        node.receive(
+                to,
+                new StandbyMessage.Heartbeat(
+                        new StandbyMessage.Stamp(7, 0),
+                        Optional.empty(),
+                        1,
+                        itsEpoch,
+                        StandbyMessage.Mode.ACTIVE,
+                        new TreeMap<>()));
+        var answer = assertInstanceOf(StandbyMessage.Heartbeat.class, node.sent.remove().message());
+        return answer.echo().orElseThrow().grantNanos();
+    }
+}
