@@ -157,6 +157,11 @@ final class StandbyWiring implements StandbyHost {
     }
 
     @Override
+    public boolean hasSpace() {
+        return threads.loop().scheduler().hasSpace();
+    }
+
+    @Override
     public void store(PromotionState state, Runnable whenDurable) {
         Thread.ofPlatform().name("promotion").daemon().start(() -> write(state, whenDurable));
     }

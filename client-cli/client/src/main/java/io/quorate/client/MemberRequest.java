@@ -5,7 +5,10 @@ import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor;
 import io.quorate.client.MemberLinks.Path;
 import io.quorate.client.MemberLinks.Target;
+import io.quorate.client.core.Failure;
+import io.quorate.client.core.Outcome;
 import io.quorate.client.core.Reason;
+import io.quorate.v1.PromoteSiteRequest;
 
 import java.util.EnumSet;
 import java.util.Optional;
@@ -14,7 +17,8 @@ import java.util.function.Function;
 
 /**
  * A request to one member. It takes no response from another one. If a connection that was kept has
- * gone bad, it is sent once more on a new one. Runs on the client's event loop.
+ * gone bad, it is sent once more on a new one, unless it is a change. Runs on the client's event
+ * loop.
  */
 final class MemberRequest<Q extends MessageLite, R, T extends CallResult> extends CallerTask {
 
@@ -56,9 +60,23 @@ final class MemberRequest<Q extends MessageLite, R, T extends CallResult> extend
     public void run() {
         SharedLookup<Path> member = core.memberLinks().to(target);
         Optional<Path> kept = member.known();
-        mayRepeat = kept.isPresent();
+        mayRepeat = kept.isPresent() && !isChange();
         if (kept.isPresent()) send(member, kept.get());
         else await(member);
+    }
+
+    /** A second attempt could be refused as "not done", although the first has taken effect. */
+    private boolean isChange() {
+        return request instanceof PromoteSiteRequest promotion && !promotion.getDryRun();
+    }
+
+    private static KvException ofChange(KvException why) {
+        return switch (why.reason()) {
+            case CONNECTION_LOST, DEADLINE_PASSED, OUTCOME_UNKNOWN, CANCELLED ->
+                    KvException.of(
+                            new Failure(Outcome.UNKNOWN, why.reason(), why.facts(), why.leader()));
+            default -> why;
+        };
     }
 
     private void await(SharedLookup<Path> member) {
@@ -87,7 +105,7 @@ final class MemberRequest<Q extends MessageLite, R, T extends CallResult> extend
                             mayRepeat = false;
                             await(core.memberLinks().to(target));
                         } else {
-                            completion.failed(why);
+                            completion.failed(isChange() ? ofChange(why) : why);
                         }
                     }
                 };

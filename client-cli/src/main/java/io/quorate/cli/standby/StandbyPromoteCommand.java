@@ -80,7 +80,6 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
         return ExitCode.DONE;
     }
 
-    /** The client tells only of its last attempt, and an earlier one may have frozen members. */
     private int interrupted(KvException why, Streams streams) {
         String facts = ErrorMessages.cause(why) + "; members may be frozen: repeat the command";
         streams.err()

@@ -43,6 +43,7 @@ final class GroupServices implements GroupCalls {
     private final LeaderForwarder leaderForwarder;
     private final Optional<AccountServices> accounts;
     private final ViewReads reads;
+    private final LocalGroups localGroups;
     private final StatusBuilder description;
     private final List<BindableService> services = new ArrayList<>();
 
@@ -75,6 +76,7 @@ final class GroupServices implements GroupCalls {
                         node.pool(),
                         node.memory());
         reads = context.reads();
+        localGroups = node.localGroups();
         var historicalGets = new HistoricalGets(context.reads());
         var lockContext = new LockContext(context, group.watches(), System::nanoTime);
         description = new StatusBuilder(links, headers, group, node.localGroups());
@@ -154,7 +156,8 @@ final class GroupServices implements GroupCalls {
                 first.engineView(),
                 first.mailbox(),
                 reads,
-                description::clientAddresses);
+                description::clientAddresses,
+                () -> localGroups.standby().fence().isPresent());
     }
 
     /** Only group 1 has it. */

@@ -56,7 +56,10 @@ final class PromotionAcceptor {
         if (request.epoch() != nextEpoch() || state.epoch() >= request.epoch() || !isFit())
             return Optional.empty();
         switch (request) {
-            case StandbyMessage.Inspect _ -> {}
+            case StandbyMessage.Inspect _ -> {
+                // The others would freeze, and this node could not store its promise.
+                if (!context.host.hasSpace()) return Optional.empty();
+            }
             case StandbyMessage.Freeze freeze ->
                     vote(nowNanos, freeze.ballot(), state.promise(freeze.ballot()));
             case StandbyMessage.Accept accept ->

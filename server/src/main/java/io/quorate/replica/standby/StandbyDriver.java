@@ -297,6 +297,8 @@ public final class StandbyDriver {
         Optional<String> why = inspector.whyNoSwitchover(to);
         if (!first.leads()) {
             callback.failed(new Failure.NotLeader(first.leader()));
+        } else if (site().fence().isPresent()) {
+            callback.failed(site().fence().get());
         } else if (voters.equals(first.members().nextVoters())) {
             callback.done(
                     ReplicaPosition.of(first.round(), context.first().state()), first.leader());

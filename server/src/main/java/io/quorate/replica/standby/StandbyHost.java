@@ -31,6 +31,9 @@ public interface StandbyHost {
     /** The sites that peers have named in their hellos. */
     Map<NodeId, String> announcedSites();
 
+    /** Whether the node's disk has free space. */
+    boolean hasSpace();
+
     /** Stores a state durably, however long that takes, and then runs an action on the loop. */
     void store(PromotionState state, Runnable whenDurable);
 

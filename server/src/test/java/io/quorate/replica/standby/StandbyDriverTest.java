@@ -121,4 +121,16 @@ class StandbyDriverTest {
         var answer = assertInstanceOf(StandbyMessage.Heartbeat.class, node.sent.remove().message());
         return answer.echo().orElseThrow().grantNanos();
     }
+
+    @Test
+    void aNodeWithAFullDiskFailsTheInspection() {
+        var node = new StandbyNode(W2, PromotionState.NONE);
+        node.hasSpace = false;
+        node.receive(W1, new StandbyMessage.Inspect(1));
+        assertEquals(List.of(), List.copyOf(node.sent));
+
+        node.hasSpace = true;
+        node.receive(W1, new StandbyMessage.Inspect(1));
+        assertInstanceOf(StandbyMessage.Reply.class, node.sent.remove().message());
+    }
 }

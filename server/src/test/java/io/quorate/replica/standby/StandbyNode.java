@@ -55,6 +55,7 @@ final class StandbyNode implements StandbyHost, EngineView, GroupReplica {
     final List<ReplicaInput> inputs = new ArrayList<>();
 
     long durableCommit;
+    boolean hasSpace = true;
     private long nowNanos;
 
     StandbyNode(NodeId id, PromotionState stored) {
@@ -136,6 +137,11 @@ final class StandbyNode implements StandbyHost, EngineView, GroupReplica {
     @Override
     public Map<NodeId, String> announcedSites() {
         return SITES.byNode();
+    }
+
+    @Override
+    public boolean hasSpace() {
+        return hasSpace;
     }
 
     @Override

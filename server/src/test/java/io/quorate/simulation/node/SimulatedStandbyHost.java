@@ -90,6 +90,11 @@ record SimulatedStandbyHost(
         return sites;
     }
 
+    @Override
+    public boolean hasSpace() {
+        return scheduler.hasSpace();
+    }
+
     /** A fault may come before the write, or between it and what follows. */
     @Override
     public void store(PromotionState state, Runnable whenDurable) {

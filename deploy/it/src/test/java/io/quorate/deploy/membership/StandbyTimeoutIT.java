@@ -13,6 +13,8 @@ import io.quorate.deploy.harness.KvdProcess;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.NodeEnvironment;
 import io.quorate.deploy.harness.ProgramResult;
+import io.quorate.deploy.harness.RequiredTools;
+import io.quorate.deploy.harness.SystemCommands;
 import io.quorate.deploy.harness.TwoSites;
 
 import org.junit.jupiter.api.AfterEach;
@@ -86,6 +88,21 @@ class StandbyTimeoutIT {
 
     @Test
     void itGoesOnAfterARestartWithoutTheTimeout() {
+        ProgramResult switchover =
+                cluster.kvctl(3, "standby", "switchover", "east", "--timeout=1s");
+        assertTrue(switchover.err().contains("within the standby timeout"), switchover::toString);
+        // etcdctl gives up after 5 s, and the API would wait longer for an election.
+        String etcdctl = RequiredTools.find("etcdctl", "etcd-client").toString();
+        String put =
+                SystemCommands.fails(
+                        List.of(
+                                etcdctl,
+                                "--endpoints=" + primary.clientAddress(),
+                                "put",
+                                "key",
+                                "value"));
+        assertTrue(put.contains("Error: etcdserver: no leader"), put);
+
         primary.terminate();
         cluster.start(primary, "--standby-timeout=off");
 

@@ -49,6 +49,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -85,13 +86,23 @@ public final class EtcdApi {
                     "Downgrade",
                     "a restart with the older kvd");
 
-    /** The parts of group 1 that the API reads by itself. */
+    /**
+     * The parts of group 1 that the API reads by itself.
+     *
+     * @param isFenced whether the node's site has stopped, so that no election will help
+     */
     public record FirstGroup(
             KeyValueMachine state,
             EngineView engine,
             ReplicaMailbox mailbox,
             ViewReads reads,
-            Supplier<List<Member>> members) {}
+            Supplier<List<Member>> members,
+            BooleanSupplier isFenced) {
+
+        boolean hasLeader() {
+            return engine.leader().isPresent() && !isFenced.getAsBoolean();
+        }
+    }
 
     private final Function<FirstGroup, EtcdNode> newNode;
     private final Map<String, ServerCallHandler<?, ?>> handlers = new HashMap<>();
@@ -318,8 +329,7 @@ public final class EtcdApi {
         ServerCallHandler<Q, A> start =
                 (client, headers) -> {
                     boolean needsLeader = "true".equals(headers.get(NEEDS_LEADER));
-                    if (node.isEmpty()
-                            || (needsLeader && node.get().first().engine().leader().isEmpty()))
+                    if (node.isEmpty() || (needsLeader && !node.get().first().hasLeader()))
                         return refuse(client, EtcdError.NO_LEADER.status());
                     var call = new EtcdCall(node.get(), client, headers);
                     return new SimpleForwardingServerCallListener<>(

@@ -291,7 +291,7 @@ final class EtcdCall {
                 return;
             }
             ErrorDetail detail = EtcdErrors.detail(failure.get());
-            boolean hasTime = isPatient(startNanos) || (waitsInItsPlace() && !hasEnded());
+            boolean hasTime = isPatient(waitsInItsPlace() ? System.nanoTime() : startNanos);
             if (hasResponded || !hasTime || !mayPass(detail)) {
                 result.completeExceptionally(failure.get());
                 return;
@@ -314,7 +314,9 @@ final class EtcdCall {
 
     /** Whether something that began then may be tried again. */
     boolean isPatient(long startNanos) {
-        return !hasEnded() && System.nanoTime() - startNanos < PATIENCE_NANOS;
+        return !hasEnded()
+                && !node.first().isFenced().getAsBoolean()
+                && System.nanoTime() - startNanos < PATIENCE_NANOS;
     }
 
     CompletableFuture<Void> pause(long millis) {
