@@ -30,6 +30,17 @@ record PromotionEpoch(
         AccountTable accounts,
         TxnTable txns) {
 
+    /** The least jump of revisions and ids. At 100,000 writes a second, that is more than a day. */
+    static final long JUMP_MIN = RestoreEpoch.JUMP_MIN / 10;
+
+    /** A restore of a backup from before several promotions still has to land above them all. */
+    private static final long JUMP_MAX = 2 * JUMP_MIN;
+
+    static final int KEYSPACES_JUMP = RestoreEpoch.KEYSPACES_JUMP / 10;
+
+    /** Two sites that are both promoted jump by one of this many distances. */
+    private static final int DISTANCES = 100;
+
     /**
      * @param epoch the one that ends
      * @param now the time of the log
@@ -37,9 +48,9 @@ record PromotionEpoch(
     void begin(Entry entry, long epoch, long now, StoreBatch batch) {
         Members members = Members.of(entry);
         // A group that has missed a whole epoch must pass the revisions of that one too.
-        long missed =
-                (members.epoch() - epoch - 1) * RestoreEpoch.DISTANCES * RestoreEpoch.JUMP_MIN;
-        long jump = missed + RestoreEpoch.jump(members.voters().first().name().hashCode());
+        long missed = (members.epoch() - epoch - 1) * JUMP_MAX;
+        int distance = Math.floorMod(members.voters().first().name().hashCode(), DISTANCES);
+        long jump = missed + JUMP_MIN + distance * (JUMP_MAX - JUMP_MIN) / DISTANCES;
         long last = changes.revision();
         changes.skip(jump);
         batch.put(
@@ -60,7 +71,7 @@ record PromotionEpoch(
             return;
         }
         accounts.beginEpoch();
-        keyspaces.skipNumbers(RestoreEpoch.KEYSPACES_JUMP);
+        keyspaces.skipNumbers(KEYSPACES_JUMP);
         directory.promote(members, epoch);
     }
 }

@@ -73,15 +73,10 @@ public final class RestoreEpoch {
      *     members
      */
     RestoreEpoch(Store store, long clusterId) {
-        this.jump = jump(clusterId);
+        this.jump = JUMP_MIN * (1 + Long.remainderUnsigned(clusterId, DISTANCES));
         this.store = store;
         this.digest = new IncrementalDigest(store);
         this.batch = store.batch();
-    }
-
-    /** One of the distances, by a number that is as good as random. */
-    static long jump(long random) {
-        return JUMP_MIN * (1 + Long.remainderUnsigned(random, DISTANCES));
     }
 
     /**

@@ -41,7 +41,7 @@ class PromotionEpochTest {
 
         assertEquals(1, first.state.epoch());
         assertEquals(Optional.of("kept"), first.get("k"));
-        assertTrue(first.state.revision() >= last + RestoreEpoch.JUMP_MIN);
+        assertTrue(first.state.revision() >= last + PromotionEpoch.JUMP_MIN);
         assertEquals(last + 1, first.state.jumps().watchableFrom(last + 1));
         assertEquals(first.state.revision(), first.state.jumps().watchableFrom(last + 2));
     }
@@ -61,7 +61,20 @@ class PromotionEpochTest {
         promote(groups.b, 1);
         promote(groups.c, 2);
 
-        assertTrue(groups.c.state.revision() >= groups.b.state.revision() + RestoreEpoch.JUMP_MIN);
+        assertTrue(
+                groups.c.state.revision() >= groups.b.state.revision() + PromotionEpoch.JUMP_MIN);
+    }
+
+    @Test
+    void aRestoreFromBeforeFourPromotionsPassesTheirNumbers() {
+        TxnGroups.Group restored = new TxnGroups(TxnGroups.Hardship.NONE).a;
+        for (int epoch = 1; epoch <= 4; epoch++) promote(first, epoch);
+        // This cluster id has the shortest jump.
+        assertTrue(restored.state.beginEpoch(0));
+
+        assertTrue(restored.state.revision() > first.state.revision() + PromotionEpoch.JUMP_MIN);
+        assertTrue(register(restored) > register(first) + PromotionEpoch.JUMP_MIN);
+        assertTrue(create(restored) > create(first) + PromotionEpoch.KEYSPACES_JUMP);
     }
 
     @Test
@@ -79,17 +92,17 @@ class PromotionEpochTest {
 
     @Test
     void registeredClientsAreRefusedAndIdsAreNotGivenAgain() {
-        long old = register();
+        long old = register(first);
 
         promote(first, 1);
 
         var put = new Command.Once(old, 1, 1, CommandCodec.encode(first.put("k", "v")));
         assertEquals(TxnGroups.refused(new Rejection.UnknownClient(old)), first.apply(put));
-        assertTrue(register() >= old + RestoreEpoch.JUMP_MIN);
+        assertTrue(register(first) >= old + PromotionEpoch.JUMP_MIN);
     }
 
-    private long register() {
-        Outcome outcome = first.apply(new Command.RegisterClient(TTL, Command.Order.ANY));
+    private static long register(TxnGroups.Group in) {
+        Outcome outcome = in.apply(new Command.RegisterClient(TTL, Command.Order.ANY));
         return assertInstanceOf(Outcome.Registered.class, outcome).client();
     }
 
@@ -97,10 +110,12 @@ class PromotionEpochTest {
     void numbersOfKeyspacesAreNotGivenAgain() {
         promote(first, 1);
 
-        first.apply(UsersFixture.create("new"));
+        assertTrue(create(first) > groups.c.keyspace + PromotionEpoch.KEYSPACES_JUMP);
+    }
 
-        int id = first.state.keyspaces().named("new").orElseThrow().id();
-        assertTrue(id > groups.c.keyspace + RestoreEpoch.KEYSPACES_JUMP);
+    private static int create(TxnGroups.Group in) {
+        in.apply(UsersFixture.create("new"));
+        return in.state.keyspaces().named("new").orElseThrow().id();
     }
 
     @Test
