@@ -44,9 +44,12 @@ abstract class SiteChangeCommand extends Subcommand {
         }
         streams.err()
                 .println(
-                        "kvctl standby: the change is decided, and site "
+                        "kvctl standby: the change has begun, and site "
                                 + site
-                                + " does not serve all keyspaces yet. See 'kvctl standby status'.");
+                                + " does not serve all keyspaces yet. See 'kvctl standby status'."
+                                + " If the old site is lost, run 'kvctl standby promote "
+                                + site
+                                + "'.");
         return Optional.empty();
     }
 

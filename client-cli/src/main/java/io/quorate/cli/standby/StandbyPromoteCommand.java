@@ -16,6 +16,7 @@ import picocli.CommandLine.Option;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
 import java.util.stream.Stream;
 
 @Command(
@@ -51,7 +52,7 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
                 PATIENCE.plus(status.timeout().orElse(Duration.ZERO)).plus(globals().timeout());
         Standby patient = client.with(client.options().withTimeout(timeout)).standby();
         Standby.Promotion plan = patient.promote(site, coordinator, Standby.Mode.DRY_RUN);
-        if (!wantsJson()) describe(plan, streams);
+        if (!wantsJson()) describe(plan, status, streams);
         if (isDryRun) {
             if (wantsJson()) streams.line(json(plan, false));
             return ExitCode.DONE;
@@ -70,7 +71,7 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
         boolean isAsDescribed =
                 done.voters().equals(plan.voters())
                         && done.tornKeyspaces().equals(plan.tornKeyspaces());
-        if (!wantsJson() && !isAsDescribed) describe(done, streams);
+        if (!wantsJson() && !isAsDescribed) describe(done, status, streams);
         if (awaitPrimary(() -> client.standby().status(coordinator), done.epoch(), streams)
                 .isEmpty()) return ExitCode.UNREACHABLE;
         streams.line(
@@ -106,7 +107,8 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
                                         asked, globals().endpoints().getFirst(), Standby.State.UP));
     }
 
-    private void describe(Standby.Promotion plan, Streams streams) throws IOException {
+    private void describe(Standby.Promotion plan, Standby.Status status, Streams streams)
+            throws IOException {
         if (plan.lags().isEmpty()) {
             streams.line(site + " was promoted already");
             return;
@@ -129,6 +131,16 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
             streams.line(
                     "keyspaces with only parts of some transactions across groups: "
                             + String.join(", ", plan.tornKeyspaces()));
+        List<String> leftOut =
+                status.site(site).stream()
+                        .flatMap(its -> its.members().stream())
+                        .map(Standby.Member::id)
+                        .filter(id -> !plan.voters().contains(id))
+                        .toList();
+        if (!leftOut.isEmpty())
+            streams.line(
+                    "left out, because they are down, corrupt or without disk space: "
+                            + String.join(", ", leftOut));
         streams.line(
                 "members that go on: "
                         + String.join(", ", plan.voters())

@@ -249,11 +249,13 @@ class StandbyIT {
         long lost = session.put(KEY, Bytes.utf8("lost")).header().revision();
         for (KvdProcess node : sites.east()) DataAssertions.awaitRevision(node, lost);
         sites.east().forEach(KvdProcess::terminate);
-        sites.west().forEach(cluster::rejoin);
-        sites.west().forEach(KvdProcess::awaitLive);
-
-        String warning = kvctl(sites.west(), "standby promote west --dry-run").expect(0).text();
+        List<KvdProcess> majority = sites.west().subList(0, 2);
+        majority.forEach(cluster::rejoin);
+        majority.forEach(KvdProcess::awaitLive);
+        String warning = kvctl(majority, "standby promote west --dry-run").expect(0).text();
         assertTrue(warning.contains("will be empty: carts"), warning);
+        assertTrue(warning.contains("without disk space: w3"), warning);
+        cluster.rejoin(sites.west().getLast());
         awaitJsonOfThePage(sites.west(), "standby promote -o json west --dry-run");
         kvctl(sites.west(), "standby promote west").expect(0);
 
