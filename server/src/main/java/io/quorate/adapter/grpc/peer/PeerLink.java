@@ -140,7 +140,8 @@ final class PeerLink {
 
     /**
      * The connection takes no new calls, and will soon be cut if its certificate is no longer
-     * trusted. The link moves to a new one first: a peer takes a broken link for a dead leader.
+     * trusted. The link moves to a new one first: a peer takes a broken link for a dead leader, and
+     * nobody repeats a forwarded write of a ring.
      */
     private void renew(Stream old) {
         if (isClosed || !isCurrent(old)) return;
@@ -327,7 +328,8 @@ final class PeerLink {
                 return;
             }
             sentHello = true;
-            requests.onNext(PeerFrame.newBuilder().setHello(hello.get()).build());
+            Hello.Builder greeting = hello.get().toBuilder().setMovesLink(isSuccessor(this));
+            requests.onNext(PeerFrame.newBuilder().setHello(greeting).build());
         }
 
         @Override
@@ -343,8 +345,10 @@ final class PeerLink {
 
         private void welcomed(PeerWelcome welcome) {
             if (isSuccessor(this)) {
-                stream = successor; // The peer has ended the old one.
+                Stream old = stream.orElseThrow();
+                stream = successor;
                 successor = Optional.empty();
+                old.requests.onCompleted();
             }
             if (!isCurrent(this)) return;
             if (!matchesIncarnation.test(welcome.getIncarnation())) {

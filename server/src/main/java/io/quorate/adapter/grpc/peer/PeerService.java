@@ -158,7 +158,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
             mailboxes.postAll(
                     new ReplicaInput.PeerConnected(peer, hello.getIncarnation(), clusterVersion));
             Inbound before = open.put(peer, this);
-            if (before != null) before.replace();
+            if (before != null && !hello.getMovesLink()) before.replace();
             directory.probes().revokeKey(peer);
             PeerWelcome.Builder welcome = handshake.welcome().toBuilder();
             if (certified.isPresent()) welcome.setDatagramKey(directory.probes().issueKey(peer));

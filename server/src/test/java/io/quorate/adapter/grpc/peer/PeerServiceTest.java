@@ -133,6 +133,24 @@ final class PeerServiceTest {
         assertEquals(1, next.responses.size());
     }
 
+    /** The peer goes on sending there until the welcome has reached it. */
+    @Test
+    void aPeerThatMovesItsLinkIsHeardOnItsOldStreamUntilItEndsThat() {
+        stream.onNext(hello());
+        var next = new FakeCall<PeerWelcome>();
+        PeerFrame.Builder moving = hello().toBuilder();
+        moving.getHelloBuilder().setMovesLink(true);
+        service.exchange(next).onNext(moving.build());
+
+        stream.onNext(ping(1));
+        stream.onCompleted();
+
+        assertEquals(1, call.responses.getLast().getPong());
+        assertTrue(call.isCompleted);
+        assertEquals(1, next.responses.size());
+        assertEquals(List.of(), heard);
+    }
+
     @Test
     void aStreamWithAMessageThatNobodyUnderstandsEndsAndItsPeerIsGone() {
         stream.onNext(hello());
