@@ -12,6 +12,7 @@ import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.InProcessKvctl;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.ProgramResult;
+import io.quorate.deploy.harness.RunsAlone;
 import io.quorate.deploy.harness.Transcripts;
 import io.quorate.deploy.harness.TwoSites;
 import io.quorate.deploy.operations.Eventually;
@@ -41,6 +42,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /** Runs the drill of docs/operators/standby.md, with a writer on site east. */
+@RunsAlone
 @WithDocker
 @Timeout(900)
 class StandbyDrillIT {
