@@ -1,5 +1,7 @@
 package io.quorate.replica.standby;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
@@ -60,17 +62,13 @@ final class StandbyNode implements StandbyHost, EngineView, GroupReplica {
 
     StandbyNode(NodeId id, PromotionState stored) {
         this.id = id;
-        state.apply(
-                        List.of(
-                                Entry.command(
-                                        1,
-                                        1,
-                                        CommandCodec.encode(
-                                                new Command.RaiseVersion(ClusterVersion.NEWEST)))))
-                .orElseThrow();
-        state.apply(List.of(MEMBERS.entry(1, 2))).orElseThrow();
-        state.apply(List.of(Entry.command(1, 3, CommandCodec.encode(new Command.SetSites(SITES)))))
-                .orElseThrow();
+        apply(
+                Entry.command(
+                        1,
+                        1,
+                        CommandCodec.encode(new Command.RaiseVersion(ClusterVersion.NEWEST))));
+        apply(MEMBERS.entry(1, 2));
+        apply(Entry.command(1, 3, CommandCodec.encode(new Command.SetSites(SITES))));
         var config =
                 new StandbyConfig(
                         id,
@@ -80,6 +78,10 @@ final class StandbyNode implements StandbyHost, EngineView, GroupReplica {
                         id.hashCode());
         driver = new StandbyDriver(config, this, stored);
         driver.register(GroupId.FIRST, this, state, this);
+    }
+
+    private void apply(Entry entry) {
+        assertEquals(1, state.apply(List.of(entry)).orElseThrow().size());
     }
 
     /** Lets one period pass. */
