@@ -1,6 +1,7 @@
 package io.quorate.replica.standby;
 
 import static io.quorate.replica.standby.StandbyNode.MEMBERS;
+import static io.quorate.replica.standby.StandbyNode.PLAN;
 import static io.quorate.replica.standby.StandbyNode.W1;
 import static io.quorate.replica.standby.StandbyNode.W2;
 
@@ -22,18 +23,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.LongStream;
 
 /** Each log has five entries, of which three are known as committed. */
 class PromotionPlanTest {
-
-    private static final PromotionPlan PLAN =
-            new PromotionPlan(
-                    "west",
-                    MEMBERS.promoted(List.of(W1, W2), 1),
-                    new TreeMap<>(Map.of(GroupId.FIRST, new PromotionPlan.Source(W1, 3))));
 
     @ParameterizedTest
     @EnumSource

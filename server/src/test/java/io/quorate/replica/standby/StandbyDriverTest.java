@@ -1,7 +1,7 @@
 package io.quorate.replica.standby;
 
 import static io.quorate.replica.standby.StandbyNode.E1;
-import static io.quorate.replica.standby.StandbyNode.MEMBERS;
+import static io.quorate.replica.standby.StandbyNode.PLAN;
 import static io.quorate.replica.standby.StandbyNode.TIMEOUT_NANOS;
 import static io.quorate.replica.standby.StandbyNode.W1;
 import static io.quorate.replica.standby.StandbyNode.W2;
@@ -20,7 +20,6 @@ import io.quorate.replica.api.ReplicaInput;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -29,11 +28,6 @@ import java.util.concurrent.CompletableFuture;
 class StandbyDriverTest {
 
     private static final PromotionState.Ballot BALLOT = new PromotionState.Ballot(1, W1);
-    private static final PromotionPlan PLAN =
-            new PromotionPlan(
-                    "west",
-                    MEMBERS.promoted(List.of(W1, W2), 1),
-                    new TreeMap<>(Map.of(GroupId.FIRST, new PromotionPlan.Source(W1, 3))));
 
     @Test
     void aFrozenNodeNeitherTakesNorSendsMessagesOfItsGroups() {

@@ -38,6 +38,11 @@ final class StandbyNode implements StandbyHost, EngineView, GroupReplica {
     static final NodeId W2 = new NodeId("w2");
     static final NodeId W3 = new NodeId("w3");
     static final Members MEMBERS = Members.withoutAddresses(List.of(E1), List.of(W1, W2, W3));
+    static final PromotionPlan PLAN =
+            new PromotionPlan(
+                    "west",
+                    MEMBERS.promoted(List.of(W1, W2), 1),
+                    new TreeMap<>(Map.of(GroupId.FIRST, new PromotionPlan.Source(W1, 3))));
     static final long TIMEOUT_NANOS = 5_000_000_000L;
     private static final Sites SITES =
             new Sites(
