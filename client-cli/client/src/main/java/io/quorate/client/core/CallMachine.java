@@ -67,6 +67,7 @@ public final class CallMachine {
     private boolean pagesArrived;
     private boolean cancelled;
     private boolean serverResponded;
+    private boolean hasConnected;
     private boolean mayBeDone;
     private boolean wasUnauthenticated;
     private Reason lastReason = Reason.DEADLINE_PASSED;
@@ -261,16 +262,18 @@ public final class CallMachine {
      * continues a range after the pages that the caller has.
      */
     private List<Effect> unauthenticated(long now, Input.Refused refused) {
-        if (wasUnauthenticated || cancelled || now >= waitsUntil()) {
+        if (wasUnauthenticated || cancelled)
             return fail(undone(), refused.reason(), refused.message());
-        }
+        if (now >= waitsUntil()) return fail(undone(), Reason.DEADLINE_PASSED, refused.message());
         wasUnauthenticated = true;
         return send(now, target);
     }
 
     private List<Effect> notSignedIn(long now, Failure why) {
         if (!why.reason().mayPass()) return fail(undone(), why.reason(), why.message());
-        lastReason = why.reason();
+        boolean hasLostMember =
+                why.reason() == Reason.UNREACHABLE && (hasConnected || serverResponded);
+        lastReason = hasLostMember ? Reason.CONNECTION_LOST : why.reason();
         errors.notSignedIn(why.message());
         return pause(now, 0);
     }
@@ -317,8 +320,22 @@ public final class CallMachine {
             Reason reason = cancelled ? Reason.CANCELLED : silence;
             return fail(Outcome.UNKNOWN, reason, target.address() + ": " + what);
         }
-        if (!serverResponded) lastReason = sent == Sent.NEVER ? Reason.UNREACHABLE : silence;
+        noteSilence(sent, silence);
         return mayNotRetry(now) ? failUndone() : sendToNext(now);
+    }
+
+    /**
+     * The cluster is unreachable only if no attempt of the call has found a member. A member's
+     * refusal says more than a later silence, unless the call has since done what the refusal asked
+     * for.
+     */
+    private void noteSilence(Sent sent, Reason silence) {
+        hasConnected |= sent == Sent.MAYBE;
+        RetryAction asked = lastReason.remedy();
+        boolean isObeyed =
+                sent == Sent.MAYBE
+                        && (asked == RetryAction.NAMED_MEMBER || asked == RetryAction.SIGN_IN);
+        if (!serverResponded || isObeyed) lastReason = hasConnected ? silence : Reason.UNREACHABLE;
     }
 
     private List<Effect> elapsed(long now, Sent sent) {
@@ -346,6 +363,7 @@ public final class CallMachine {
      * were silent, the last one has the rest of the time. But it goes on connecting without a call.
      */
     private List<Effect> stillSilent(long now, Sent sent) {
+        if (sent == Sent.MAYBE) noteSilence(sent, Reason.DEADLINE_PASSED);
         boolean mayComeBack = sent == Sent.NEVER || serverResponded;
         long excluded = mayComeBack ? 1L << target.index() : tried;
         boolean mayReconnect =

@@ -10,6 +10,7 @@ public final class Piped<O> {
     private final O operation;
     private final CallKind kind;
     private final int bytes;
+    private final long submittedNanos;
     private final long deadlineNanos;
     private final long lastSendNanos;
     private boolean isIndependent;
@@ -32,6 +33,7 @@ public final class Piped<O> {
         this.operation = operation;
         this.kind = kind;
         this.bytes = bytes;
+        this.submittedNanos = nowNanos;
         this.deadlineNanos = deadlineNanos;
         this.lastSendNanos = deadlineNanos - CallMachine.noRetryNanos(deadlineNanos - nowNanos);
     }
@@ -44,6 +46,10 @@ public final class Piped<O> {
     /** When the caller gets an outcome at the latest. */
     public long deadlineNanos() {
         return deadlineNanos;
+    }
+
+    long submittedNanos() {
+        return submittedNanos;
     }
 
     CallKind kind() {

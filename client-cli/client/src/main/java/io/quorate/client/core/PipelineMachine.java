@@ -61,6 +61,8 @@ public final class PipelineMachine<O> {
 
     private Reason lastReason = Reason.DEADLINE_PASSED;
 
+    private long memberFoundNanos = Long.MIN_VALUE;
+
     /**
      * A pipeline without a stream.
      *
@@ -192,7 +194,7 @@ public final class PipelineMachine<O> {
     }
 
     private List<PipelineEffect<O>> answered(long now, String node) {
-        if (!pending.anyIsSent()) return protocolError();
+        if (!pending.anyIsSent()) return protocolError(now);
         Piped<O> done = nextAnswered(now);
         boolean isWrite = done.kind() == CallKind.WRITE || done.kind() == CallKind.WRITE_ONCE;
         List<PipelineEffect<O>> effects = new ArrayList<>(1);
@@ -200,7 +202,7 @@ public final class PipelineMachine<O> {
         rounds = 0;
         tried = 1L << target.index();
         errors.clear();
-        lastReason = Reason.DEADLINE_PASSED;
+        noteReason(now, Reason.DEADLINE_PASSED);
         if (isWrite) routing.writeAnswered(target, node);
         else routing.readAnswered(kind, target, node);
         if (done.isCompleted()) return effects;
@@ -221,11 +223,11 @@ public final class PipelineMachine<O> {
     }
 
     private List<PipelineEffect<O>> refused(long now, Input.Refused refusal) {
-        if (!pending.anyIsSent()) return protocolError();
+        if (!pending.anyIsSent()) return protocolError(now);
         Piped<O> failed = nextAnswered(now);
         Reason why = refusal.reason();
         routing.refused(now, target, refusal.outcome(), why);
-        note(why, refusal.message());
+        note(now, why, refusal.message());
         if (failed.isCompleted()) return List.of();
         return switch (refusal.outcome()) {
             case DONE -> List.of(fail(failed, Failure.ofDone(refusal, routing.leader())));
@@ -263,8 +265,8 @@ public final class PipelineMachine<O> {
         return List.of(new PipelineEffect.Finish<>());
     }
 
-    private List<PipelineEffect<O>> protocolError() {
-        note(Reason.PROTOCOL_BROKEN, "a result of nothing that was sent");
+    private List<PipelineEffect<O>> protocolError(long now) {
+        note(now, Reason.PROTOCOL_BROKEN, "a result of nothing that was sent");
         return close(State.ABANDONING);
     }
 
@@ -272,7 +274,7 @@ public final class PipelineMachine<O> {
         routing.refused(now, target, why.outcome(), why.reason());
         routing.met(why.clusterId());
         if (why.reason() == Reason.WRONG_CLUSTER) routing.noteOtherCluster(target, why.clusterId());
-        note(why.reason(), why.message());
+        note(now, why.reason(), why.message());
         pending.streamEnded(Piped::markRejected);
         RetryAction remedy = why.reason().remedy();
         boolean isRefusedAgain = remedy == RetryAction.SIGN_IN && wasUnauthenticated;
@@ -292,7 +294,7 @@ public final class PipelineMachine<O> {
     }
 
     private List<PipelineEffect<O>> notSignedIn(long now, Failure why) {
-        lastReason = why.reason();
+        noteReason(now, why.reason());
         errors.notSignedIn(why.message());
         if (why.reason().mayPass()) return pause(now, 0);
         state = State.IDLE;
@@ -326,7 +328,7 @@ public final class PipelineMachine<O> {
         boolean isUnsent = !pending.anyIsSent();
         String overdue = isUnsent ? "no connection in time" : "no answer in time";
         String what = state == State.ABANDONING && !isClosed ? overdue : message;
-        note(isUnsent ? Reason.UNREACHABLE : Reason.CONNECTION_LOST, what);
+        note(now, isUnsent ? Reason.UNREACHABLE : Reason.CONNECTION_LOST, what);
         List<PipelineEffect<O>> effects = new ArrayList<>();
         String where = target.address() + ": " + what;
         pending.streamEnded(
@@ -375,7 +377,7 @@ public final class PipelineMachine<O> {
     /** If the stream is silent too, later calls take another one. */
     private List<PipelineEffect<O>> expired(long now, Piped<O> operation) {
         if (operation.isCompleted()) return List.of();
-        if (!operation.isSent()) return drop(operation, lastReason, errors.toString());
+        if (!operation.isSent()) return drop(operation, reasonFor(operation), errors.toString());
         if (now - progressNanos >= CallMachine.READ_PATIENCE_NANOS) {
             isStuck = true;
             routing.failed(target);
@@ -407,7 +409,7 @@ public final class PipelineMachine<O> {
     }
 
     private PipelineEffect<O> failUndone(Piped<O> each) {
-        return fail(each, each.undone(), lastReason, errors.toString());
+        return fail(each, each.undone(), reasonFor(each), errors.toString());
     }
 
     private PipelineEffect<O> fail(
@@ -420,8 +422,20 @@ public final class PipelineMachine<O> {
         return new PipelineEffect.Fail<>(operation.operation(), failure);
     }
 
-    private void note(Reason reason, String problem) {
-        lastReason = reason;
+    private void note(long now, Reason reason, String problem) {
+        noteReason(now, reason);
         errors.refused(target, problem);
+    }
+
+    private void noteReason(long now, Reason reason) {
+        lastReason = reason;
+        if (reason != Reason.UNREACHABLE) memberFoundNanos = now;
+    }
+
+    /** The cluster is unreachable only if no member was found since the operation began. */
+    private Reason reasonFor(Piped<O> operation) {
+        boolean hasLostMember =
+                lastReason == Reason.UNREACHABLE && memberFoundNanos >= operation.submittedNanos();
+        return hasLostMember ? Reason.CONNECTION_LOST : lastReason;
     }
 }

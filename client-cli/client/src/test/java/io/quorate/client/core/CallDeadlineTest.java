@@ -40,6 +40,63 @@ final class CallDeadlineTest extends CallCases {
         assertFails(Outcome.NOT_DONE, Reason.UNREACHABLE, put.step(DEADLINE, REFUSED_CONNECTION));
     }
 
+    /** As behind a balancer, where the members' own addresses are closed to clients. */
+    @Test
+    void aMemberThatWasSilentIsNotCalledUnreachable() {
+        var get = call(CallKind.LOCAL_READ);
+        get.step(0, STARTED);
+        assertEquals(TO_B, get.step(1, RESET));
+        assertEquals(TO_C, get.step(2, REFUSED_CONNECTION));
+        assertEquals(Reason.CONNECTION_LOST, get.failureSoFar().reason());
+        assertFails(
+                Outcome.NOT_DONE, Reason.DEADLINE_PASSED, get.step(DEADLINE, REFUSED_CONNECTION));
+    }
+
+    @Test
+    void aSignInThatWaitsForItsAnswerIsNotCalledUnreachable() {
+        var signIn = CallMachine.signIn(routing, DEADLINE);
+        signIn.step(0, STARTED);
+        assertEquals(TO_B, signIn.step(1, REFUSED_CONNECTION));
+        assertEquals(Reason.UNREACHABLE, signIn.failureSoFar().reason());
+        assertEquals(List.of(), signIn.step(signIn.dueNanos(), SILENT));
+        assertEquals(Reason.DEADLINE_PASSED, signIn.failureSoFar().reason());
+    }
+
+    @Test
+    void aCallWhoseTokenWasRefusedHasReachedAMember() {
+        var put = call(CallKind.WRITE);
+        put.step(0, STARTED);
+        assertEquals(TO_A, put.step(1, refused(Reason.UNAUTHENTICATED)));
+        var why = new Failure(Outcome.NOT_DONE, Reason.UNREACHABLE, "refused", LeaderHint.NONE);
+        put.step(2, new Input.NotSignedIn(why));
+        assertFails(Outcome.NOT_DONE, Reason.CONNECTION_LOST, put.step(DEADLINE, UNCONNECTED));
+    }
+
+    @Test
+    void aRefusalThatTheCallHasObeyedIsNotTheCauseOfItsTimeout() {
+        for (Input refusal : List.of(notLeader("n2", "b:1"), refused(Reason.UNAUTHENTICATED))) {
+            var get =
+                    new CallMachine(
+                            new Routing(List.of("a:1"), new SplittableRandom(1)),
+                            CallKind.LINEARIZABLE_READ,
+                            DEADLINE);
+            get.step(0, STARTED);
+            get.step(1, refusal);
+            assertEquals(ABANDON, get.step(DEADLINE, SILENT));
+            assertFails(Outcome.NOT_DONE, Reason.DEADLINE_PASSED, get.step(DEADLINE, RESET));
+        }
+    }
+
+    @Test
+    void aWriteWithNoTimeLeftToSignInAgainHasTimedOut() {
+        var put = call(CallKind.WRITE);
+        put.step(0, STARTED);
+        assertFails(
+                Outcome.NOT_DONE,
+                Reason.DEADLINE_PASSED,
+                put.step(DEADLINE - MILLI, refused(Reason.UNAUTHENTICATED)));
+    }
+
     @Test
     void aResponseThatComesWhileTheCallIsGivenUpCounts() {
         var put = call(CallKind.WRITE);

@@ -399,6 +399,18 @@ class PipelineMachineTest {
         assertEquals(List.of("w1 NOT_DONE OVERLOADED"), failures(writable()));
     }
 
+    @Test
+    void onlyAnOperationThatMetNoMemberFailsAsUnreachable() {
+        write("w1");
+        writable();
+        assertEquals(List.of(open(b)), ended(Reason.NO_LEADER, ""));
+        now += MILLI;
+        write("w2");
+        broken();
+        assertEquals(List.of("w1 NOT_DONE CONNECTION_LOST"), failures(expired("w1")));
+        assertEquals(List.of("w2 NOT_DONE UNREACHABLE"), failures(expired("w2")));
+    }
+
     /** As when the process stood still. */
     @Test
     void whatWaitsBeyondItsDeadlineIsNotSent() {
