@@ -29,7 +29,13 @@ enum Procedure {
     ALTER(Operator::alterRings),
     REWIND(Operator::rewind),
     SWITCHOVER(Operator::switchOver),
-    PROMOTE(Operator::promote, Reason.CLIENT_UNKNOWN, Reason.OTHER_EPOCH);
+    /** The standbys restart together to finish it, so for a moment no member listens. */
+    PROMOTE(
+            Operator::promote,
+            Reason.CLIENT_UNKNOWN,
+            Reason.OTHER_EPOCH,
+            Reason.SHUTTING_DOWN,
+            Reason.UNREACHABLE);
 
     private static final List<Procedure> OF_SECURITY = List.of(ROTATE_CA, CHANGE_RIGHTS);
     private static final List<Procedure> OF_DISASTERS = List.of(REWIND, SWITCHOVER, PROMOTE);
