@@ -13,6 +13,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Deletes the large data files of a test class that has passed, which would add up to 10 GB. Logs
@@ -23,6 +24,7 @@ public final class TestDataCleaner implements TestWatcher, AfterAllCallback {
 
     private static final long KEPT_BYTES_MAX = 256 << 10;
     private static final Set<Path> DIRECTORIES = ConcurrentHashMap.newKeySet();
+    private static final AtomicBoolean HAS_FAILED = new AtomicBoolean();
 
     /** Adds a directory of the class that runs now. */
     static void register(Path directory) {
@@ -31,7 +33,7 @@ public final class TestDataCleaner implements TestWatcher, AfterAllCallback {
 
     @Override
     public void testFailed(ExtensionContext context, Throwable cause) {
-        DIRECTORIES.clear();
+        HAS_FAILED.set(true);
     }
 
     @Override
@@ -39,7 +41,7 @@ public final class TestDataCleaner implements TestWatcher, AfterAllCallback {
         if (!context.getEnclosingTestClasses().isEmpty()) return;
         List<Path> directories = List.copyOf(DIRECTORIES);
         DIRECTORIES.clear();
-        if (context.getExecutionException().isPresent()) return;
+        if (HAS_FAILED.getAndSet(false) || context.getExecutionException().isPresent()) return;
         for (Path directory : directories) Files.walkFileTree(directory, new Deleter());
     }
 
