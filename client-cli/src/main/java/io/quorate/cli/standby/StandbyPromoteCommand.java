@@ -54,7 +54,7 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
         Standby.Promotion plan = patient.promote(site, coordinator, Standby.Mode.DRY_RUN);
         if (!wantsJson()) describe(plan, status, streams);
         if (isDryRun) {
-            if (wantsJson()) streams.line(json(plan, false));
+            if (wantsJson()) streams.line(json(plan, status, false));
             return ExitCode.DONE;
         }
         Standby.Promotion done;
@@ -76,7 +76,7 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
                 .isEmpty()) return ExitCode.UNREACHABLE;
         streams.line(
                 wantsJson()
-                        ? json(done, true)
+                        ? json(done, status, true)
                         : site + " is the primary site, in epoch " + done.epoch());
         return ExitCode.DONE;
     }
@@ -131,12 +131,7 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
             streams.line(
                     "keyspaces with only parts of some transactions across groups: "
                             + String.join(", ", plan.tornKeyspaces()));
-        List<String> leftOut =
-                status.site(site).stream()
-                        .flatMap(its -> its.members().stream())
-                        .map(Standby.Member::id)
-                        .filter(id -> !plan.voters().contains(id))
-                        .toList();
+        List<String> leftOut = leftOut(plan, status);
         if (!leftOut.isEmpty())
             streams.line(
                     "left out, because they are down, corrupt or without disk space: "
@@ -148,14 +143,24 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
         streams.flush();
     }
 
-    private String json(Standby.Promotion plan, boolean isDone) {
+    /** The members of the site that the promotion removes. */
+    private List<String> leftOut(Standby.Promotion plan, Standby.Status status) {
+        return status.site(site).stream()
+                .flatMap(its -> its.members().stream())
+                .map(Standby.Member::id)
+                .filter(id -> !plan.voters().contains(id))
+                .toList();
+    }
+
+    private String json(Standby.Promotion plan, Standby.Status status, boolean isDone) {
         Json json =
                 new Json()
                         .object()
                         .field("site", site)
                         .field("promoted", isDone)
                         .field("epoch", plan.epoch())
-                        .field("voters", plan.voters());
+                        .field("voters", plan.voters())
+                        .field("left_out", leftOut(plan, status));
         return LagFormatter.json(json, plan.lags())
                 .field("torn_keyspaces", plan.tornKeyspaces())
                 .field("emptied_keyspaces", plan.emptiedKeyspaces())
