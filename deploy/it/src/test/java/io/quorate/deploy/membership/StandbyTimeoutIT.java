@@ -1,11 +1,16 @@
 package io.quorate.deploy.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
 
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.health.v1.HealthGrpc;
@@ -16,6 +21,9 @@ import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.deploy.harness.RequiredTools;
 import io.quorate.deploy.harness.SystemCommands;
 import io.quorate.deploy.harness.TwoSites;
+import io.quorate.v1.WatchGrpc;
+import io.quorate.v1.WatchRequest;
+import io.quorate.v1.WatchResponse;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 
@@ -34,6 +43,7 @@ class StandbyTimeoutIT {
     private TwoSites sites;
     private LocalCluster cluster;
     private KvdProcess primary;
+    private ManagedChannel channel;
 
     @BeforeEach
     void loseTheStandby() {
@@ -43,6 +53,9 @@ class StandbyTimeoutIT {
                         "standby-timeout", List.of(NodeEnvironment.onLoopback().with(withTimeout)));
         cluster = sites.cluster();
         primary = sites.east().getFirst();
+        channel =
+                Grpc.newChannelBuilder(primary.clientAddress(), InsecureChannelCredentials.create())
+                        .build();
         cluster.kvctl(0, "keyspace", "create", "orders", "--group", "new");
         sites.addStandbys(List.of(NodeEnvironment.onLoopback()));
         String check = cluster.kvctl(1, "member", "can-stop", "w1").text();
@@ -57,12 +70,15 @@ class StandbyTimeoutIT {
 
     @AfterEach
     void stop() {
+        channel.shutdownNow();
         sites.close();
     }
 
     @Test
     void itGoesOnOnceTheStandbyIsRemoved() {
         awaitGrpcHealth(HealthCheckResponse.ServingStatus.NOT_SERVING);
+        assertWatchEnds();
+
         cluster.changeMembers("member", "remove", "w1");
         assertServes(primary);
         awaitGrpcHealth(HealthCheckResponse.ServingStatus.SERVING);
@@ -70,20 +86,23 @@ class StandbyTimeoutIT {
 
     /** A load balancer must avoid a stopped site, although that keeps its leader. */
     private void awaitGrpcHealth(HealthCheckResponse.ServingStatus expected) {
-        ManagedChannel channel =
-                Grpc.newChannelBuilder(primary.clientAddress(), InsecureChannelCredentials.create())
-                        .build();
-        try {
-            var health = HealthGrpc.newBlockingStub(channel);
-            primary.await(
-                    DEADLINE,
-                    "is " + expected,
-                    () ->
-                            health.check(HealthCheckRequest.getDefaultInstance()).getStatus()
-                                    == expected);
-        } finally {
-            channel.shutdownNow();
-        }
+        var health = HealthGrpc.newBlockingStub(channel);
+        primary.await(
+                DEADLINE,
+                "is " + expected,
+                () ->
+                        health.check(HealthCheckRequest.getDefaultInstance()).getStatus()
+                                == expected);
+    }
+
+    /** It would look idle, while a promoted site changes its keys. */
+    private void assertWatchEnds() {
+        var request = WatchRequest.newBuilder().setKey(ByteString.copyFromUtf8("key")).build();
+        Iterator<WatchResponse> watch =
+                WatchGrpc.newBlockingStub(channel).withDeadlineAfter(DEADLINE).watch(request);
+        var ended =
+                assertThrows(StatusRuntimeException.class, () -> watch.forEachRemaining(_ -> {}));
+        assertEquals(Status.Code.UNAVAILABLE, ended.getStatus().getCode(), ended::toString);
     }
 
     @Test
