@@ -55,15 +55,18 @@ final class ClientLoad implements AutoCloseable {
     private volatile boolean isClosed;
 
     /**
-     * Begins at once. All keyspaces must exist.
+     * Begins at once. The keyspaces of these kinds must exist.
      *
      * @param address may be several, with commas between
      */
-    ClientLoad(String address, Supplier<KvClient.Builder> clients, long seed) {
+    ClientLoad(
+            String address,
+            Supplier<KvClient.Builder> clients,
+            List<KeyspaceKind> kinds,
+            long seed) {
         this.clients = clients;
         this.address = address;
-        for (KeyspaceKind kind : KeyspaceKind.values())
-            workloads.put(kind, new CheckedWorkload(kind, KEYS));
+        for (KeyspaceKind kind : kinds) workloads.put(kind, new CheckedWorkload(kind, KEYS));
         var random = new SplittableRandom(seed);
         for (int i = 0; i < CALLERS; i++) callers.add(new Caller(i, random.split()));
     }

@@ -89,7 +89,7 @@ final class ClusterUsers {
     void changeRights() {
         TestUsers.ensure(() -> root.users().signOut(APP));
         try (var guest = guest()) {
-            for (KeyspaceKind kind : KeyspaceKind.values()) {
+            for (KeyspaceKind kind : KeyspaceKind.operated()) {
                 List<Grant> grants = onAllKeys(kind.keyspace());
                 grant(GUEST, grants);
                 put(guest, kind);
@@ -104,7 +104,7 @@ final class ClusterUsers {
     void check() {
         if (guestKey.isEmpty()) return;
         try (var guest = guest()) {
-            for (KeyspaceKind kind : KeyspaceKind.values()) assertDenied(guest, kind);
+            for (KeyspaceKind kind : KeyspaceKind.operated()) assertDenied(guest, kind);
         }
     }
 

@@ -2,6 +2,8 @@ package io.quorate.deploy.operations;
 
 import io.quorate.client.QuorumSettings;
 
+import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -49,6 +51,16 @@ enum KeyspaceKind {
         this.model = model;
         this.options = options;
         this.writeQuorum = writeQuorum;
+    }
+
+    /** Those that the servers of the operations campaign have. */
+    static List<KeyspaceKind> operated() {
+        return OperatedMember.isThisBuild() ? List.of(values()) : released();
+    }
+
+    /** Those that release 0.2.0 has. */
+    static List<KeyspaceKind> released() {
+        return Arrays.stream(values()).filter(kind -> !kind.isDataType()).toList();
     }
 
     String keyspace() {

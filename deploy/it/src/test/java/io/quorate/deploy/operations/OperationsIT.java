@@ -65,7 +65,12 @@ class OperationsIT {
 
         try (var cluster = new BalancedCluster("operations-" + seed, access)) {
             Operator.setUp(cluster);
-            try (var load = new ClientLoad(cluster.network.address(), cluster.users::app, seed);
+            try (var load =
+                            new ClientLoad(
+                                    cluster.network.address(),
+                                    cluster.users::app,
+                                    KeyspaceKind.operated(),
+                                    seed);
                     var checks = new StepChecks(cluster, load)) {
                 if (OperatedMember.isThisBuild()) load.beginTxns();
                 load.awaitService();

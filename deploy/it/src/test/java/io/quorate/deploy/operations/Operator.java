@@ -14,7 +14,6 @@ import io.quorate.deploy.harness.TestCertificates;
 import tools.jackson.databind.JsonNode;
 
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -44,7 +43,7 @@ final class Operator {
     /** Starts the first members, creates a keyspace of each kind, and turns users on. */
     static void setUp(BalancedCluster cluster) {
         cluster.bootstrap(Stream.generate(cluster::newId).limit(BalancedCluster.SIZE).toList());
-        for (KeyspaceKind kind : KeyspaceKind.values()) create(cluster, kind);
+        for (KeyspaceKind kind : KeyspaceKind.operated()) create(cluster, kind);
         if (TestCertificates.isOn()) cluster.users.turnOn();
     }
 
@@ -152,7 +151,7 @@ final class Operator {
                     Path backup = saveBackup();
                     load.paused(() -> restore(backup));
                 });
-        for (KeyspaceKind kind : KeyspaceKind.values()) configure(cluster, kind);
+        for (KeyspaceKind kind : KeyspaceKind.operated()) configure(cluster, kind);
     }
 
     private Path saveBackup() {
@@ -170,7 +169,7 @@ final class Operator {
     }
 
     void recreateKeyspace() {
-        KeyspaceKind kind = draw(List.of(KeyspaceKind.values()));
+        KeyspaceKind kind = draw(KeyspaceKind.operated());
         String name = kind.keyspace();
         System.out.println("  the keyspace is " + name);
         assertRefused("keyspace create " + name + " " + kind.options, "KEYSPACE_EXISTS", name);
@@ -186,7 +185,7 @@ final class Operator {
     /** Each ring gets a fourth copy and other quorums. It goes back to three, on other members. */
     void alterRings() {
         List<KeyspaceKind> rings =
-                Arrays.stream(KeyspaceKind.values()).filter(KeyspaceKind::isRing).toList();
+                KeyspaceKind.operated().stream().filter(KeyspaceKind::isRing).toList();
         assertRefused("keyspace alter siblings --copies 3 --w 4", "INVALID", "w must be 1 to 3");
         alterAll(rings, _ -> "--copies 4 --r 2 --w 3");
         load.audit();
@@ -214,7 +213,7 @@ final class Operator {
     /** A bad deployment changes one key and adds another, in each keyspace with a history. */
     void rewind() {
         String prefix = "deployment" + ++deployments + "/";
-        for (KeyspaceKind kind : KeyspaceKind.values()) {
+        for (KeyspaceKind kind : KeyspaceKind.operated()) {
             String where = " --keyspace " + kind.keyspace();
             String rewind = "rewind --prefix " + prefix + where + " --to-revision ";
             if (kind.isRing()) {
@@ -334,7 +333,7 @@ final class Operator {
         String allButOne = String.join(" ", others.subList(1, others.size()));
         assertRefused("member remove " + allButOne, "WOULD_LOSE_QUORUM", "");
         for (KeyspaceKind ring :
-                Arrays.stream(KeyspaceKind.values()).filter(KeyspaceKind::isRing).toList()) {
+                KeyspaceKind.operated().stream().filter(KeyspaceKind::isRing).toList()) {
             if (!replicas(ring).contains(victim.id)) continue;
             String write =
                     switch (ring) {
@@ -351,7 +350,7 @@ final class Operator {
      * The leader or a replica of a drawn keyspace. One client of the load is then connected to it.
      */
     private OperatedMember drawVictim() {
-        KeyspaceKind kind = draw(List.of(KeyspaceKind.values()));
+        KeyspaceKind kind = draw(KeyspaceKind.operated());
         int place = random.nextInt(ConsistencyModel.COPIES);
         OperatedMember victim =
                 cluster.member(kind.isRing() ? replicas(kind).get(place) : leader(kind));

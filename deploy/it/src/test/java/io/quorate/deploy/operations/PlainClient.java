@@ -48,7 +48,7 @@ final class PlainClient {
         ManagedChannel channel = Grpc.newChannelBuilder(address, credentials()).build();
         ByteString key = ByteString.copyFromUtf8("plain/" + UUID.randomUUID());
         try {
-            for (KeyspaceKind kind : KeyspaceKind.values()) {
+            for (KeyspaceKind kind : KeyspaceKind.operated()) {
                 var kv = KvGrpc.newBlockingStub(channel).withDeadlineAfter(TIMEOUT);
                 var context = RequestContext.newBuilder().setKeyspace(kind.keyspace());
                 var update = UpdateRequest.newBuilder().setContext(context).setKey(key);
@@ -67,7 +67,7 @@ final class PlainClient {
                 assertEquals(VALUE, kv.get(get).getKv().getValue(), kind::keyspace);
             }
             checkEtcd(channel, key.concat(ByteString.copyFromUtf8("/lock")));
-            for (KeyspaceKind kind : KeyspaceKind.values()) {
+            for (KeyspaceKind kind : KeyspaceKind.operated()) {
                 String url =
                         "%s/v1/kv/%s/%s".formatted(address, kind.keyspace(), key.toStringUtf8());
                 // Each has a new connection, which the balancer may give to a faulty member.

@@ -71,7 +71,7 @@ enum Procedure {
             drawn.addAll(all);
         }
         drawn.subList(steps, drawn.size()).clear();
-        drawn.add(Math.min(1, steps), ALTER);
+        if (OperatedMember.isThisBuild()) drawn.add(Math.min(1, steps), ALTER);
         if (TestCertificates.isOn()) drawn.addAll(steps / 2, OF_SECURITY);
         if (OperatedMember.isThisBuild()) drawn.addAll(OF_DISASTERS);
         return List.copyOf(drawn);

@@ -11,7 +11,6 @@ import io.quorate.deploy.operations.Alerts.Alert;
 
 import tools.jackson.databind.JsonNode;
 
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -68,7 +67,7 @@ final class StepChecks implements AutoCloseable {
     /** Each group has exactly the members as its voters, and each ring has all its replicas. */
     private void placement() {
         List<String> ids = cluster.ids().stream().sorted().toList();
-        for (KeyspaceKind kind : KeyspaceKind.values()) {
+        for (KeyspaceKind kind : KeyspaceKind.operated()) {
             if (kind.isRing()) {
                 Ring ring = cluster.ring(kind);
                 boolean isSettled = ring.joining().isEmpty() && ring.leaving().isEmpty();
@@ -193,7 +192,7 @@ final class StepChecks implements AutoCloseable {
         }
         assertEquals(0, data.at("/groups/leaderless").asInt(), "groups without a leader");
         assertEquals(
-                Arrays.stream(KeyspaceKind.values())
+                KeyspaceKind.operated().stream()
                         .filter(KeyspaceKind::isRing)
                         .map(KeyspaceKind::keyspace)
                         .sorted()

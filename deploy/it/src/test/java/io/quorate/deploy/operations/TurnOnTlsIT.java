@@ -26,9 +26,10 @@ import java.util.regex.Pattern;
 
 /**
  * A cluster goes from plain text to mutual TLS member by member, and then changes its CA, under
- * load in every kind of keyspace. n3 runs release 0.2.0 until its turn comes.
+ * load in every kind of keyspace.
  */
 @RunsAlone
+@Timeout(900)
 class TurnOnTlsIT {
 
     private static final Pattern DEATH =
@@ -41,15 +42,25 @@ class TurnOnTlsIT {
     private volatile boolean clientsHaveTls;
 
     @Test
-    @Timeout(900)
     void noCallFailsAndNoRunningMemberCountsAsDead() {
+        cluster.stabilizeLeader();
+        cluster.startAll();
+        turnOnUnderLoad(List.of(KeyspaceKind.values()));
+    }
+
+    @Test
+    void aMemberMayRunTheLastReleaseUntilItsTurnComes() {
         cluster.node("n3").install(ReleasedDistribution.home(ReleasedDistribution.SECOND));
         cluster.stabilizeLeader();
         cluster.startAll();
         cluster.node("n3").install(Distribution.home());
-        for (KeyspaceKind kind : KeyspaceKind.values()) create(kind);
+        turnOnUnderLoad(KeyspaceKind.released());
+    }
+
+    private void turnOnUnderLoad(List<KeyspaceKind> kinds) {
+        kinds.forEach(this::create);
         cluster.nodes().forEach(this::issue);
-        try (var load = new ClientLoad(cluster.endpoints(), this::newClient, 1)) {
+        try (var load = new ClientLoad(cluster.endpoints(), this::newClient, kinds, 1)) {
             load.awaitService();
             load.resetStats();
             restartAll(load, "--client-tls=both", "--peer-tls=both");
