@@ -331,10 +331,10 @@ public final class CallMachine {
      */
     private void noteSilence(Sent sent, Reason silence) {
         hasConnected |= sent == Sent.MAYBE;
-        RetryAction asked = lastReason.remedy();
         boolean isObeyed =
                 sent == Sent.MAYBE
-                        && (asked == RetryAction.NAMED_MEMBER || asked == RetryAction.SIGN_IN);
+                        && (lastReason == Reason.NOT_LEADER
+                                || lastReason == Reason.UNAUTHENTICATED);
         if (!serverResponded || isObeyed) lastReason = hasConnected ? silence : Reason.UNREACHABLE;
     }
 

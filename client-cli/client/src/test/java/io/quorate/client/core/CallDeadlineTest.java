@@ -87,6 +87,18 @@ final class CallDeadlineTest extends CallCases {
         }
     }
 
+    /**
+     * A member lets a session's read wait before it refuses, so the last attempt is often silent.
+     */
+    @Test
+    void aMemberThatIsBehindStaysTheCauseOfATimeout() {
+        var get = call(CallKind.LOCAL_READ);
+        get.step(0, STARTED);
+        assertEquals(TO_B, get.step(1, refused(Reason.BEHIND)));
+        assertEquals(ABANDON, get.step(DEADLINE, SILENT));
+        assertFails(Outcome.NOT_DONE, Reason.BEHIND, get.step(DEADLINE, RESET));
+    }
+
     @Test
     void aWriteWithNoTimeLeftToSignInAgainHasTimedOut() {
         var put = call(CallKind.WRITE);
