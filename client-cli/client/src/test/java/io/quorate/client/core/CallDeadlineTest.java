@@ -27,13 +27,14 @@ final class CallDeadlineTest extends CallCases {
         assertFails(Outcome.NOT_DONE, Reason.DEADLINE_PASSED, effects);
     }
 
+    private static CallMachine callToOneEndpoint(CallKind kind) {
+        return new CallMachine(
+                new Routing(List.of("a:1"), new SplittableRandom(1)), kind, DEADLINE);
+    }
+
     @Test
     void aWriteNeverSentByTheDeadlineIsNotDone() {
-        var put =
-                new CallMachine(
-                        new Routing(List.of("a:1"), new SplittableRandom(1)),
-                        CallKind.WRITE,
-                        DEADLINE);
+        var put = callToOneEndpoint(CallKind.WRITE);
         put.step(0, STARTED);
         assertEquals(List.of(), put.step(250 * MILLI, UNCONNECTED));
         assertEquals(ABANDON, put.step(DEADLINE, UNCONNECTED));
@@ -75,11 +76,7 @@ final class CallDeadlineTest extends CallCases {
     @Test
     void aRefusalThatTheCallHasObeyedIsNotTheCauseOfItsTimeout() {
         for (Input refusal : List.of(notLeader("n2", "b:1"), refused(Reason.UNAUTHENTICATED))) {
-            var get =
-                    new CallMachine(
-                            new Routing(List.of("a:1"), new SplittableRandom(1)),
-                            CallKind.LINEARIZABLE_READ,
-                            DEADLINE);
+            var get = callToOneEndpoint(CallKind.LINEARIZABLE_READ);
             get.step(0, STARTED);
             get.step(1, refusal);
             assertEquals(ABANDON, get.step(DEADLINE, SILENT));
@@ -202,11 +199,7 @@ final class CallDeadlineTest extends CallCases {
 
     @Test
     void aReadWithNobodyElseToAskWaitsForItsResponse() {
-        var get =
-                new CallMachine(
-                        new Routing(List.of("a:1"), new SplittableRandom(1)),
-                        CallKind.LINEARIZABLE_READ,
-                        DEADLINE);
+        var get = callToOneEndpoint(CallKind.LINEARIZABLE_READ);
         get.step(0, STARTED);
         assertEquals(List.of(), get.step(250 * MILLI, SILENT));
         assertEquals(DEADLINE, get.dueNanos());
