@@ -36,17 +36,6 @@ final class ManualCompactor implements AutoCloseable {
         DONE
     }
 
-    /** The least time from a pass of a family to its next. */
-    private static final long PAUSE_NANOS_MIN = 5_000_000_000L;
-
-    /** That pause is also so many times as long as the pass has worked. */
-    private static final int PAUSE_FACTOR = 30;
-
-    /**
-     * The same while overwrites go on and nothing else, because RocksDB then compacts by itself.
-     */
-    private static final int PAUSE_FACTOR_OF_OVERWRITES = 300;
-
     /** With less free space, passes after deletes neither pause nor rest. */
     private static final long LOW_SPACE_BYTES = 256 << 20;
 
@@ -148,6 +137,7 @@ final class ManualCompactor implements AutoCloseable {
         private final ColumnFamily family;
         private final ColumnFamilyHandle handle;
         private final GarbageScan scan;
+        private final ScanThrottle throttle = new ScanThrottle(System.nanoTime());
 
         /** Nobody knows what was removed before the store was opened. */
         private volatile boolean isRequested = true;
@@ -166,8 +156,6 @@ final class ManualCompactor implements AutoCloseable {
         private long awaitedSequence;
 
         private byte[] next = GarbageScan.FIRST;
-        private long workedNanos;
-        private long endedNanos = System.nanoTime();
 
         FamilyPasses(ColumnFamily family, ColumnFamilyHandle handle) {
             this.family = family;
@@ -177,12 +165,13 @@ final class ManualCompactor implements AutoCloseable {
 
         boolean isDue() {
             if (isRunning || !isRequested) return isRunning;
-            boolean isShort = isShortOfSpace();
-            boolean mayWait = isWritten && !hasDeletes && !hasGarbage && !isShort;
+            long now = System.nanoTime();
+            if (isWritten) throttle.overwritten(now);
             isWritten = false;
-            int factor = mayWait ? PAUSE_FACTOR_OF_OVERWRITES : PAUSE_FACTOR;
-            long pause = Math.max(PAUSE_NANOS_MIN, factor * workedNanos);
-            return System.nanoTime() - endedNanos >= pause || (hasDeletes && isShort);
+            if (isShortOfSpace()) return hasDeletes || throttle.allowsPass(now);
+            return hasDeletes || hasGarbage
+                    ? throttle.allowsPass(now)
+                    : throttle.allowsPassForOverwrites(now);
         }
 
         /** Returns false if it waits for a view. */
@@ -201,8 +190,7 @@ final class ManualCompactor implements AutoCloseable {
                 isRunning = !range.isLast() && !isRestLive;
                 return true;
             } finally {
-                endedNanos = System.nanoTime();
-                workedNanos += endedNanos - begun;
+                throttle.worked(begun, System.nanoTime());
             }
         }
 
@@ -215,7 +203,7 @@ final class ManualCompactor implements AutoCloseable {
             hasDeletes = false;
             hasGarbage = false;
             next = GarbageScan.FIRST;
-            workedNanos = 0;
+            throttle.passBegins();
             return true;
         }
 
