@@ -65,7 +65,7 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
                 Optional.empty(),
                 () -> {
                     context.run(() -> service = Optional.of(next.startCall(call, headers)));
-                    if (type() != MethodDescriptor.MethodType.UNARY) node.opened(this);
+                    if (isStream()) node.opened(this);
                     if (missedReady && call.isReady()) onReady();
                 });
     }
@@ -143,7 +143,7 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
         isOver = true;
         held.clear();
         afterCatchUp = _ -> {};
-        node.closed(this);
+        if (isStream()) node.closed(this);
         usage.ifPresent(CallUsage::ended);
     }
 
@@ -230,6 +230,10 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
             call.endNow(why);
             end(ServerCall.Listener::onCancel);
         }
+    }
+
+    private boolean isStream() {
+        return type() != MethodDescriptor.MethodType.UNARY;
     }
 
     private MethodDescriptor.MethodType type() {
