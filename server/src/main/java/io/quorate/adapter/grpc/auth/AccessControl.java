@@ -131,7 +131,12 @@ public final class AccessControl {
                     call.close(refusal.getStatus(), refusal.getTrailers());
                     return new ServerCall.Listener<>() {};
                 }
-                if (needsNoGuard(port, group, call, headers)) return next.startCall(call, headers);
+                if (needsNoGuard(port, group, call, headers)) {
+                    return new AnonymousCall<>(
+                            call,
+                            next.startCall(call, headers),
+                            request -> whyRefuseAnonymous(policies, call, request));
+                }
                 AccessPolicy policy = policies.of(call.getMethodDescriptor());
                 return guard(port, policy, group, call, headers, next);
             }
@@ -139,8 +144,9 @@ public final class AccessControl {
     }
 
     /**
-     * The guard would add a twentieth to the cost of a get. One that shows no credential is that of
-     * anonymous in any case, and the state that serves it judges it, should users be on by then.
+     * The guard would add a twentieth to what a get or a put costs this node. One that shows no
+     * credential is that of anonymous in any case, and the state judges it again, should users be
+     * on by then.
      */
     private boolean needsNoGuard(
             Port port, GroupId group, ServerCall<?, ?> call, Metadata headers) {
@@ -148,11 +154,31 @@ public final class AccessControl {
                 && group.isFirst()
                 && audit.isEmpty()
                 && !rights.first().isEnabled()
-                && call.getMethodDescriptor()
-                        .getFullMethodName()
-                        .equals(KvGrpc.getGetMethod().getFullMethodName())
+                && isLocalGetOrPut(call.getMethodDescriptor().getFullMethodName())
                 && !headers.containsKey(AuthorizationHeader.KEY)
                 && !RemoteEnd.of(call).isEncrypted();
+    }
+
+    /** A forwarded put needs its client's address, for the leader's audit log. */
+    private boolean isLocalGetOrPut(String method) {
+        return method.equals(KvGrpc.getGetMethod().getFullMethodName())
+                || (method.equals(KvGrpc.getPutMethod().getFullMethodName())
+                        && cluster.filter(EngineView::leads).isPresent());
+    }
+
+    private Optional<StatusRuntimeException> whyRefuseAnonymous(
+            Policies policies, ServerCall<?, ?> call, Object request) {
+        if (!rights.first().isEnabled()) return Optional.empty();
+        RemoteEnd remote = RemoteEnd.of(call);
+        AccessPolicy policy = policies.of(call.getMethodDescriptor());
+        var judge =
+                new CallJudge(
+                        this, Port.CLIENTS, policy, GroupId.FIRST, remote, remote.ipAddress());
+        return switch (judge.judge(Optional.of(request))) {
+            case CallJudge.Verdict.Allowed(), CallJudge.Verdict.Doubtful() -> Optional.empty();
+            case CallJudge.Verdict.Refused(StatusRuntimeException why) -> Optional.of(why);
+            case CallJudge.Verdict.Rejected(StatusRuntimeException why) -> Optional.of(why);
+        };
     }
 
     private <Q, A> ServerCall.Listener<Q> guard(

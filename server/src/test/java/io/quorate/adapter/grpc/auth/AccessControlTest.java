@@ -1,7 +1,10 @@
 package io.quorate.adapter.grpc.auth;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
 
 import io.grpc.Attributes;
 import io.grpc.Grpc;
@@ -12,19 +15,26 @@ import io.grpc.Status;
 import io.quorate.adapter.grpc.access.FakeReplica;
 import io.quorate.adapter.grpc.call.CallListener;
 import io.quorate.adapter.grpc.transport.RemoteEnd;
+import io.quorate.core.NodeId;
 import io.quorate.core.access.AccountChange;
 import io.quorate.core.access.Caller;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.directory.Directory;
+import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.store.MemoryStore;
 import io.quorate.peer.v1.PeerGrpc;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.v1.AccessPolicy;
 import io.quorate.v1.AuthGrpc;
+import io.quorate.v1.GetRequest;
+import io.quorate.v1.KvGrpc;
+import io.quorate.v1.PutRequest;
 import io.quorate.v1.WatchGrpc;
 import io.quorate.wire.AuthorizationHeader;
 
@@ -32,6 +42,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -190,6 +202,65 @@ final class AccessControlTest {
         }
 
         assertEquals(List.of(Status.Code.PERMISSION_DENIED, Status.Code.OK), ends);
+    }
+
+    /** The listener of a call from afar without a credential. It ends with OK if it is served. */
+    private <Q, A> ServerCall.Listener<Q> begin(
+            MethodDescriptor<Q, A> method, List<Status.Code> ends) {
+        return node.guard(
+                        AccessControl.Port.CLIENTS,
+                        new Policies(List.of(KvGrpc.getServiceDescriptor())),
+                        _ -> GroupId.FIRST)
+                .interceptCall(
+                        new RecordingCall<>(method, AFAR, ends::add),
+                        new Metadata(),
+                        (_, _) ->
+                                new ServerCall.Listener<>() {
+                                    @Override
+                                    public void onHalfClose() {
+                                        ends.add(Status.Code.OK);
+                                    }
+                                });
+    }
+
+    private record View(
+            EngineStatus.Role role,
+            long round,
+            Optional<NodeId> leader,
+            long commitIndex,
+            long lastIndex,
+            Members members)
+            implements EngineView {
+        View(EngineStatus.Role role) {
+            this(role, 1, Optional.empty(), 0, 0, Members.NONE);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, OK", "false, UNAUTHENTICATED"})
+    void aCallFromBeforeUsersWereOnIsJudgedWhenItIsServed(boolean keepsRole, Status.Code expected) {
+        node.follow(new View(EngineStatus.Role.LEADER));
+        List<Status.Code> ends = new ArrayList<>();
+        var put = begin(KvGrpc.getPutMethod(), ends);
+        var get = begin(KvGrpc.getGetMethod(), ends);
+        assertInstanceOf(AnonymousCall.class, put);
+        assertInstanceOf(AnonymousCall.class, get);
+        put.onMessage(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build());
+        get.onMessage(GetRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build());
+
+        change(new AccountChange.Enable(HASH));
+        if (!keepsRole) change(new AccountChange.RevokeRole("anonymous", "unrestricted"));
+        put.onHalfClose();
+        get.onHalfClose();
+
+        assertEquals(List.of(expected, expected), ends);
+    }
+
+    @Test
+    void aPutThatMayBeForwardedIsGuardedWhileUsersAreOff() {
+        node.follow(new View(EngineStatus.Role.FOLLOWER));
+
+        assertInstanceOf(GuardedCall.class, begin(KvGrpc.getPutMethod(), new ArrayList<>()));
     }
 
     @Test
