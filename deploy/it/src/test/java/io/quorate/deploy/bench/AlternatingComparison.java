@@ -58,7 +58,9 @@ abstract class AlternatingComparison extends Scenario {
                         .formatted(kind, flags, warmup, seconds, clients);
         List<Side> sides = new ArrayList<>();
         for (Contender each : all) {
-            Program load = Program.kvctl(each.home, each.cluster.endpoints(), words + each.options);
+            Program load =
+                    Program.kvctl(
+                            each.home, each.cluster.endpointsFromLeader(), words + each.options);
             sides.add(new Side(each.cluster, load));
         }
         long begunNanos = System.nanoTime();

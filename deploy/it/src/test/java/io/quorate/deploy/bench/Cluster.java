@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -173,6 +174,16 @@ final class Cluster implements AutoCloseable {
 
     String endpoints() {
         return String.join(",", clientAddresses);
+    }
+
+    /**
+     * For a client that only reads. It asks the first, and a follower's reads cost more than the
+     * leader's.
+     */
+    String endpointsFromLeader() {
+        var addresses = new ArrayList<>(clientAddresses);
+        Collections.rotate(addresses, -leader());
+        return String.join(",", addresses);
     }
 
     /** Does not wait. */

@@ -50,7 +50,8 @@ final class TlsComparison extends AlternatingComparison {
                 patientCluster(
                         Cluster.issueCertificates(certificates),
                         "--client-certs=demand",
-                        "--http-tls=off");
+                        "--http-tls=off",
+                        "--metrics-open=on");
         String asUser = addUser(secured, certificates);
         return List.of(
                 new Contender("TLS and users", secured, home, asUser),
