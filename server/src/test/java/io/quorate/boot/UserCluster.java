@@ -52,6 +52,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Three whole nodes with mutual TLS and users, and a keyspace of each kind: {@code side} in group
@@ -183,8 +184,14 @@ final class UserCluster implements AutoCloseable {
                         ClusterGrpc.newBlockingV2Stub(root(1))
                                 .status(StatusRequest.getDefaultInstance())
                                 .getLeader();
-        Await.until("there is a leader", () -> !leader.make().isEmpty());
-        return Integer.parseInt(leader.make().substring(1));
+        var found = new AtomicReference<String>();
+        Await.until(
+                "there is a leader",
+                () -> {
+                    found.set(leader.make());
+                    return !found.get().isEmpty();
+                });
+        return Integer.parseInt(found.get().substring(1));
     }
 
     int follower() throws Exception {
