@@ -56,6 +56,7 @@ public final class CallMachine {
     private long lastSendNanos;
     private State state = State.NEW;
     private Endpoint target;
+    private long askedNanos;
     private long lastActivityNanos;
     private long dueNanos;
     private long tried;
@@ -153,6 +154,7 @@ public final class CallMachine {
         state = State.ASKING;
         target = endpoint;
         isForwarded = routing.isHandedOn(now);
+        askedNanos = now;
         lastActivityNanos = now;
         tried |= 1L << endpoint.index();
         dueNanos =
@@ -196,11 +198,11 @@ public final class CallMachine {
         routing.responded(target);
         return switch (kind) {
             case WRITE, WRITE_ONCE, WAIT -> {
-                routing.writeAnswered(target, node);
+                routing.writeAnswered(target, askedNanos, node);
                 yield routing.anyoneWaits() ? FOUND : DONE;
             }
             case LINEARIZABLE_READ, LOCAL_READ, SLOW_LOCAL_READ -> {
-                routing.readAnswered(kind, target, node);
+                routing.readAnswered(kind, target, askedNanos, node);
                 yield DONE;
             }
             case ASK_ONE -> DONE;

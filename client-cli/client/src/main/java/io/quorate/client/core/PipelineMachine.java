@@ -51,6 +51,7 @@ public final class PipelineMachine<O> {
     private int rounds;
     private int silences;
     private long dueNanos = Long.MAX_VALUE;
+    private long openedNanos;
     private long progressNanos;
     private boolean isForwarded;
     private boolean isStuck;
@@ -149,6 +150,7 @@ public final class PipelineMachine<O> {
         state = State.OPENING;
         isStuck = false;
         target = endpoint;
+        openedNanos = now;
         isForwarded = kind != CallKind.LOCAL_READ && routing.isHandedOn(now);
         tried |= 1L << endpoint.index();
         dueNanos = now + routing.connectTimeoutNanos(endpoint);
@@ -203,8 +205,8 @@ public final class PipelineMachine<O> {
         tried = 1L << target.index();
         errors.clear();
         noteReason(now, Reason.DEADLINE_PASSED);
-        if (isWrite) routing.writeAnswered(target, node);
-        else routing.readAnswered(kind, target, node);
+        if (isWrite) routing.writeAnswered(target, openedNanos, node);
+        else routing.readAnswered(kind, target, openedNanos, node);
         if (done.isCompleted()) return effects;
         done.markCompleted();
         effects.add(new PipelineEffect.Succeed<>(done.operation()));

@@ -75,6 +75,9 @@ public final class Routing {
     /** When calls go to the nearest member again; empty before the first call. */
     private OptionalLong returnNanos = OptionalLong.empty();
 
+    /** When they did so last. The answer to a request from before must not lead them away again. */
+    private long returnedNanos = Long.MIN_VALUE;
+
     private boolean isRing;
 
     /** Silent endpoints are asked in turn, so that one that hangs hides none that is back. */
@@ -349,8 +352,9 @@ public final class Routing {
      * A write was answered. The member that answered is the leader. The asked endpoint may have
      * forwarded the write to it.
      */
-    void writeAnswered(Endpoint asked, String node) {
+    void writeAnswered(Endpoint asked, long askedNanos, String node) {
         if (!node.equals(unreachable)) unreachable = "";
+        if (isRing && askedNanos < returnedNanos) return;
         if (isLeader(asked) && node.equals(leaderNode) && node.equals(lastWriter)) return;
         leader = asked;
         leaderNode = node;
@@ -368,8 +372,9 @@ public final class Routing {
      * A read was answered by the member asked. That the leader answered a linearizable one does not
      * make it the member for local reads.
      */
-    void readAnswered(CallKind kind, Endpoint asked, String node) {
+    void readAnswered(CallKind kind, Endpoint asked, long askedNanos, String node) {
         book.noteNode(asked, node);
+        if (askedNanos < returnedNanos) return;
         boolean wasAskedAsLeader = kind == CallKind.LINEARIZABLE_READ && isLeader(asked);
         if (asked.index() < configured && !wasAskedAsLeader) preferred = asked.index();
     }
@@ -408,6 +413,7 @@ public final class Routing {
     void returnIfDue(long nowNanos) {
         if (returnNanos.isPresent()) {
             if (nowNanos - returnNanos.getAsLong() < 0) return;
+            returnedNanos = nowNanos;
             preferred = 0;
             avoided = 0;
             if (isRing && leader != null) notLeading(leader);

@@ -69,8 +69,8 @@ final class CallMachineTest extends CallCases {
         var get = call(CallKind.LINEARIZABLE_READ);
         get.step(0, STARTED);
         get.step(1, new Input.Answered("n1"));
-        routing.readAnswered(CallKind.LOCAL_READ, routing.configured().get(1), "n2");
-        routing.readAnswered(CallKind.LOCAL_READ, routing.configured().get(0), "n1");
+        routing.readAnswered(CallKind.LOCAL_READ, routing.configured().get(1), 0, "n2");
+        routing.readAnswered(CallKind.LOCAL_READ, routing.configured().get(0), 0, "n1");
         var put = call(CallKind.WRITE);
         assertEquals(TO_A, put.step(2, STARTED));
         put.step(3, new Input.Answered("n2"));

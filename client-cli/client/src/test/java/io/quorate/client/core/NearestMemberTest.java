@@ -3,6 +3,8 @@ package io.quorate.client.core;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import java.util.List;
 import java.util.Map;
@@ -67,6 +69,21 @@ final class NearestMemberTest extends CallCases {
         routing.responded(routing.configured().getFirst());
 
         assertEquals(TO_A, call(routing, CallKind.LOCAL_READ, 2 * Routing.AWAY_NANOS));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"LOCAL_READ", "LINEARIZABLE_READ", "WRITE"})
+    void anAnswerThatWasUnderWayDoesNotUndoTheReturn(CallKind kind) {
+        if (kind == CallKind.WRITE) routing.markAsRing();
+        call(routing, kind, 0, REFUSED_CONNECTION, by("n2"));
+        routing.responded(routing.configured().getFirst());
+        var earlier = new CallMachine(routing, kind, Routing.AWAY_NANOS + DEADLINE);
+        assertEquals(TO_B, earlier.step(Routing.AWAY_NANOS - MILLI, STARTED));
+
+        assertEquals(TO_A, call(routing, kind, Routing.AWAY_NANOS));
+        earlier.step(Routing.AWAY_NANOS + MILLI, by("n2"));
+
+        assertEquals(TO_A, call(routing, kind, Routing.AWAY_NANOS + MILLI));
     }
 
     @Test

@@ -115,7 +115,7 @@ final class RoutingTest {
         for (int i = 2; i < Routing.ADDRESSES_MAX; i++) routing.endpointOf("pod:" + i);
         assertEquals(hinted.index(), routing.endpointOf("new:1").orElseThrow().index());
         routing.failed(hinted);
-        routing.writeAnswered(hinted, "n2");
+        routing.writeAnswered(hinted, 0, "n2");
         assertEquals(List.of("a:1", "new:1"), round(CallKind.WRITE).subList(0, 2));
         assertEquals(List.of("a:1"), round(CallKind.LOCAL_READ));
     }
