@@ -59,8 +59,7 @@ abstract class AlternatingComparison extends Scenario {
         List<Side> sides = new ArrayList<>();
         for (Contender each : all) {
             Program load =
-                    Program.kvctl(
-                            each.home, each.cluster.endpointsFromLeader(), words + each.options);
+                    Program.kvctl(each.home, each.cluster.leaderEndpoint(), words + each.options);
             sides.add(new Side(each.cluster, load));
         }
         long begunNanos = System.nanoTime();

@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -177,13 +176,11 @@ final class Cluster implements AutoCloseable {
     }
 
     /**
-     * For a client that only reads. It asks the first, and a follower's reads cost more than the
-     * leader's.
+     * The only endpoint for a client that reads. With more, it may go on to a follower while it
+     * starts, and a follower's reads cost more than the leader's.
      */
-    String endpointsFromLeader() {
-        var addresses = new ArrayList<>(clientAddresses);
-        Collections.rotate(addresses, -leader());
-        return String.join(",", addresses);
+    String leaderEndpoint() {
+        return clientAddresses.get(leader());
     }
 
     /** Does not wait. */

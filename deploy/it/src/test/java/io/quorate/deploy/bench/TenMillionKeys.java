@@ -3,6 +3,7 @@ package io.quorate.deploy.bench;
 import static java.util.stream.Collectors.joining;
 
 import io.quorate.cli.bench.KvTarget;
+import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.ProcessStats;
 import io.quorate.deploy.harness.SystemCommands;
 
@@ -92,9 +93,12 @@ final class TenMillionKeys extends Scenario {
     private double microsOfAGet(Cluster cluster, int kilokeys)
             throws IOException, InterruptedException {
         Program gets =
-                cluster.kvctl(
-                        "bench get --no-load --keys %d --clients 64 --warmup 0 --seconds %d"
-                                .formatted(kilokeys * 1000, warmup + seconds + 2));
+                Program.kvctl(
+                        Distribution.home(),
+                        cluster.leaderEndpoint(),
+                        "bench get --no-load --timeout 60s --clients 64 --warmup 0"
+                                + " --keys %d --seconds %d"
+                                        .formatted(kilokeys * 1000, warmup + seconds + 2));
         sleep(warmup);
         Duration cpuBefore = cluster.cpu();
         long answeredBefore = cluster.metric(ANSWERED);
