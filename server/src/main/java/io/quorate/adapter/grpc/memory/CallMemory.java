@@ -49,14 +49,6 @@ public record CallMemory(
     /** Even with little memory, there is space for some of the largest requests and responses. */
     private static final long BYTES_MIN = 4 << 20;
 
-    /**
-     * Buffers come from chunks of 4 MiB. This is the power of two by which a chunk is larger than a
-     * page.
-     */
-    private static final int CHUNK_ORDER = 9;
-
-    private static final int PAGE_BYTES = 8 << 10;
-
     /** Whether more calls are open than allowed. */
     boolean hasTooManyCalls() {
         return calls.get() > callsMax;
@@ -85,16 +77,7 @@ public record CallMemory(
     }
 
     public static CallMemory of(long requestBytesMax, long bufferBytesMax) {
-        var buffers =
-                new PooledByteBufAllocator(
-                        true,
-                        1,
-                        1,
-                        PAGE_BYTES,
-                        CHUNK_ORDER,
-                        PooledByteBufAllocator.defaultSmallCacheSize(),
-                        PooledByteBufAllocator.defaultNormalCacheSize(),
-                        true);
+        var buffers = new BufferAllocator();
         return new CallMemory(
                 new AtomicInteger(),
                 (int)

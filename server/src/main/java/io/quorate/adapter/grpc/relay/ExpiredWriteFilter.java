@@ -33,7 +33,7 @@ public final class ExpiredWriteFilter implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        if (!mayHaveExpired() || !LeaderForwarder.needsLeader(call.getMethodDescriptor())) {
+        if (!LeaderForwarder.needsLeader(call.getMethodDescriptor()) || !mayHaveExpired()) {
             return next.startCall(call, headers);
         }
         StatusRuntimeException refusal =
