@@ -15,7 +15,6 @@ import io.grpc.Status;
 import io.quorate.adapter.grpc.access.FakeReplica;
 import io.quorate.adapter.grpc.call.CallListener;
 import io.quorate.adapter.grpc.transport.RemoteEnd;
-import io.quorate.core.NodeId;
 import io.quorate.core.access.AccountChange;
 import io.quorate.core.access.Caller;
 import io.quorate.core.command.Command;
@@ -23,7 +22,6 @@ import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.EngineStatus;
-import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.state.KeyValueMachine;
@@ -52,6 +50,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -223,23 +222,14 @@ final class AccessControlTest {
                                 });
     }
 
-    private record View(
-            EngineStatus.Role role,
-            long round,
-            Optional<NodeId> leader,
-            long commitIndex,
-            long lastIndex,
-            Members members)
-            implements EngineView {
-        View(EngineStatus.Role role) {
-            this(role, 1, Optional.empty(), 0, 0, Members.NONE);
-        }
+    private static EngineStatus inRole(EngineStatus.Role role) {
+        return new EngineStatus(role, 1, Optional.empty(), 0, 0, new TreeMap<>(), Members.NONE);
     }
 
     @ParameterizedTest
     @CsvSource({"true, OK", "false, UNAUTHENTICATED"})
     void aCallFromBeforeUsersWereOnIsJudgedWhenItIsServed(boolean keepsRole, Status.Code expected) {
-        node.follow(new View(EngineStatus.Role.LEADER));
+        node.follow(inRole(EngineStatus.Role.LEADER));
         List<Status.Code> ends = new ArrayList<>();
         var put = begin(KvGrpc.getPutMethod(), ends);
         var get = begin(KvGrpc.getGetMethod(), ends);
@@ -258,7 +248,7 @@ final class AccessControlTest {
 
     @Test
     void aPutThatMayBeForwardedIsGuardedWhileUsersAreOff() {
-        node.follow(new View(EngineStatus.Role.FOLLOWER));
+        node.follow(inRole(EngineStatus.Role.FOLLOWER));
 
         assertInstanceOf(GuardedCall.class, begin(KvGrpc.getPutMethod(), new ArrayList<>()));
     }

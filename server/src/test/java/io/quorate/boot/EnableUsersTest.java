@@ -1,0 +1,73 @@
+package io.quorate.boot;
+
+import static io.quorate.boot.UserCluster.done;
+import static io.quorate.boot.UserCluster.get;
+import static io.quorate.boot.UserCluster.put;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusException;
+import io.grpc.stub.BlockingClientCall;
+import io.grpc.stub.ClientCalls;
+import io.quorate.v1.AuthGrpc;
+import io.quorate.v1.DisableAuthRequest;
+import io.quorate.v1.EnableAuthRequest;
+import io.quorate.v1.KvGrpc;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.util.List;
+
+/** Calls that are open at a whole node while users are turned on. */
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
+final class EnableUsersTest {
+
+    @Test
+    void anOpenCallIsJudgedByTheRightsAtItsEnd(@TempDir Path directory) throws Exception {
+        try (var node = new NodeWithUsers(directory)) {
+            Channel root = node.as(node.rootKey());
+            var auth = AuthGrpc.newBlockingV2Stub(root);
+            done(() -> auth.disable(DisableAuthRequest.getDefaultInstance()));
+            Channel anonymous = node.anonymous();
+            var allowed = open(anonymous, KvGrpc.getPutMethod(), put("", "allowed").build());
+            var write = open(anonymous, KvGrpc.getPutMethod(), put("", "refused").build());
+            var read = open(anonymous, KvGrpc.getGetMethod(), get("", "allowed").build());
+
+            // This call follows them on their connection, so they have begun.
+            done(() -> auth.enable(EnableAuthRequest.getDefaultInstance()));
+            allowed.halfClose();
+            allowed.read();
+            node.revokeRole("anonymous", "unrestricted");
+
+            for (BlockingClientCall<?, ?> call : List.of(write, read)) {
+                call.halfClose();
+                Status status = assertThrows(StatusException.class, call::read).getStatus();
+                assertEquals(Status.Code.UNAUTHENTICATED, status.getCode());
+            }
+            var kv = KvGrpc.newBlockingV2Stub(root);
+            assertEquals(1, kv.get(get("", "allowed").build()).getKv().getVersion());
+            assertFalse(kv.get(get("", "refused").build()).hasKv());
+        }
+    }
+
+    /** Sends the request of a unary call, but not its end. */
+    private static <Q, A> BlockingClientCall<Q, A> open(
+            Channel channel, MethodDescriptor<Q, A> method, Q request)
+            throws StatusException, InterruptedException {
+        var stream = method.toBuilder().setType(MethodDescriptor.MethodType.BIDI_STREAMING).build();
+        var call = ClientCalls.blockingBidiStreamingCall(channel, stream, CallOptions.DEFAULT);
+        call.write(request);
+        return call;
+    }
+}
