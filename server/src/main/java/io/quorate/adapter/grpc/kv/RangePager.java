@@ -19,9 +19,7 @@ import io.quorate.v1.ResponseHeader;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -72,12 +70,13 @@ final class RangePager {
     private final boolean countsAll;
 
     private final ViewReads reads;
-    private final Executor later;
 
     /** How many tasks were requested since the running one began; 0 if none runs. */
     private final AtomicInteger scheduled = new AtomicInteger();
 
-    private final AtomicBoolean isIdleCheckScheduled = new AtomicBoolean();
+    /** It keeps this call on the heap, with all that its caller has gathered, until it is done. */
+    private CompletableFuture<Void> idleTimer = CompletableFuture.completedFuture(null);
+
     private volatile Optional<Source> source = Optional.empty();
     private Optional<RangeCursor> cursor = Optional.empty();
 
@@ -108,8 +107,6 @@ final class RangePager {
                         && selection.limit() == Long.MAX_VALUE
                         && selection.filter().equals(Selection.Filter.ALL);
         this.reads = reads;
-        this.later =
-                CompletableFuture.delayedExecutor(IDLE_SECONDS_MAX, TimeUnit.SECONDS, reads.pool());
         // A call accepts handlers only before anything waits.
         call.setOnReadyHandler(this::schedule);
         call.setOnCancelHandler(this::schedule);
@@ -184,13 +181,20 @@ final class RangePager {
         boolean isLong =
                 nanos >= TimeUnit.SECONDS.toNanos(IDLE_SECONDS_MAX) || reads.isUnderPressure();
         if (isLong || !order.isSorted()) closeCursor();
-        if (isLong) from.close();
-        else if (isIdleCheckScheduled.compareAndSet(false, true)) later.execute(this::checkIdle);
+        if (isLong) closeView(from);
+        else if (idleTimer.isDone()) startIdleTimer();
     }
 
-    private void checkIdle() {
-        isIdleCheckScheduled.set(false);
-        schedule();
+    private void startIdleTimer() {
+        idleTimer =
+                new CompletableFuture<Void>()
+                        .completeOnTimeout(null, IDLE_SECONDS_MAX, TimeUnit.SECONDS);
+        var _ = idleTimer.thenRun(this::schedule);
+    }
+
+    private void closeView(Source from) {
+        idleTimer.cancel(false);
+        from.close();
     }
 
     private void closeCursor() {
@@ -250,6 +254,6 @@ final class RangePager {
     private void finish(Source from) {
         isFinished = true;
         closeCursor();
-        from.close();
+        closeView(from);
     }
 }

@@ -1,6 +1,7 @@
 package io.quorate.adapter.grpc.kv;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.Optional;
 
@@ -121,6 +123,29 @@ class RangeReadsTest {
         assertEquals(1, served.reads.open());
         call.cancel();
         assertEquals(0, served.reads.open());
+    }
+
+    /** A call of etcd's API holds its whole response, which no budget counts once it is sent. */
+    @Test
+    void nothingKeepsTheCallOfARangeThatHasPausedAndEnded() {
+        var served = new ServiceFixture();
+        var call = new WeakReference<>(pauseAndFinish(served));
+
+        System.gc();
+
+        assertNull(call.get());
+        assertEquals(0, served.reads.open());
+    }
+
+    private static FakeCall<RangeResponse> pauseAndFinish(ServiceFixture served) {
+        var call = new FakeCall<RangeResponse>();
+        call.stopReading();
+        new RangeReads(served.reads).begin(RangeRequest.getDefaultInstance(), call);
+        served.settle();
+        call.resumeReading();
+        served.settle();
+        assertTrue(call.responses.getLast().getLast());
+        return call;
     }
 
     /** Begins a range whose client takes one page at a time. */
