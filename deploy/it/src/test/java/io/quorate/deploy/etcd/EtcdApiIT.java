@@ -202,9 +202,12 @@ class EtcdApiIT {
                 txn.addSuccessBuilder().setRequestPut(put.setKey(bytes(prefix + part + "/" + i)));
             follower.call(KVGrpc.getTxnMethod(), txn.build());
         }
+        // Each of these fills a page, at the start of the range and at its end.
+        follower.putMany("leased/a", 3, 1_000_000);
+        follower.putMany("leased/z", 3, 1_000_000);
         long before = follower.put(bytes("elsewhere"), bytes("v"));
         Etcd.DeleteRangeResponse deleted = follower.delete(bytes("leased/"), bytes("leased/~"));
-        assertEquals(20 * 128, deleted.getDeleted());
+        assertEquals(20 * 128 + 6, deleted.getDeleted());
         assertTrue(deleted.getHeader().getRevision() > before + 1);
     }
 

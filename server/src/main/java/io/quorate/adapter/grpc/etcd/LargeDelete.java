@@ -10,7 +10,10 @@ import io.quorate.v1.KeyRange;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.RangeContent;
 import io.quorate.v1.RangeRequest;
+import io.quorate.v1.RangeResponse;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -65,16 +68,27 @@ final class LargeDelete {
                         .setEnd(end)
                         .setLimit(partKeys + 1L)
                         .setContent(RangeContent.RANGE_CONTENT_KEYS);
-        // The part ends before the last key of the first page, or with the range.
+        List<RangeResponse> pages = new ArrayList<>();
+        // One large value fills a page, and a part that ended before its key would be empty.
         var _ =
-                call.ask(KvGrpc.getRangeMethod(), keys.build(), _ -> false)
-                        .thenCompose(
-                                page ->
-                                        delete(
-                                                page.getLast() && page.getKvsCount() <= partKeys
-                                                        ? end
-                                                        : page.getKvsList().getLast().getKey()))
+                call.read(
+                                KvGrpc.getRangeMethod(),
+                                keys.build(),
+                                page -> pages.add(page) && keysIn(pages) < 2)
+                        .thenCompose(_ -> delete(endOfPart(pages)))
                         .exceptionally(this::failed);
+    }
+
+    private static int keysIn(List<RangeResponse> pages) {
+        return pages.stream().mapToInt(RangeResponse::getKvsCount).sum();
+    }
+
+    /** The part ends before the last key that was read, or with the range. */
+    private ByteString endOfPart(List<RangeResponse> pages) {
+        RangeResponse last = pages.getLast();
+        return last.getLast() && keysIn(pages) <= partKeys
+                ? end
+                : last.getKvsList().getLast().getKey();
     }
 
     private CompletableFuture<Void> delete(ByteString until) {
