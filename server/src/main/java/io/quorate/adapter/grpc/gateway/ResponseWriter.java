@@ -84,7 +84,7 @@ final class ResponseWriter {
     }
 
     private ByteBuf body() {
-        if (unsentBody.isEmpty()) unsentBody = Optional.of(buffers.buffer());
+        if (unsentBody.isEmpty()) unsentBody = Optional.of(buffers.directBuffer());
         return unsentBody.get();
     }
 
