@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Calls that are open at a whole node while users are turned on. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -39,6 +40,7 @@ final class EnableUsersTest {
             Channel root = node.as(node.rootKey());
             var auth = AuthGrpc.newBlockingV2Stub(root);
             done(() -> auth.disable(DisableAuthRequest.getDefaultInstance()));
+            double before = node.metric("anonymous_calls_total");
             Channel anonymous = node.anonymous();
             var allowed = open(anonymous, KvGrpc.getPutMethod(), put("", "allowed").build());
             var write = open(anonymous, KvGrpc.getPutMethod(), put("", "refused").build());
@@ -48,6 +50,7 @@ final class EnableUsersTest {
             done(() -> auth.enable(EnableAuthRequest.getDefaultInstance()));
             allowed.halfClose();
             allowed.read();
+            assertEquals(before + 1, node.metric("anonymous_calls_total"));
             node.revokeRole("anonymous", "unrestricted");
 
             for (BlockingClientCall<?, ?> call : List.of(write, read)) {
@@ -61,12 +64,44 @@ final class EnableUsersTest {
         }
     }
 
-    /** Sends the request of a unary call, but not its end. */
+    @Test
+    void openCallsCountTowardTheLimitsOfAnonymous(@TempDir Path directory) throws Exception {
+        try (var node = new NodeWithUsers(directory, "--user-request-rate=1")) {
+            var auth = AuthGrpc.newBlockingV2Stub(node.as(node.rootKey()));
+            done(() -> auth.disable(DisableAuthRequest.getDefaultInstance()));
+            var calls =
+                    Stream.generate(() -> begin(node.anonymous(), KvGrpc.getPutMethod()))
+                            .limit(200)
+                            .toList();
+            done(() -> auth.enable(EnableAuthRequest.getDefaultInstance()));
+
+            StatusException refusal =
+                    assertThrows(
+                            StatusException.class,
+                            () -> {
+                                for (var call : calls) {
+                                    call.write(put("", "key").build());
+                                    call.halfClose();
+                                    call.read();
+                                }
+                            });
+
+            assertEquals(Status.Code.RESOURCE_EXHAUSTED, refusal.getStatus().getCode());
+        }
+    }
+
+    /** Sends the headers of a unary call, which gRPC would keep until its end. */
+    private static <Q, A> BlockingClientCall<Q, A> begin(
+            Channel channel, MethodDescriptor<Q, A> method) {
+        var stream = method.toBuilder().setType(MethodDescriptor.MethodType.BIDI_STREAMING).build();
+        return ClientCalls.blockingBidiStreamingCall(channel, stream, CallOptions.DEFAULT);
+    }
+
+    /** Sends its request too, but not its end. */
     private static <Q, A> BlockingClientCall<Q, A> open(
             Channel channel, MethodDescriptor<Q, A> method, Q request)
             throws StatusException, InterruptedException {
-        var stream = method.toBuilder().setType(MethodDescriptor.MethodType.BIDI_STREAMING).build();
-        var call = ClientCalls.blockingBidiStreamingCall(channel, stream, CallOptions.DEFAULT);
+        var call = begin(channel, method);
         call.write(request);
         return call;
     }

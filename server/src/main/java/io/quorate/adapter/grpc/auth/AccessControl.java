@@ -153,6 +153,7 @@ public final class AccessControl {
         return port == Port.CLIENTS
                 && group.isFirst()
                 && audit.isEmpty()
+                && limiter.isEmpty()
                 && !rights.first().isEnabled()
                 && isLocalGetOrPut(call.getMethodDescriptor().getFullMethodName())
                 && !headers.containsKey(AuthorizationHeader.KEY)
@@ -175,7 +176,10 @@ public final class AccessControl {
                 new CallJudge(
                         this, Port.CLIENTS, policy, GroupId.FIRST, remote, remote.ipAddress());
         return switch (judge.judge(Optional.of(request))) {
-            case CallJudge.Verdict.Allowed(), CallJudge.Verdict.Doubtful() -> Optional.empty();
+            case CallJudge.Verdict.Allowed(), CallJudge.Verdict.Doubtful() -> {
+                judge.admitted();
+                yield Optional.empty();
+            }
             case CallJudge.Verdict.Refused(StatusRuntimeException why) -> Optional.of(why);
             case CallJudge.Verdict.Rejected(StatusRuntimeException why) -> Optional.of(why);
         };
