@@ -4,13 +4,18 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.UnpooledHeapByteBuf;
 
+import java.util.concurrent.atomic.AtomicInteger;
+
 /**
- * The buffers of a node's connections. The headers of HTTP/2 come from the heap, which costs less
- * than the pool does, and they are copied and dropped as soon as they are written. Messages may
- * wait for their client, so even the smallest come from the pool, which the {@link ResponseBudget}
- * counts.
+ * The buffers of a node's connections. Small ones come from the heap, which costs less than the
+ * pool does. The headers of HTTP/2 are copied and dropped as soon as they are written. Messages may
+ * wait for their client, so beyond a small allowance they come from the pool, which the {@link
+ * ResponseBudget} counts. Safe to share between threads.
  */
 final class BufferAllocator extends PooledByteBufAllocator {
+
+    /** How many small messages may be on the heap at once. */
+    static final int HEAP_MESSAGES_MAX = 1024;
 
     /** The header of a frame is no larger. */
     private static final int FRAME_HEADER_BYTES_MAX = 32;
@@ -25,6 +30,8 @@ final class BufferAllocator extends PooledByteBufAllocator {
     private static final int CHUNK_ORDER = 9;
 
     private static final int PAGE_BYTES = 8 << 10;
+
+    private final AtomicInteger heapMessages = new AtomicInteger();
 
     BufferAllocator() {
         super(
@@ -43,13 +50,35 @@ final class BufferAllocator extends PooledByteBufAllocator {
         return onHeap(CALL_HEADERS_BYTES);
     }
 
-    /** gRPC does not call this for messages, because it names their greatest size too. */
     @Override
     public ByteBuf buffer(int bytes) {
         return bytes <= FRAME_HEADER_BYTES_MAX ? onHeap(bytes) : super.buffer(bytes);
     }
 
+    /** gRPC calls this for a message. */
+    @Override
+    public ByteBuf buffer(int bytes, int bytesMax) {
+        boolean isSmall = bytesMax <= ResponseBudget.SMALL_BYTES_MAX;
+        return isSmall && heapMessages.get() < HEAP_MESSAGES_MAX
+                ? new HeapMessage(bytes, bytesMax)
+                : super.buffer(bytes, bytesMax);
+    }
+
     private ByteBuf onHeap(int bytes) {
         return new UnpooledHeapByteBuf(this, bytes, Integer.MAX_VALUE);
+    }
+
+    private final class HeapMessage extends UnpooledHeapByteBuf {
+
+        HeapMessage(int bytes, int bytesMax) {
+            super(BufferAllocator.this, bytes, bytesMax);
+            heapMessages.incrementAndGet();
+        }
+
+        @Override
+        protected void deallocate() {
+            super.deallocate();
+            heapMessages.decrementAndGet();
+        }
     }
 }
