@@ -244,8 +244,9 @@ final class Cluster implements AutoCloseable {
         return NodeProcess.sum(name, node(i).page("/metrics").orElse("")).orElse(0) >= min;
     }
 
-    /** The processor time that all nodes have taken. */
+    /** The processor time that all nodes have taken. If one has ended, the error has its log. */
     Duration cpu() {
+        nodes.forEach(node -> node.await(Duration.ZERO, "runs", node::isAlive));
         return pids().stream().map(ProcessStats::cpu).reduce(Duration.ZERO, Duration::plus);
     }
 
