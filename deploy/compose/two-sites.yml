@@ -16,7 +16,7 @@ x-node: &node
 x-environment: &environment
   KVD_STANDBY_TIMEOUT: 5s
   # Six nodes that start at once on one machine can stall a leader for longer than the default.
-  KVD_ELECTION_TIMEOUT: 600ms
+  KVD_ELECTION_TIMEOUT: 1s
   KVD_HISTORY_KEEP: ${KVD_HISTORY_KEEP:-24h}
   KVD_JAVA_OPTS: ${KVD_JAVA_OPTS:-}
   KVCTL_TIMEOUT: 1m
