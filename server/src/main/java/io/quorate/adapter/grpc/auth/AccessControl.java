@@ -5,23 +5,17 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.quorate.adapter.grpc.audit.AuditLog;
-import io.quorate.adapter.grpc.call.AccessErrors;
 import io.quorate.adapter.grpc.call.CallListener;
 import io.quorate.adapter.grpc.client.BrowserHeader;
 import io.quorate.adapter.grpc.limit.UserLimiter;
 import io.quorate.adapter.grpc.transport.RemoteEnd;
 import io.quorate.core.NodeId;
-import io.quorate.core.access.Access;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.api.ReplicaInput;
-import io.quorate.v1.AccessPolicy;
-import io.quorate.v1.KvGrpc;
-import io.quorate.wire.AuthorizationHeader;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -118,132 +112,7 @@ public final class AccessControl {
      */
     public ServerInterceptor guard(
             Port port, Policies policies, Function<Metadata, GroupId> groupOf) {
-        return new ServerInterceptor() {
-            @Override
-            public <Q, A> ServerCall.Listener<Q> interceptCall(
-                    ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-                GroupId group;
-                try {
-                    group = groupOf.apply(headers);
-                    if (port == Port.CLIENTS && headers.containsKey(CallerHeader.KEY))
-                        throw AccessErrors.of(Access.DENIED);
-                } catch (StatusRuntimeException refusal) {
-                    call.close(refusal.getStatus(), refusal.getTrailers());
-                    return new ServerCall.Listener<>() {};
-                }
-                if (needsNoGuard(port, group, call, headers)) {
-                    return new AnonymousCall<>(
-                            call,
-                            next.startCall(call, headers),
-                            request -> whyRefuseAnonymous(policies, call, request));
-                }
-                AccessPolicy policy = policies.of(call.getMethodDescriptor());
-                return guard(port, policy, group, call, headers, next);
-            }
-        };
-    }
-
-    /**
-     * The guard would add a twentieth to what a get or a put costs this node. One that shows no
-     * credential is that of anonymous in any case, and the state judges it again, should users be
-     * on by then.
-     */
-    private boolean needsNoGuard(
-            Port port, GroupId group, ServerCall<?, ?> call, Metadata headers) {
-        return port == Port.CLIENTS
-                && group.isFirst()
-                && audit.isEmpty()
-                && limiter.isEmpty()
-                && !rights.first().isEnabled()
-                && isLocalGetOrPut(call.getMethodDescriptor().getFullMethodName())
-                && !headers.containsKey(AuthorizationHeader.KEY)
-                && !RemoteEnd.of(call).isEncrypted();
-    }
-
-    /** A forwarded put needs its client's address, for the leader's audit log. */
-    private boolean isLocalGetOrPut(String method) {
-        return method.equals(KvGrpc.getGetMethod().getFullMethodName())
-                || (method.equals(KvGrpc.getPutMethod().getFullMethodName())
-                        && cluster.filter(EngineView::leads).isPresent());
-    }
-
-    private Optional<StatusRuntimeException> whyRefuseAnonymous(
-            Policies policies, ServerCall<?, ?> call, Object request) {
-        if (!rights.first().isEnabled()) return Optional.empty();
-        RemoteEnd remote = RemoteEnd.of(call);
-        AccessPolicy policy = policies.of(call.getMethodDescriptor());
-        var judge =
-                new CallJudge(
-                        this, Port.CLIENTS, policy, GroupId.FIRST, remote, remote.ipAddress());
-        return switch (judge.judge(Optional.of(request))) {
-            case CallJudge.Verdict.Allowed(), CallJudge.Verdict.Doubtful() -> {
-                judge.admitted();
-                yield Optional.empty();
-            }
-            case CallJudge.Verdict.Refused(StatusRuntimeException why) -> Optional.of(why);
-            case CallJudge.Verdict.Rejected(StatusRuntimeException why) -> Optional.of(why);
-        };
-    }
-
-    private <Q, A> ServerCall.Listener<Q> guard(
-            Port port,
-            AccessPolicy policy,
-            GroupId group,
-            ServerCall<Q, A> call,
-            Metadata headers,
-            ServerCallHandler<Q, A> next) {
-        RemoteEnd remote = RemoteEnd.of(call);
-        Optional<CallerHeader> forwarded =
-                Optional.ofNullable(headers.get(CallerHeader.KEY)).flatMap(CallerHeader::parse);
-        String address =
-                forwarded
-                        .map(CallerHeader::address)
-                        .filter(its -> !its.isEmpty())
-                        .or(() -> browserHeader.address(headers))
-                        .orElseGet(remote::ipAddress);
-        var judge = new CallJudge(this, port, policy, group, remote, address);
-        ServerCallHandler<Q, A> judged =
-                (audited, _) -> judge(port, policy, judge, forwarded, audited, headers, next);
-        if (audit.isEmpty()) return judged.startCall(call, headers);
-        var auditor = new CallAuditor(this, judge, port, remote);
-        return auditor.start(policy, call, headers, judged);
-    }
-
-    private <Q, A> ServerCall.Listener<Q> judge(
-            Port port,
-            AccessPolicy policy,
-            CallJudge judge,
-            Optional<CallerHeader> forwarded,
-            ServerCall<Q, A> call,
-            Metadata headers,
-            ServerCallHandler<Q, A> next) {
-        var guarded = new GuardedCall<>(this, judge, call);
-        Consumer<Credential> begin = credential -> guarded.begin(credential, headers, next);
-        if (forwarded.isPresent()) begin.accept(new Credential.Forwarded(forwarded.get().caller()));
-        else if (port == Port.PEERS || policy == AccessPolicy.ACCESS_OPEN)
-            begin.accept(new Credential.None());
-        else {
-            RemoteEnd remote = RemoteEnd.of(call);
-            Runnable authenticate =
-                    () -> {
-                        if (judge.areUsersOn())
-                            authenticator.read(
-                                    headers,
-                                    remote,
-                                    judge.permit().address(),
-                                    guarded::refuse,
-                                    begin);
-                        else begin.accept(Authenticator.certificate(remote));
-                    };
-            // A new member does not know yet that users are on, and must not ignore a secret.
-            boolean mayBeOn =
-                    !judge.areUsersOn()
-                            && !sync.hasCaughtUp()
-                            && headers.containsKey(AuthorizationHeader.KEY);
-            if (mayBeOn) sync.catchUp(_ -> authenticate.run());
-            else authenticate.run();
-        }
-        return guarded;
+        return new PortGuard(this, port, policies, groupOf);
     }
 
     /** Keeps links in plain text out while users are on: whoever opens one is a member. */
@@ -275,6 +144,11 @@ public final class AccessControl {
                 .map(NodeId::new)
                 .flatMap(node -> cluster.flatMap(engine -> engine.members().find(node)))
                 .isPresent();
+    }
+
+    /** Whether this node leads group 1. */
+    boolean leads() {
+        return cluster.isPresent() && cluster.get().leads();
     }
 
     void opened(GuardedCall<?, ?> stream) {

@@ -26,6 +26,9 @@ final class Authenticator {
     private final Map<String, User> byName = new HashMap<>();
     private final Map<Bytes, User> byApiKey = new HashMap<>();
 
+    /** Saves the hash for each call. It has only keys that exist, so the accounts bound it. */
+    private final Map<String, Credential> usedApiKeys = new HashMap<>();
+
     Authenticator(KnownRights known, RightsSync sync, Tokens tokens) {
         this.known = known;
         this.sync = sync;
@@ -42,22 +45,36 @@ final class Authenticator {
             String address,
             Consumer<StatusRuntimeException> refused,
             Consumer<Credential> then) {
-        String header = headers.get(AuthorizationHeader.KEY);
-        if (header == null) {
-            then.accept(certificate(remote));
-            return;
-        }
-        String secret = AuthorizationHeader.secret(header).orElse("");
-        Optional<Credential> ready =
-                secret.startsWith(Secrets.API_KEY_PREFIX)
-                        ? Optional.of(new Credential.ApiKey(Secrets.hashApiKey(secret)))
-                        : tokens.verified(secret);
+        Optional<Credential> ready = known(headers, remote);
         if (ready.isPresent()) then.accept(ready.get());
         else
-            tokens.parse(secret)
+            tokens.parse(secret(headers.get(AuthorizationHeader.KEY)))
                     .ifPresentOrElse(
                             token -> verify(token, address, refused, then),
                             () -> then.accept(new Credential.Invalid()));
+    }
+
+    /** The credential of a call, unless it may be a token that is yet to be verified. */
+    Optional<Credential> known(Metadata headers, RemoteEnd remote) {
+        String header = headers.get(AuthorizationHeader.KEY);
+        if (header == null) return Optional.of(certificate(remote));
+        String secret = secret(header);
+        return secret.startsWith(Secrets.API_KEY_PREFIX)
+                ? Optional.of(apiKey(secret))
+                : tokens.verified(secret);
+    }
+
+    private Credential apiKey(String secret) {
+        index();
+        Credential used = usedApiKeys.get(secret);
+        if (used != null) return used;
+        var key = new Credential.ApiKey(Secrets.hashApiKey(secret));
+        if (byApiKey.containsKey(key.sha256())) usedApiKeys.put(secret, key);
+        return key;
+    }
+
+    private static String secret(String header) {
+        return AuthorizationHeader.secret(header).orElse("");
     }
 
     static Credential certificate(RemoteEnd remote) {
@@ -115,6 +132,7 @@ final class Authenticator {
         indexed = known.first();
         byName.clear();
         byApiKey.clear();
+        usedApiKeys.clear();
         for (User user : indexed.users().values()) {
             byName.put(user.name(), user);
             user.apiKeys().values().forEach(key -> byApiKey.put(key, user));

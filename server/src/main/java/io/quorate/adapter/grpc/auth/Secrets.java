@@ -34,10 +34,6 @@ public final class Secrets {
     static final String HASH_OF_NO_PASSWORD =
             text(ROUNDS, new byte[SALT_BYTES], new byte[KEY_BYTES]);
 
-    /** Each call hashes its key, and to look the algorithm up costs more than the hash. */
-    private static final ThreadLocal<MessageDigest> SHA_256 =
-            ThreadLocal.withInitial(() -> jdk(() -> MessageDigest.getInstance("SHA-256")));
-
     private Secrets() {}
 
     /** Why this cannot be a password; empty if it can. */
@@ -88,7 +84,8 @@ public final class Secrets {
 
     /** A fast hash is enough for a key of 256 random bits. */
     public static Bytes hashApiKey(String key) {
-        return Bytes.wrap(SHA_256.get().digest(key.getBytes(StandardCharsets.UTF_8)));
+        byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
+        return Bytes.wrap(jdk(() -> MessageDigest.getInstance("SHA-256").digest(bytes)));
     }
 
     static Bytes hmac(byte[] key, String text) {

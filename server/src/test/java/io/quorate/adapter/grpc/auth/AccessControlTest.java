@@ -1,7 +1,6 @@
 package io.quorate.adapter.grpc.auth;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -17,13 +16,12 @@ import io.quorate.adapter.grpc.call.CallListener;
 import io.quorate.adapter.grpc.transport.RemoteEnd;
 import io.quorate.core.access.AccountChange;
 import io.quorate.core.access.Caller;
+import io.quorate.core.access.User;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.directory.Directory;
-import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.GroupId;
-import io.quorate.core.engine.Members;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.store.MemoryStore;
 import io.quorate.peer.v1.PeerGrpc;
@@ -50,7 +48,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -64,6 +61,8 @@ final class AccessControlTest {
     private static final long CLUSTER = 7;
     private static final String AFAR = "192.0.2.1";
     private static final Caller ROOT = new Caller(1, 1);
+    private static final PutRequest PUT =
+            PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
     private static final String HASH = Secrets.hashPassword("right", 1);
 
     private final BlockingQueue<Runnable> loop = new LinkedBlockingQueue<>();
@@ -203,54 +202,134 @@ final class AccessControlTest {
         assertEquals(List.of(Status.Code.PERMISSION_DENIED, Status.Code.OK), ends);
     }
 
-    /** The listener of a call from afar without a credential. It ends with OK if it is served. */
-    private <Q, A> ServerCall.Listener<Q> begin(
-            MethodDescriptor<Q, A> method, List<Status.Code> ends) {
-        return node.guard(
-                        AccessControl.Port.CLIENTS,
-                        new Policies(List.of(KvGrpc.getServiceDescriptor())),
-                        _ -> GroupId.FIRST)
-                .interceptCall(
-                        new RecordingCall<>(method, AFAR, ends::add),
-                        new Metadata(),
-                        (_, _) ->
-                                new ServerCall.Listener<>() {
-                                    @Override
-                                    public void onHalfClose() {
-                                        ends.add(Status.Code.OK);
-                                    }
-                                });
+    /** A get or put from afar, which notes what its service sees, and how it ends. */
+    private final class OpenCall<Q> {
+
+        private final List<Q> requests = new ArrayList<>();
+        private final List<Status.Code> ends = new ArrayList<>();
+        private final ServerCall.Listener<Q> client;
+        private Optional<Permit> permit = Optional.empty();
+
+        <A> OpenCall(MethodDescriptor<Q, A> method, Optional<String> secret) {
+            var headers = new Metadata();
+            secret.ifPresent(
+                    its -> headers.put(AuthorizationHeader.KEY, AuthorizationHeader.text(its)));
+            var policies = new Policies(List.of(KvGrpc.getServiceDescriptor()));
+            var call = new RecordingCall<>(method, AFAR, ends::add);
+            client =
+                    node.guard(AccessControl.Port.CLIENTS, policies, _ -> GroupId.FIRST)
+                            .interceptCall(call, headers, (_, _) -> service());
+        }
+
+        private ServerCall.Listener<Q> service() {
+            return new ServerCall.Listener<>() {
+                @Override
+                public void onMessage(Q request) {
+                    requests.add(request);
+                }
+
+                @Override
+                public void onHalfClose() {
+                    permit = Optional.of(Permit.ofCall());
+                    ends.add(Status.Code.OK);
+                }
+            };
+        }
+
+        /** OK if the call is served. */
+        Status.Code end() throws InterruptedException {
+            client.onHalfClose();
+            while (ends.isEmpty()) loop.take().run();
+            return ends.getFirst();
+        }
     }
 
-    private static EngineStatus inRole(EngineStatus.Role role) {
-        return new EngineStatus(role, 1, Optional.empty(), 0, 0, new TreeMap<>(), Members.NONE);
+    private OpenCall<PutRequest> openPut(Optional<String> secret) {
+        var call = new OpenCall<>(KvGrpc.getPutMethod(), secret);
+        call.client.onMessage(PUT);
+        return call;
+    }
+
+    /** The secret of a user that may do everything. Anonymous may do nothing. */
+    private Optional<String> keyOfApp() {
+        String secret = Secrets.newApiKey();
+        change(new AccountChange.Enable(HASH));
+        change(new AccountChange.RevokeRole("anonymous", "unrestricted"));
+        change(new AccountChange.AddUser("app", "", List.of("unrestricted")));
+        change(new AccountChange.AddKey("app", "main", Secrets.hashApiKey(secret)));
+        return Optional.of(secret);
     }
 
     @ParameterizedTest
     @CsvSource({"true, OK", "false, UNAUTHENTICATED"})
-    void aCallFromBeforeUsersWereOnIsJudgedWhenItIsServed(boolean keepsRole, Status.Code expected) {
-        node.follow(inRole(EngineStatus.Role.LEADER));
-        List<Status.Code> ends = new ArrayList<>();
-        var put = begin(KvGrpc.getPutMethod(), ends);
-        var get = begin(KvGrpc.getGetMethod(), ends);
-        assertInstanceOf(AnonymousCall.class, put);
-        assertInstanceOf(AnonymousCall.class, get);
-        put.onMessage(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build());
-        get.onMessage(GetRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build());
+    void aCallFromBeforeUsersWereOnIsJudgedWhenItIsServed(boolean keepsRole, Status.Code expected)
+            throws InterruptedException {
+        var put = openPut(Optional.empty());
+        var get = new OpenCall<>(KvGrpc.getGetMethod(), Optional.empty());
+        get.client.onMessage(GetRequest.newBuilder().setKey(PUT.getKey()).build());
 
         change(new AccountChange.Enable(HASH));
         if (!keepsRole) change(new AccountChange.RevokeRole("anonymous", "unrestricted"));
-        put.onHalfClose();
-        get.onHalfClose();
 
-        assertEquals(List.of(expected, expected), ends);
+        assertEquals(List.of(expected, expected), List.of(put.end(), get.end()));
     }
 
     @Test
-    void aPutThatMayBeForwardedIsGuardedWhileUsersAreOff() {
-        node.follow(inRole(EngineStatus.Role.FOLLOWER));
+    void aPutThatMayBeForwardedHasItsAddressWhileUsersAreOff() throws InterruptedException {
+        var put = openPut(Optional.empty());
 
-        assertInstanceOf(GuardedCall.class, begin(KvGrpc.getPutMethod(), new ArrayList<>()));
+        assertEquals(Status.Code.OK, put.end());
+        assertEquals(AFAR, put.permit.orElseThrow().address());
+    }
+
+    @Test
+    void aKeyThatWasUsedEndsWithItsDeletionEvenForAnOpenCall() throws InterruptedException {
+        Optional<String> key = keyOfApp();
+        var before = openPut(key);
+        var after = openPut(key);
+        assertEquals(Status.Code.OK, before.end());
+        assertEquals(
+                state.accounts().named("app").map(User::caller),
+                before.permit.orElseThrow().caller());
+
+        change(new AccountChange.DeleteKey("app", "main"));
+
+        assertEquals(Status.Code.UNAUTHENTICATED, after.end());
+        assertEquals(List.of(), after.requests);
+    }
+
+    @Test
+    void aPutWaitsForARightThatThisMemberHasNotApplied() throws InterruptedException {
+        Optional<String> key = keyOfApp();
+        change(new AccountChange.RevokeRole("app", "unrestricted"));
+        var put = openPut(key);
+        loop.add(() -> change(new AccountChange.GrantRole("app", "unrestricted")));
+
+        assertEquals(Status.Code.OK, put.end());
+        assertEquals(List.of(PUT), put.requests);
+    }
+
+    @Test
+    void aPutWaitsUntilItsTokenIsVerified() throws InterruptedException {
+        change(new AccountChange.Enable(HASH));
+        var put = openPut(Optional.of(tokenOf(node(CLUSTER))));
+
+        assertEquals(Status.Code.OK, put.end());
+        assertEquals(Optional.of(ROOT), put.permit.orElseThrow().caller());
+        assertEquals(List.of(PUT), put.requests);
+    }
+
+    @Test
+    void theServiceSeesThatACallHasNoRequestOrTwo() throws InterruptedException {
+        Optional<String> key = keyOfApp();
+        var empty = new OpenCall<>(KvGrpc.getPutMethod(), key);
+        var twice = openPut(key);
+        PutRequest second = PUT.toBuilder().setValue(PUT.getKey()).build();
+        twice.client.onMessage(second);
+
+        assertEquals(List.of(Status.Code.OK, Status.Code.OK), List.of(empty.end(), twice.end()));
+        assertEquals(List.of(), empty.requests);
+        assertEquals(List.of(PUT, second), twice.requests);
     }
 
     @Test

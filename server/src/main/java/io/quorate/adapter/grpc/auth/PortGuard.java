@@ -1,0 +1,142 @@
+package io.quorate.adapter.grpc.auth;
+
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.StatusRuntimeException;
+import io.quorate.adapter.grpc.auth.AccessControl.Port;
+import io.quorate.adapter.grpc.call.AccessErrors;
+import io.quorate.adapter.grpc.transport.RemoteEnd;
+import io.quorate.core.access.Access;
+import io.quorate.core.engine.GroupId;
+import io.quorate.v1.AccessPolicy;
+import io.quorate.v1.KvGrpc;
+import io.quorate.wire.AuthorizationHeader;
+
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Starts each call at one port, with the checks of its method's policy. On the loop. */
+final class PortGuard implements ServerInterceptor {
+
+    private static final String GET = KvGrpc.getGetMethod().getFullMethodName();
+    private static final String PUT = KvGrpc.getPutMethod().getFullMethodName();
+
+    private final AccessControl node;
+    private final Port port;
+    private final Policies policies;
+    private final Function<Metadata, GroupId> groupOf;
+
+    PortGuard(
+            AccessControl node, Port port, Policies policies, Function<Metadata, GroupId> groupOf) {
+        this.node = node;
+        this.port = port;
+        this.policies = policies;
+        this.groupOf = groupOf;
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        GroupId group;
+        try {
+            group = groupOf.apply(headers);
+            if (port == Port.CLIENTS && headers.containsKey(CallerHeader.KEY))
+                throw AccessErrors.of(Access.DENIED);
+        } catch (StatusRuntimeException refusal) {
+            call.close(refusal.getStatus(), refusal.getTrailers());
+            return new ServerCall.Listener<>() {};
+        }
+        return mayDefer(call.getMethodDescriptor().getFullMethodName())
+                ? new DeferredCall<>(this, group, call, headers, next)
+                : guard(group, call, headers, next);
+    }
+
+    /** The audit log and the limits for users follow a call from its start to its end. */
+    private boolean mayDefer(String method) {
+        return port == Port.CLIENTS
+                && (method.equals(GET) || method.equals(PUT))
+                && node.audit().isEmpty()
+                && node.limiter().isEmpty();
+    }
+
+    /** The permit of a deferred call; empty if it has to wait for something, or is not allowed. */
+    Optional<Permit> admit(GroupId group, ServerCall<?, ?> call, Metadata headers, Object request) {
+        if (!node.rights().newest(group).isEnabled()) {
+            if (headers.containsKey(AuthorizationHeader.KEY)) return Optional.empty();
+            // A forwarded put needs its client's address, for the leader's audit log.
+            boolean isLocal =
+                    node.leads() || call.getMethodDescriptor().getFullMethodName().equals(GET);
+            if (group.isFirst() && isLocal) return Optional.of(Permit.ANONYMOUS);
+        }
+        RemoteEnd remote = RemoteEnd.of(call);
+        Optional<Credential> credential = node.authenticator().known(headers, remote);
+        if (credential.isEmpty()) return Optional.empty();
+        AccessPolicy policy = policies.of(call.getMethodDescriptor());
+        var judge = new CallJudge(node, port, policy, group, remote, address(headers, remote));
+        judge.setCredential(credential.get());
+        if (!(judge.judge(Optional.of(request)) instanceof CallJudge.Verdict.Allowed))
+            return Optional.empty();
+        judge.admitted();
+        return Optional.of(judge.permit());
+    }
+
+    private String address(Metadata headers, RemoteEnd remote) {
+        return node.browserHeader().address(headers).orElseGet(remote::ipAddress);
+    }
+
+    /** Starts a call that is judged at each of its steps. */
+    <Q, A> ServerCall.Listener<Q> guard(
+            GroupId group, ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        AccessPolicy policy = policies.of(call.getMethodDescriptor());
+        RemoteEnd remote = RemoteEnd.of(call);
+        Optional<CallerHeader> forwarded =
+                Optional.ofNullable(headers.get(CallerHeader.KEY)).flatMap(CallerHeader::parse);
+        String address =
+                forwarded
+                        .map(CallerHeader::address)
+                        .filter(its -> !its.isEmpty())
+                        .orElseGet(() -> address(headers, remote));
+        var judge = new CallJudge(node, port, policy, group, remote, address);
+        ServerCallHandler<Q, A> judged =
+                (audited, _) -> judge(policy, judge, forwarded, audited, headers, next);
+        if (node.audit().isEmpty()) return judged.startCall(call, headers);
+        var auditor = new CallAuditor(node, judge, port, remote);
+        return auditor.start(policy, call, headers, judged);
+    }
+
+    private <Q, A> ServerCall.Listener<Q> judge(
+            AccessPolicy policy,
+            CallJudge judge,
+            Optional<CallerHeader> forwarded,
+            ServerCall<Q, A> call,
+            Metadata headers,
+            ServerCallHandler<Q, A> next) {
+        var guarded = new GuardedCall<>(node, judge, call);
+        Consumer<Credential> begin = credential -> guarded.begin(credential, headers, next);
+        if (forwarded.isPresent()) begin.accept(new Credential.Forwarded(forwarded.get().caller()));
+        else if (port == Port.PEERS || policy == AccessPolicy.ACCESS_OPEN)
+            begin.accept(new Credential.None());
+        else {
+            RemoteEnd remote = RemoteEnd.of(call);
+            String address = judge.permit().address();
+            Runnable authenticate =
+                    () -> {
+                        if (judge.areUsersOn())
+                            node.authenticator()
+                                    .read(headers, remote, address, guarded::refuse, begin);
+                        else begin.accept(Authenticator.certificate(remote));
+                    };
+            // A new member does not know yet that users are on, and must not ignore a secret.
+            boolean mayBeOn =
+                    !judge.areUsersOn()
+                            && !node.sync().hasCaughtUp()
+                            && headers.containsKey(AuthorizationHeader.KEY);
+            if (mayBeOn) node.sync().catchUp(_ -> authenticate.run());
+            else authenticate.run();
+        }
+        return guarded;
+    }
+}
