@@ -21,28 +21,31 @@ public final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
     /** Larger buffers are passed on as they are. */
     private static final int SMALL_BYTES_MAX = 4 << 10;
 
-    /** A coalesced buffer begins small, because a full socket may keep one for each flush. */
-    private static final int FIRST_BYTES = 512;
-
     /** The greatest size of a coalesced buffer. */
     private static final int COALESCED_BYTES_MAX = 32 << 10;
 
-    private ByteBuf coalesced;
+    /**
+     * The pieces meet here first. To append to a buffer of Netty costs several times as much, above
+     * all in a process that has TLS, and so uses many kinds of buffers.
+     */
+    private static final ThreadLocal<byte[]> SCRATCH =
+            ThreadLocal.withInitial(() -> new byte[COALESCED_BYTES_MAX]);
+
+    private List<ByteBuf> pieces = new ArrayList<>();
     private List<ChannelPromise> promises = new ArrayList<>();
+    private int piecesBytes;
 
     @Override
     public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
-        if (!(message instanceof ByteBuf bytes) || bytes.readableBytes() > SMALL_BYTES_MAX) {
+        if (!(message instanceof ByteBuf piece) || piece.readableBytes() > SMALL_BYTES_MAX) {
             writeCoalesced(ctx);
             ctx.write(message, promise);
             return;
         }
-        if (coalesced != null && coalesced.maxWritableBytes() < bytes.readableBytes())
-            writeCoalesced(ctx);
-        if (coalesced == null)
-            coalesced = ctx.alloc().directBuffer(FIRST_BYTES, COALESCED_BYTES_MAX);
-        coalesced.writeBytes(bytes);
-        bytes.release();
+        int bytes = piece.readableBytes();
+        if (piecesBytes + bytes > COALESCED_BYTES_MAX) writeCoalesced(ctx);
+        pieces.add(piece);
+        piecesBytes += bytes;
         if (!promise.isVoid()) promises.add(promise);
     }
 
@@ -64,11 +67,21 @@ public final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
     }
 
     private void writeCoalesced(ChannelHandlerContext ctx) {
-        if (coalesced == null) return;
-        ByteBuf whole = coalesced;
+        if (pieces.isEmpty()) return;
+        List<ByteBuf> taken = pieces;
         List<ChannelPromise> pending = promises;
-        coalesced = null;
+        pieces = new ArrayList<>();
         promises = new ArrayList<>();
+        piecesBytes = 0;
+        byte[] scratch = SCRATCH.get();
+        int end = 0;
+        for (ByteBuf piece : taken) {
+            int bytes = piece.readableBytes();
+            piece.getBytes(piece.readerIndex(), scratch, end, bytes);
+            piece.release();
+            end += bytes;
+        }
+        ByteBuf whole = ctx.alloc().directBuffer(end).writeBytes(scratch, 0, end);
         ctx.write(whole).addListener(written -> complete(pending, written));
     }
 
