@@ -3,7 +3,9 @@ package io.quorate.client;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.channel.ChannelPipeline;
 import io.grpc.netty.shaded.io.netty.channel.ChannelPromise;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.util.concurrent.Future;
 
 import java.util.ArrayList;
@@ -26,6 +28,7 @@ final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
     /** The greatest size of a gathered buffer. */
     private static final int GATHERED_BYTES_MAX = 32 << 10;
 
+    private boolean hasFlushed;
     private ByteBuf gathered;
     private List<ChannelPromise> promises = new ArrayList<>();
 
@@ -48,6 +51,18 @@ final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
     public void flush(ChannelHandlerContext ctx) {
         writeGathered(ctx);
         ctx.flush();
+        if (!hasFlushed) moveAboveTls(ctx.pipeline());
+        hasFlushed = true;
+    }
+
+    /**
+     * gRPC adds its TLS later than this handler, and the handshake is the first flush. TLS would
+     * gather the buffers too, but at a greater cost.
+     */
+    private void moveAboveTls(ChannelPipeline pipeline) {
+        ChannelHandlerContext tls = pipeline.context(SslHandler.class);
+        if (tls == null || pipeline.first() != this) return;
+        pipeline.remove(this).addAfter(tls.name(), null, new WriteCoalescer());
     }
 
     @Override

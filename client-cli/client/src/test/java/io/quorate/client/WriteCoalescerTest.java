@@ -2,17 +2,24 @@ package io.quorate.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
 import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 
 import org.junit.jupiter.api.Test;
 
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
+
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 
 final class WriteCoalescerTest {
 
@@ -42,6 +49,20 @@ final class WriteCoalescerTest {
         ByteBuf flushed = channel.readOutbound();
         assertTrue(flushed.capacity() <= 512, flushed::toString);
         flushed.release();
+    }
+
+    @Test
+    void withTlsWritesAreGatheredBeforeTheyAreEncrypted() throws NoSuchAlgorithmException {
+        SSLEngine engine = SSLContext.getDefault().createSSLEngine();
+        engine.setUseClientMode(true);
+        var tls = new SslHandler(engine);
+
+        channel.pipeline().addLast(tls);
+
+        assertEquals(1, channel.outboundMessages().size(), "the handshake has begun");
+        assertSame(tls, channel.pipeline().first());
+        assertInstanceOf(WriteCoalescer.class, channel.pipeline().last());
+        channel.releaseOutbound();
     }
 
     @Test
