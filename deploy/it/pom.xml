@@ -229,6 +229,8 @@
                 <quorate.seed>${quorate.seed}</quorate.seed>
                 <chaos.rounds>20</chaos.rounds>
                 <chaos.kills>15</chaos.kills>
+                <chaos.txn.faults>25</chaos.txn.faults>
+                <quorate.etcd.calls>10000</quorate.etcd.calls>
                 <quorate.kills>8</quorate.kills>
                 <quorate.pipeline.puts>100000</quorate.pipeline.puts>
                 <operations.seeds>20</operations.seeds>

@@ -40,7 +40,7 @@ import java.util.stream.IntStream;
 class TxnChaosIT {
 
     private static final long SEED = Long.getLong("quorate.seed", 1);
-    private static final int FAULTS = 25;
+    private static final int FAULTS = Integer.getInteger("chaos.txn.faults", 10);
     private static final int FAULTS_PER_BACKUP = 5;
     private static final int CLIENTS = 4;
     private static final int ACCOUNTS = 4;
