@@ -73,10 +73,10 @@ public final class Routing {
     private long avoided;
 
     /** When calls go to the nearest member again; empty before the first call. */
-    private OptionalLong returnNanos = OptionalLong.empty();
+    private OptionalLong nextReturnNanos = OptionalLong.empty();
 
     /** When they did so last. The answer to a request from before must not lead them away again. */
-    private long returnedNanos = Long.MIN_VALUE;
+    private long lastReturnNanos = Long.MIN_VALUE;
 
     private boolean isRing;
 
@@ -354,7 +354,7 @@ public final class Routing {
      */
     void writeAnswered(Endpoint asked, long askedNanos, String node) {
         if (!node.equals(unreachable)) unreachable = "";
-        if (isRing && askedNanos < returnedNanos) return;
+        if (isRing && askedNanos < lastReturnNanos) return;
         if (isLeader(asked) && node.equals(leaderNode) && node.equals(lastWriter)) return;
         leader = asked;
         leaderNode = node;
@@ -374,7 +374,7 @@ public final class Routing {
      */
     void readAnswered(CallKind kind, Endpoint asked, long askedNanos, String node) {
         book.noteNode(asked, node);
-        if (askedNanos < returnedNanos) return;
+        if (askedNanos < lastReturnNanos) return;
         boolean wasAskedAsLeader = kind == CallKind.LINEARIZABLE_READ && isLeader(asked);
         if (asked.index() < configured && !wasAskedAsLeader) preferred = asked.index();
     }
@@ -404,21 +404,21 @@ public final class Routing {
     void avoid(long nowNanos, Endpoint endpoint) {
         notLeading(endpoint);
         if (book.has(endpoint)) avoided |= 1L << endpoint.index();
-        returnNanos = OptionalLong.of(nowNanos + AWAY_NANOS);
+        nextReturnNanos = OptionalLong.of(nowNanos + AWAY_NANOS);
     }
 
     /**
      * A call begins. From time to time it tries the nearest member again, unless that is silent.
      */
     void returnIfDue(long nowNanos) {
-        if (returnNanos.isPresent()) {
-            if (nowNanos - returnNanos.getAsLong() < 0) return;
-            returnedNanos = nowNanos;
+        if (nextReturnNanos.isPresent()) {
+            if (nowNanos - nextReturnNanos.getAsLong() < 0) return;
+            lastReturnNanos = nowNanos;
             preferred = 0;
             avoided = 0;
             if (isRing && leader != null) notLeading(leader);
         }
-        returnNanos = OptionalLong.of(nowNanos + AWAY_NANOS);
+        nextReturnNanos = OptionalLong.of(nowNanos + AWAY_NANOS);
     }
 
     /** How long a connection to an endpoint may take before another one is asked. */

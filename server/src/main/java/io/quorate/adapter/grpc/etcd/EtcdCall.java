@@ -176,15 +176,8 @@ final class EtcdCall {
 
     /** Makes a unary call, and repeats it after a passing failure where that is safe. */
     <Q extends Message, A> CompletableFuture<A> ask(MethodDescriptor<Q, A> method, Q request) {
-        return ask(method, request, _ -> true);
-    }
-
-    /** The same for the first of several responses. */
-    <Q extends Message, A> CompletableFuture<A> ask(
-            MethodDescriptor<Q, A> method, Q request, Predicate<A> goesOn) {
         List<A> responses = new ArrayList<>(1);
-        return read(method, request, its -> responses.add(its) && goesOn.test(its))
-                .thenApply(_ -> responses.getFirst());
+        return read(method, request, responses::add).thenApply(_ -> responses.getFirst());
     }
 
     /**
