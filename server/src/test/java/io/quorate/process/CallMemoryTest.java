@@ -8,9 +8,11 @@ import static java.util.Collections.nCopies;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import com.google.protobuf.UnknownFieldSet;
 
 import io.grpc.MethodDescriptor;
 import io.quorate.process.ConcurrentCallers.ReadMode;
+import io.quorate.v1.Compare;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.PipelineOperation;
@@ -18,6 +20,8 @@ import io.quorate.v1.PipelineRequest;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.RangeContent;
 import io.quorate.v1.RangeRequest;
+import io.quorate.v1.Txn;
+import io.quorate.v1.TxnRequest;
 import io.quorate.v1.WatchGrpc;
 import io.quorate.v1.WatchRequest;
 
@@ -93,6 +97,43 @@ class CallMemoryTest {
             server.await("answered", () -> writers.ended() == PUTS);
             assertTyped(writers);
         }
+        assertServes();
+    }
+
+    /** Each of them would take 100 MB of the heap. */
+    @Test
+    void writesWithVeryManyUnknownFieldsAreDoneOrRefused() {
+        var fields = UnknownFieldSet.newBuilder();
+        var one = UnknownFieldSet.Field.newBuilder().addVarint(1).build();
+        for (int number = 100; number < 400_000; number++) fields.addField(number, one);
+        var put =
+                PutRequest.newBuilder()
+                        .setKey(ByteString.copyFromUtf8("padded"))
+                        .setUnknownFields(fields.build())
+                        .build();
+        try (var writers = new ConcurrentCallers(server.clientAddress(), CONNECTIONS)) {
+            writers.call(20, ReadMode.READS, KvGrpc.getPutMethod(), _ -> put);
+            server.await("answered", () -> writers.ended() == 20);
+            assertTyped(writers);
+        }
+        assertServes();
+    }
+
+    @Test
+    void requestsOfAMillionEmptyMessagesAreRefusedUnparsed() {
+        var compares = nCopies(1_000_000, Compare.getDefaultInstance());
+        var txn = TxnRequest.newBuilder().setTxn(Txn.newBuilder().addAllCompares(compares)).build();
+        var operations = nCopies(1_000_000, PipelineOperation.getDefaultInstance());
+        var batch = PipelineRequest.newBuilder().addAllOperations(operations).build();
+        double before = server.metric(REFUSED);
+        try (var callers = new ConcurrentCallers(server.clientAddress(), 1)) {
+            callers.call(1, ReadMode.READS, KvGrpc.getTxnMethod(), _ -> txn);
+            callers.call(1, ReadMode.READS, KvGrpc.getPipelineMethod(), _ -> batch);
+            server.await("answered", () -> callers.ended() == 2);
+            assertEquals("{OVERLOADED=2}", callers.outcomes().toString());
+        }
+        server.await("counted", () -> server.metric(REFUSED) == before + 2);
+        server.await("released", () -> server.metric("quorate_server_request_bytes") == 0);
         assertServes();
     }
 

@@ -29,6 +29,7 @@ import io.quorate.adapter.grpc.memory.CallMemoryStats;
 import io.quorate.adapter.grpc.memory.CallMeter;
 import io.quorate.adapter.grpc.memory.InboundBufferLimiter;
 import io.quorate.adapter.grpc.memory.MemoryLimiter;
+import io.quorate.adapter.grpc.memory.RequestMarshaller;
 import io.quorate.adapter.grpc.memory.RequestStreams;
 import io.quorate.adapter.grpc.memory.SlowClientEvictor;
 import io.quorate.adapter.grpc.peer.GrpcPeers;
@@ -241,14 +242,16 @@ public final class GrpcServers {
                         .addStreamTracerFactory(tracing)
                         .addStreamTracerFactory(CallMeter.factory(memory, loop))
                         .addServices(
-                                intercept(
-                                        own,
-                                        limits,
-                                        List.of(
-                                                new KeyspaceRouter(context.localGroups(), access),
-                                                guard,
-                                                forwarder)))
-                        .addServices(etcd.services(limits))
+                                metered(
+                                        intercept(
+                                                own,
+                                                limits,
+                                                List.of(
+                                                        new KeyspaceRouter(
+                                                                context.localGroups(), access),
+                                                        guard,
+                                                        forwarder))))
+                        .addServices(metered(etcd.services(limits)))
                         .build();
         tracing.setServices(clients.getServices());
         memory.responses().setTimer(this::runSoon);
@@ -272,7 +275,7 @@ public final class GrpcServers {
                                         access.linkGuard()));
         ServerInterceptor peerGuard =
                 access.guard(AccessControl.Port.PEERS, POLICIES, GroupRouter::groupOf);
-        for (ServerServiceDefinition service : groups.services(AccessControl.Port.PEERS)) {
+        for (ServerServiceDefinition service : metered(groups.services(AccessControl.Port.PEERS))) {
             peerBuilder.addService(
                     ServerInterceptors.interceptForward(
                             service,
@@ -284,6 +287,10 @@ public final class GrpcServers {
         }
         peers = peerBuilder.build();
         updateHealth();
+    }
+
+    private static List<ServerServiceDefinition> metered(List<ServerServiceDefinition> services) {
+        return services.stream().map(RequestMarshaller::useIn).toList();
     }
 
     /** Each call passes the interceptors in their order. */

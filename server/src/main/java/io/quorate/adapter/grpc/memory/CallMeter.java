@@ -25,6 +25,7 @@ public final class CallMeter extends ServerStreamTracer {
     private final AtomicLong held = new AtomicLong();
     private Runnable onOverload = () -> {};
     private boolean isOverloaded;
+    private boolean hasDropped;
     private volatile boolean isClosed;
 
     private CallMeter(CallMemory memory, Executor loop) {
@@ -77,6 +78,28 @@ public final class CallMeter extends ServerStreamTracer {
         if (!isOverloaded) memory.requests().countRefusal();
         isOverloaded = true;
         onOverload.run();
+    }
+
+    /**
+     * Counts what a request takes beyond its bytes on the wire, before it is parsed. If there is no
+     * memory for that, this refuses the call. On the loop.
+     */
+    boolean admitParsed(long bytes) {
+        if (!isClosed && !hasDropped) {
+            if (memory.requests().acquire(bytes)) {
+                held.addAndGet(bytes);
+                return true;
+            }
+            memory.requests().release(bytes);
+            refuseNow();
+        }
+        hasDropped = true;
+        return false;
+    }
+
+    /** Whether a request was not parsed. Neither it nor a later one may be handled. */
+    boolean hasDropped() {
+        return hasDropped;
     }
 
     /** The bytes that count now. */

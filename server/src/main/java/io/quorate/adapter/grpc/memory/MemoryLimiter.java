@@ -101,7 +101,7 @@ public final class MemoryLimiter implements ServerInterceptor {
         /** Whether the next request of a stream may be handled now. From then on it counts. */
         boolean takeNext() {
             meter.release();
-            return !isRefused;
+            return !isRefused && !meter.hasDropped();
         }
 
         @Override
@@ -175,6 +175,11 @@ public final class MemoryLimiter implements ServerInterceptor {
         UnaryListener(ServerCall.Listener<Q> listener, LimitedCall<Q, ?> call) {
             super(listener);
             this.call = call;
+        }
+
+        @Override
+        public void onMessage(Q request) {
+            if (!call.meter.hasDropped()) super.onMessage(request);
         }
 
         @Override

@@ -1,0 +1,107 @@
+package io.quorate.adapter.grpc.memory;
+
+import com.google.protobuf.DiscardUnknownFieldsParser;
+import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
+
+import io.grpc.KnownLength;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.ServiceDescriptor;
+import io.grpc.Status;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+
+/**
+ * Parses a request only if there is memory for the result. Very many small fields take up to a
+ * hundred times their bytes on the wire, and a compressed request takes more too. The call's {@link
+ * CallMeter} counts that, or refuses the call.
+ */
+public final class RequestMarshaller<Q> implements MethodDescriptor.Marshaller<Q> {
+
+    /** What fits into so few bytes is within the memory that each call may take. */
+    private static final int UNCOUNTED_BYTES_MAX = 64;
+
+    /** A newer client may send some fields that its leader knows, and this member does not. */
+    private static final int UNKNOWN_FIELDS_MAX = 16;
+
+    /** A rough size of a nested message or an element of a list, without its content. */
+    private static final int OBJECT_BYTES = 96;
+
+    /** So many objects are within the memory that each call may take. */
+    private static final int UNCOUNTED_OBJECTS_MAX = 32;
+
+    /** Grows to the largest request. */
+    private static final ThreadLocal<byte[]> SCRATCH = ThreadLocal.withInitial(() -> new byte[0]);
+
+    private final MethodDescriptor.PrototypeMarshaller<Q> plain;
+    private final Message prototype;
+
+    private RequestMarshaller(MethodDescriptor.Marshaller<Q> ofProtobuf) {
+        this.plain = (MethodDescriptor.PrototypeMarshaller<Q>) ofProtobuf;
+        this.prototype = (Message) plain.getMessagePrototype();
+    }
+
+    /** The same service, whose requests are parsed in this way. */
+    public static ServerServiceDefinition useIn(ServerServiceDefinition service) {
+        List<ServerMethodDefinition<?, ?>> methods =
+                service.getMethods().stream()
+                        .<ServerMethodDefinition<?, ?>>map(RequestMarshaller::useIn)
+                        .toList();
+        ServiceDescriptor old = service.getServiceDescriptor();
+        var descriptor =
+                ServiceDescriptor.newBuilder(old.getName())
+                        .setSchemaDescriptor(old.getSchemaDescriptor());
+        methods.forEach(method -> descriptor.addMethod(method.getMethodDescriptor()));
+        var result = ServerServiceDefinition.builder(descriptor.build());
+        methods.forEach(result::addMethod);
+        return result.build();
+    }
+
+    private static <Q, A> ServerMethodDefinition<Q, A> useIn(ServerMethodDefinition<Q, A> method) {
+        MethodDescriptor<Q, A> old = method.getMethodDescriptor();
+        var requests = new RequestMarshaller<>(old.getRequestMarshaller());
+        return ServerMethodDefinition.create(
+                old.toBuilder(requests, old.getResponseMarshaller()).build(),
+                method.getServerCallHandler());
+    }
+
+    @Override
+    public InputStream stream(Q request) {
+        return plain.stream(request);
+    }
+
+    @Override
+    public Q parse(InputStream stream) {
+        try {
+            if (!(stream instanceof KnownLength)) {
+                byte[] inflated = stream.readAllBytes();
+                return parse(inflated, inflated.length, inflated.length);
+            }
+            int size = stream.available();
+            if (size <= UNCOUNTED_BYTES_MAX) return plain.parse(stream);
+            if (SCRATCH.get().length < size) SCRATCH.set(new byte[size]);
+            byte[] wire = SCRATCH.get();
+            return parse(wire, stream.readNBytes(wire, 0, size), 0);
+        } catch (IOException broken) {
+            throw Status.INTERNAL
+                    .withDescription("Invalid protobuf byte sequence")
+                    .withCause(broken)
+                    .asRuntimeException();
+        }
+    }
+
+    /** Returns an empty request if the call was refused, which {@link MemoryLimiter} drops. */
+    private Q parse(byte[] wire, int size, long uncountedBytes) throws IOException {
+        FieldCount count = FieldCount.of(prototype.getDescriptorForType(), wire, size);
+        long bytes = uncountedBytes;
+        if (count.objects() > UNCOUNTED_OBJECTS_MAX) bytes += count.objects() * OBJECT_BYTES;
+        if (bytes > 0 && !CallMeter.ofCall().admitParsed(bytes)) return plain.getMessagePrototype();
+        Parser<? extends Message> parser = prototype.getParserForType();
+        if (count.unknown() > UNKNOWN_FIELDS_MAX) parser = DiscardUnknownFieldsParser.wrap(parser);
+        return plain.getMessageClass().cast(parser.parseFrom(wire, 0, size));
+    }
+}
