@@ -68,6 +68,7 @@ public final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
 
     private void writeCoalesced(ChannelHandlerContext ctx) {
         if (pieces.isEmpty()) return;
+        ByteBuf whole = ctx.alloc().directBuffer(piecesBytes);
         List<ByteBuf> taken = pieces;
         List<ChannelPromise> pending = promises;
         pieces = new ArrayList<>();
@@ -81,7 +82,7 @@ public final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
             piece.release();
             end += bytes;
         }
-        ByteBuf whole = ctx.alloc().directBuffer(end).writeBytes(scratch, 0, end);
+        whole.writeBytes(scratch, 0, end);
         ctx.write(whole).addListener(written -> complete(pending, written));
     }
 
