@@ -72,11 +72,13 @@ final class KeyspaceRouter implements ServerInterceptor {
                     .collect(Collectors.toUnmodifiableSet());
 
     private final LocalGroups groups;
+    private final AccessControl access;
     private final KnownRights known;
     private final RightsSync sync;
 
     KeyspaceRouter(LocalGroups groups, AccessControl access) {
         this.groups = groups;
+        this.access = access;
         this.known = access.rights();
         this.sync = access.sync();
     }
@@ -89,8 +91,9 @@ final class KeyspaceRouter implements ServerInterceptor {
                 || headers.containsKey(GroupHeader.KEY)
                 || !METHODS.contains(call.getMethodDescriptor().getFullMethodName()))
             return next.startCall(call, headers);
-        call.request(1);
-        return new RoutedCall<>(call, headers, next, isAuto);
+        var routed = new RoutedCall<>(call, headers, next, isAuto);
+        access.checkSignIn(call, headers, routed::begin);
+        return routed;
     }
 
     /**
@@ -189,6 +192,7 @@ final class KeyspaceRouter implements ServerInterceptor {
         private Optional<ServerCall.Listener<Q>> started = Optional.empty();
         private boolean isRequested;
         private boolean isHalfClosed;
+        private boolean isOver;
 
         RoutedCall(
                 ServerCall<Q, A> call,
@@ -199,6 +203,16 @@ final class KeyspaceRouter implements ServerInterceptor {
             this.headers = headers;
             this.next = next;
             this.isAuto = isAuto;
+        }
+
+        /** The call of a stranger goes to the guard unread, which refuses it. */
+        void begin(boolean isSignedIn) {
+            if (isOver || started.isPresent()) return;
+            if (isSignedIn) call.request(1);
+            else {
+                isRequested = true;
+                context.run(this::start);
+            }
         }
 
         @Override
@@ -264,12 +278,14 @@ final class KeyspaceRouter implements ServerInterceptor {
 
         @Override
         public void onCancel() {
+            isOver = true;
             waiting = Optional.empty();
             started.ifPresent(ServerCall.Listener::onCancel);
         }
 
         @Override
         public void onComplete() {
+            isOver = true;
             waiting = Optional.empty();
             started.ifPresent(ServerCall.Listener::onComplete);
         }

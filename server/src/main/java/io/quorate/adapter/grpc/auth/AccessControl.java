@@ -115,6 +115,32 @@ public final class AccessControl {
         return new PortGuard(this, port, policies, groupOf);
     }
 
+    /**
+     * Finds out whether a call at the client port is signed in, for those who would read its
+     * request before the guard. The requests of strangers must take no memory.
+     */
+    public void checkSignIn(ServerCall<?, ?> call, Metadata headers, Consumer<Boolean> then) {
+        if (!rights.first().isEnabled()) {
+            then.accept(true);
+            return;
+        }
+        RemoteEnd remote = RemoteEnd.of(call);
+        authenticator.read(
+                headers,
+                remote,
+                address(headers, remote),
+                _ -> then.accept(false),
+                credential -> {
+                    if (authenticator.isSignedIn(credential)) then.accept(true);
+                    else sync.catchUp(_ -> then.accept(authenticator.isSignedIn(credential)));
+                });
+    }
+
+    /** The IP address of a call's client, or of the browser for which the console calls. */
+    String address(Metadata headers, RemoteEnd remote) {
+        return browserHeader.address(headers).orElseGet(remote::ipAddress);
+    }
+
     /** Keeps links in plain text out while users are on: whoever opens one is a member. */
     public ServerInterceptor linkGuard() {
         return new ServerInterceptor() {

@@ -5,9 +5,11 @@ import io.grpc.StatusRuntimeException;
 import io.quorate.adapter.grpc.call.AccessErrors;
 import io.quorate.adapter.grpc.transport.RemoteEnd;
 import io.quorate.core.Bytes;
+import io.quorate.core.access.Access;
 import io.quorate.core.access.Accounts;
 import io.quorate.core.access.Caller;
 import io.quorate.core.access.User;
+import io.quorate.core.command.Demands;
 import io.quorate.wire.AuthorizationHeader;
 
 import java.util.HashMap;
@@ -124,6 +126,13 @@ final class Authenticator {
                                 user.map(byName::get).map(User::caller).orElse(Caller.ANONYMOUS));
             }
         };
+    }
+
+    /** Whether a credential proves a user, or else anonymous has a right. */
+    boolean isSignedIn(Credential credential) {
+        Optional<Caller> caller = caller(credential);
+        return caller.isPresent()
+                && known.first().judge(caller.get(), Demands::isSignedIn) == Access.ALLOWED;
     }
 
     @SuppressWarnings("ReferenceEquality") // Each change makes a new instance.

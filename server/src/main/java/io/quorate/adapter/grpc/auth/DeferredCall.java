@@ -17,6 +17,7 @@ final class DeferredCall<Q, A> extends ServerCall.Listener<Q> {
 
     private final PortGuard door;
     private final GroupId group;
+    private final Optional<Credential> credential;
     private final ServerCall<Q, A> call;
     private final Metadata headers;
     private final ServerCallHandler<Q, A> next;
@@ -26,11 +27,13 @@ final class DeferredCall<Q, A> extends ServerCall.Listener<Q> {
     DeferredCall(
             PortGuard door,
             GroupId group,
+            Optional<Credential> credential,
             ServerCall<Q, A> call,
             Metadata headers,
             ServerCallHandler<Q, A> next) {
         this.door = door;
         this.group = group;
+        this.credential = credential;
         this.call = call;
         this.headers = headers;
         this.next = next;
@@ -48,7 +51,7 @@ final class DeferredCall<Q, A> extends ServerCall.Listener<Q> {
     public void onHalfClose() {
         Optional<Permit> permit =
                 request.isPresent()
-                        ? door.admit(group, call, headers, request.get())
+                        ? door.admit(group, credential, call, headers, request.get())
                         : Optional.empty();
         if (permit.isEmpty()) guarded().onHalfClose();
         else if (permit.get().equals(Permit.ANONYMOUS)) serve();

@@ -13,6 +13,7 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.v1.AccessPolicy;
 import io.quorate.v1.KvGrpc;
 import io.quorate.wire.AuthorizationHeader;
+import io.quorate.wire.MemberHeader;
 
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -49,9 +50,16 @@ final class PortGuard implements ServerInterceptor {
             call.close(refusal.getStatus(), refusal.getTrailers());
             return new ServerCall.Listener<>() {};
         }
-        return mayDefer(call.getMethodDescriptor().getFullMethodName())
-                ? new DeferredCall<>(this, group, call, headers, next)
-                : guard(group, call, headers, next);
+        if (!mayDefer(call.getMethodDescriptor().getFullMethodName()))
+            return guard(group, call, headers, next);
+        Optional<Credential> credential = Optional.empty();
+        if (node.rights().newest(group).isEnabled()) {
+            // The guard refuses a stranger before its request takes memory.
+            credential = node.authenticator().known(headers, RemoteEnd.of(call));
+            if (credential.isEmpty() || !node.authenticator().isSignedIn(credential.get()))
+                return guard(group, call, headers, next);
+        }
+        return new DeferredCall<>(this, group, credential, call, headers, next);
     }
 
     /** The audit log and the limits for users follow a call from its start to its end. */
@@ -62,20 +70,28 @@ final class PortGuard implements ServerInterceptor {
                 && node.limiter().isEmpty();
     }
 
-    /** The permit of a deferred call; empty if it has to wait for something, or is not allowed. */
-    Optional<Permit> admit(GroupId group, ServerCall<?, ?> call, Metadata headers, Object request) {
+    /**
+     * The permit of a deferred call; empty if it has to wait for something, or is not allowed.
+     *
+     * @param shown empty if users were off when the call began
+     */
+    Optional<Permit> admit(
+            GroupId group,
+            Optional<Credential> shown,
+            ServerCall<?, ?> call,
+            Metadata headers,
+            Object request) {
         if (!node.rights().newest(group).isEnabled()) {
             if (headers.containsKey(AuthorizationHeader.KEY)) return Optional.empty();
-            // A forwarded put needs its client's address, for the leader's audit log.
-            boolean isLocal =
-                    node.leads() || call.getMethodDescriptor().getFullMethodName().equals(GET);
-            if (group.isFirst() && isLocal) return Optional.of(Permit.ANONYMOUS);
+            if (group.isFirst() && isServedHere(call, headers))
+                return Optional.of(Permit.ANONYMOUS);
         }
         RemoteEnd remote = RemoteEnd.of(call);
-        Optional<Credential> credential = node.authenticator().known(headers, remote);
+        Optional<Credential> credential =
+                shown.isPresent() ? shown : node.authenticator().known(headers, remote);
         if (credential.isEmpty()) return Optional.empty();
         AccessPolicy policy = policies.of(call.getMethodDescriptor());
-        var judge = new CallJudge(node, port, policy, group, remote, address(headers, remote));
+        var judge = new CallJudge(node, port, policy, group, remote, node.address(headers, remote));
         judge.setCredential(credential.get());
         if (!(judge.judge(Optional.of(request)) instanceof CallJudge.Verdict.Allowed))
             return Optional.empty();
@@ -83,8 +99,10 @@ final class PortGuard implements ServerInterceptor {
         return Optional.of(judge.permit());
     }
 
-    private String address(Metadata headers, RemoteEnd remote) {
-        return node.browserHeader().address(headers).orElseGet(remote::ipAddress);
+    /** A forwarded call needs its client's address, for the audit log of the other member. */
+    private boolean isServedHere(ServerCall<?, ?> call, Metadata headers) {
+        return (node.leads() || call.getMethodDescriptor().getFullMethodName().equals(GET))
+                && !headers.containsKey(MemberHeader.KEY);
     }
 
     /** Starts a call that is judged at each of its steps. */
@@ -98,7 +116,7 @@ final class PortGuard implements ServerInterceptor {
                 forwarded
                         .map(CallerHeader::address)
                         .filter(its -> !its.isEmpty())
-                        .orElseGet(() -> address(headers, remote));
+                        .orElseGet(() -> node.address(headers, remote));
         var judge = new CallJudge(node, port, policy, group, remote, address);
         ServerCallHandler<Q, A> judged =
                 (audited, _) -> judge(policy, judge, forwarded, audited, headers, next);
