@@ -92,7 +92,7 @@ final class KeyspaceRouter implements ServerInterceptor {
                 || !METHODS.contains(call.getMethodDescriptor().getFullMethodName()))
             return next.startCall(call, headers);
         var routed = new RoutedCall<>(call, headers, next, isAuto);
-        access.checkSignIn(call, headers, routed::begin);
+        access.checkSignIn(call, headers, routed::read, routed::startUnread);
         return routed;
     }
 
@@ -205,14 +205,15 @@ final class KeyspaceRouter implements ServerInterceptor {
             this.isAuto = isAuto;
         }
 
-        /** The call of a stranger goes to the guard unread, which refuses it. */
-        void begin(boolean isSignedIn) {
+        void read() {
+            if (!isOver && started.isEmpty()) call.request(1);
+        }
+
+        /** For the call of a stranger, which the guard refuses. */
+        void startUnread() {
             if (isOver || started.isPresent()) return;
-            if (isSignedIn) call.request(1);
-            else {
-                isRequested = true;
-                context.run(this::start);
-            }
+            isRequested = true;
+            start();
         }
 
         @Override

@@ -1,11 +1,13 @@
 package io.quorate.adapter.grpc.auth;
 
+import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.quorate.adapter.grpc.audit.AuditLog;
+import io.quorate.adapter.grpc.call.AccessErrors;
 import io.quorate.adapter.grpc.call.CallListener;
 import io.quorate.adapter.grpc.client.BrowserHeader;
 import io.quorate.adapter.grpc.limit.UserLimiter;
@@ -118,21 +120,41 @@ public final class AccessControl {
     /**
      * Finds out whether a call at the client port is signed in, for those who would read its
      * request before the guard. The requests of strangers must take no memory.
+     *
+     * @param stranger runs in a context in which the guard refuses the call without a second check
      */
-    public void checkSignIn(ServerCall<?, ?> call, Metadata headers, Consumer<Boolean> then) {
+    public void checkSignIn(
+            ServerCall<?, ?> call, Metadata headers, Runnable signedIn, Runnable stranger) {
         if (!rights.first().isEnabled()) {
-            then.accept(true);
+            signedIn.run();
             return;
         }
+        Context context = Context.current();
+        Consumer<Credential> refuse =
+                shown -> context.withValue(PortGuard.CHECKED, shown).run(stranger);
         RemoteEnd remote = RemoteEnd.of(call);
         authenticator.read(
                 headers,
                 remote,
                 address(headers, remote),
-                _ -> then.accept(false),
-                credential -> {
-                    if (authenticator.isSignedIn(credential)) then.accept(true);
-                    else sync.catchUp(_ -> then.accept(authenticator.isSignedIn(credential)));
+                why -> refuse.accept(new Credential.Unchecked(why)),
+                shown -> awaitSignIn(shown, signedIn, refuse));
+    }
+
+    /** This node may lag, so it catches up before it refuses. */
+    private void awaitSignIn(Credential shown, Runnable signedIn, Consumer<Credential> refuse) {
+        if (authenticator.isSignedIn(shown)) {
+            signedIn.run();
+            return;
+        }
+        sync.catchUp(
+                isCurrent -> {
+                    if (authenticator.isSignedIn(shown)) signedIn.run();
+                    else
+                        refuse.accept(
+                                isCurrent
+                                        ? shown
+                                        : new Credential.Unchecked(AccessErrors.notConfirmed()));
                 });
     }
 

@@ -245,6 +245,8 @@ final class CallJudge {
 
     /** Puts the caller into the permit, or says why the credential does not count. */
     private Optional<Verdict> identify() {
+        if (credential instanceof Credential.Unchecked(StatusRuntimeException why))
+            return Optional.of(new Verdict.Rejected(why));
         if (node.sync().isTooStale() && !isOfRecovery())
             return Optional.of(new Verdict.Rejected(AccessErrors.notConfirmed()));
         Optional<Caller> caller = node.authenticator().caller(credential);

@@ -1,5 +1,6 @@
 package io.quorate.adapter.grpc.auth;
 
+import io.grpc.StatusRuntimeException;
 import io.quorate.core.Bytes;
 import io.quorate.core.access.Caller;
 
@@ -10,6 +11,9 @@ sealed interface Credential {
 
     /** Nothing, or nothing that matters while users are off. */
     record None() implements Credential {}
+
+    /** Something that this node could not check. */
+    record Unchecked(StatusRuntimeException why) implements Credential {}
 
     /** Something that proves nothing. */
     record Invalid() implements Credential {}

@@ -1,5 +1,6 @@
 package io.quorate.adapter.grpc.auth;
 
+import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -21,6 +22,9 @@ import java.util.function.Function;
 
 /** Starts each call at one port, with the checks of its method's policy. On the loop. */
 final class PortGuard implements ServerInterceptor {
+
+    /** What {@link AccessControl#checkSignIn} has found in the call of a stranger. */
+    static final Context.Key<Credential> CHECKED = Context.key("checked credential");
 
     private static final String GET = KvGrpc.getGetMethod().getFullMethodName();
     private static final String PUT = KvGrpc.getPutMethod().getFullMethodName();
@@ -137,6 +141,7 @@ final class PortGuard implements ServerInterceptor {
         if (forwarded.isPresent()) begin.accept(new Credential.Forwarded(forwarded.get().caller()));
         else if (port == Port.PEERS || policy == AccessPolicy.ACCESS_OPEN)
             begin.accept(new Credential.None());
+        else if (CHECKED.get() != null) begin.accept(CHECKED.get());
         else {
             RemoteEnd remote = RemoteEnd.of(call);
             String address = judge.permit().address();
