@@ -11,6 +11,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 
 import io.grpc.MethodDescriptor;
+import io.quorate.etcd.Etcd;
 import io.quorate.process.ConcurrentCallers.ReadMode;
 import io.quorate.v1.Compare;
 import io.quorate.v1.GetRequest;
@@ -21,6 +22,8 @@ import io.quorate.v1.PutRequest;
 import io.quorate.v1.RangeContent;
 import io.quorate.v1.RangeRequest;
 import io.quorate.v1.Txn;
+import io.quorate.v1.TxnOperation;
+import io.quorate.v1.TxnRead;
 import io.quorate.v1.TxnRequest;
 import io.quorate.v1.WatchGrpc;
 import io.quorate.v1.WatchRequest;
@@ -135,6 +138,44 @@ class CallMemoryTest {
         server.await("counted", () -> server.metric(REFUSED) == before + 2);
         server.await("released", () -> server.metric("quorate_server_request_bytes") == 0);
         assertServes();
+    }
+
+    /** Each request would take 8 MB for as long as its watch lasts. */
+    @Test
+    void watchesOfEtcdDoNotKeepTheirRequests() {
+        var create =
+                Etcd.WatchCreateRequest.newBuilder()
+                        .setKey(key(0))
+                        .addAllFiltersValue(nCopies(2_000_000, 0));
+        var request = Etcd.WatchRequest.newBuilder().setCreateRequest(create).build();
+        var watch = io.quorate.etcd.WatchGrpc.getWatchMethod();
+        try (var watchers = new ConcurrentCallers(server.clientAddress(), 1)) {
+            for (int i = 1; i <= 60; i++) {
+                int created = i;
+                watchers.call(1, ReadMode.READS, watch, _ -> request);
+                server.await("created", () -> watchers.responses() == created);
+            }
+            assertServes();
+        }
+    }
+
+    @Test
+    void aValidBatchOfVeryManySmallOperationsFitsTheBudget() {
+        var read =
+                TxnOperation.newBuilder()
+                        .setRead(TxnRead.newBuilder().setKey(ByteString.copyFromUtf8("k")));
+        var reads = nCopies(128, read.build());
+        var txn =
+                TxnRequest.newBuilder()
+                        .setTxn(Txn.newBuilder().addAllSuccess(reads).addAllFailure(reads));
+        var operations = nCopies(1_000, PipelineOperation.newBuilder().setTxn(txn).build());
+        var batch = PipelineRequest.newBuilder().addAllOperations(operations).build();
+        server.await("released", () -> server.metric("quorate_server_request_bytes") == 0);
+        try (var caller = new ConcurrentCallers(server.clientAddress(), 1)) {
+            caller.call(1, ReadMode.READS, KvGrpc.getPipelineMethod(), _ -> batch);
+            server.await("answered", () -> caller.ended() == 1);
+            assertEquals(1, caller.done(), () -> caller.outcomes() + "");
+        }
     }
 
     @Test

@@ -1,9 +1,13 @@
 package io.quorate.adapter.grpc.etcd;
 
+import com.google.protobuf.ByteString;
+
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.quorate.core.command.Limits;
 import io.quorate.etcd.Etcd;
+import io.quorate.etcd.Etcd.WatchCreateRequest.FilterType;
 
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -85,8 +89,8 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
         isRequested = false;
         if (request.hasCreateRequest()) {
             isBusy = true;
-            EtcdApi.whenDone(
-                    call, call.hasRevision(), responses, _ -> create(request.getCreateRequest()));
+            Etcd.WatchCreateRequest create = bounded(request.getCreateRequest());
+            EtcdApi.whenDone(call, call.hasRevision(), responses, _ -> create(create));
         } else if (request.hasCancelRequest()) {
             cancel(request.getCancelRequest().getWatchId());
         } else if (request.hasProgressRequest() && !watches.isEmpty()) {
@@ -95,6 +99,26 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
             if (!isUnderWay) checkProgress(true);
         }
         requestNext();
+    }
+
+    /** The same in a few KiB. A watch keeps its request, and no budget counts it any more. */
+    private static Etcd.WatchCreateRequest bounded(Etcd.WatchCreateRequest request) {
+        var kept =
+                request.toBuilder()
+                        .setKey(bounded(request.getKey()))
+                        .setRangeEnd(bounded(request.getRangeEnd()))
+                        .clearFilters();
+        for (FilterType filter : List.of(FilterType.NOPUT, FilterType.NODELETE)) {
+            if (request.getFiltersList().contains(filter)) kept.addFilters(filter);
+        }
+        return kept.build();
+    }
+
+    /** A key that is too long stays so, and keeps its place among all keys that can exist. */
+    private static ByteString bounded(ByteString key) {
+        return key.size() <= Limits.KEY_BYTES_MAX
+                ? key
+                : ByteString.copyFrom(key.asReadOnlyByteBuffer(), Limits.KEY_BYTES_MAX + 1);
     }
 
     private void create(Etcd.WatchCreateRequest request) {

@@ -86,11 +86,10 @@ public final class CallMeter extends ServerStreamTracer {
      */
     boolean admitParsed(long bytes) {
         if (!isClosed && !hasDropped) {
-            if (memory.requests().acquire(bytes)) {
+            if (memory.requests().tryAcquireWhole(bytes)) {
                 held.addAndGet(bytes);
                 return true;
             }
-            memory.requests().release(bytes);
             refuseNow();
         }
         hasDropped = true;

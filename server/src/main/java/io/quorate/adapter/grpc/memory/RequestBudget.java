@@ -32,6 +32,17 @@ public final class RequestBudget {
         return held.addAndGet(bytes) <= bytesMax;
     }
 
+    /**
+     * Adds what one request takes when it is parsed, or else nothing. That may exceed the budget by
+     * half, so that the largest valid batch fits when nothing else is held.
+     */
+    boolean tryAcquireWhole(long bytes) {
+        long before = held.getAndAdd(bytes);
+        if (before <= bytesMax && before + bytes - bytesMax <= bytesMax / 2) return true;
+        release(bytes);
+        return false;
+    }
+
     public void release(long bytes) {
         held.addAndGet(-bytes);
     }

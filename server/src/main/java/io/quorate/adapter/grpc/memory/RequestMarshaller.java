@@ -23,7 +23,7 @@ import java.util.List;
 public final class RequestMarshaller<Q> implements MethodDescriptor.Marshaller<Q> {
 
     /** What fits into so few bytes is within the memory that each call may take. */
-    private static final int UNCOUNTED_BYTES_MAX = 64;
+    private static final int UNSCANNED_BYTES_MAX = 64;
 
     /** A newer client may send some fields that its leader knows, and this member does not. */
     private static final int UNKNOWN_FIELDS_MAX = 16;
@@ -31,18 +31,22 @@ public final class RequestMarshaller<Q> implements MethodDescriptor.Marshaller<Q
     /** A rough size of a nested message or an element of a list, without its content. */
     private static final int OBJECT_BYTES = 96;
 
-    /** So many objects are within the memory that each call may take. */
-    private static final int UNCOUNTED_OBJECTS_MAX = 32;
+    /** So much is within the memory that each call may take. */
+    private static final int UNCOUNTED_BYTES_MAX = 4 << 10;
 
     /** Grows to the largest request. */
     private static final ThreadLocal<byte[]> SCRATCH = ThreadLocal.withInitial(() -> new byte[0]);
 
     private final MethodDescriptor.PrototypeMarshaller<Q> plain;
     private final Message prototype;
+    private final int unknownFieldsMax;
 
     private RequestMarshaller(MethodDescriptor.Marshaller<Q> ofProtobuf) {
         this.plain = (MethodDescriptor.PrototypeMarshaller<Q>) ofProtobuf;
         this.prototype = (Message) plain.getMessagePrototype();
+        // The requests of other APIs are never forwarded as they are.
+        boolean isOwn = prototype.getDescriptorForType().getFullName().startsWith("quorate.");
+        this.unknownFieldsMax = isOwn ? UNKNOWN_FIELDS_MAX : 0;
     }
 
     /** The same service, whose requests are parsed in this way. */
@@ -82,7 +86,7 @@ public final class RequestMarshaller<Q> implements MethodDescriptor.Marshaller<Q
                 return parse(inflated, inflated.length, inflated.length);
             }
             int size = stream.available();
-            if (size <= UNCOUNTED_BYTES_MAX) return plain.parse(stream);
+            if (size <= UNSCANNED_BYTES_MAX) return plain.parse(stream);
             if (SCRATCH.get().length < size) SCRATCH.set(new byte[size]);
             byte[] wire = SCRATCH.get();
             return parse(wire, stream.readNBytes(wire, 0, size), 0);
@@ -95,13 +99,13 @@ public final class RequestMarshaller<Q> implements MethodDescriptor.Marshaller<Q
     }
 
     /** Returns an empty request if the call was refused, which {@link MemoryLimiter} drops. */
-    private Q parse(byte[] wire, int size, long uncountedBytes) throws IOException {
+    private Q parse(byte[] wire, int size, long inflatedBytes) throws IOException {
         FieldCount count = FieldCount.of(prototype.getDescriptorForType(), wire, size);
-        long bytes = uncountedBytes;
-        if (count.objects() > UNCOUNTED_OBJECTS_MAX) bytes += count.objects() * OBJECT_BYTES;
-        if (bytes > 0 && !CallMeter.ofCall().admitParsed(bytes)) return plain.getMessagePrototype();
+        long bytes = inflatedBytes + count.objects() * OBJECT_BYTES;
+        if (bytes > UNCOUNTED_BYTES_MAX && !CallMeter.ofCall().admitParsed(bytes))
+            return plain.getMessagePrototype();
         Parser<? extends Message> parser = prototype.getParserForType();
-        if (count.unknown() > UNKNOWN_FIELDS_MAX) parser = DiscardUnknownFieldsParser.wrap(parser);
+        if (count.unknown() > unknownFieldsMax) parser = DiscardUnknownFieldsParser.wrap(parser);
         return plain.getMessageClass().cast(parser.parseFrom(wire, 0, size));
     }
 }
