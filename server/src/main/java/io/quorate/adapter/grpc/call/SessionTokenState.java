@@ -35,18 +35,33 @@ public final class SessionTokenState {
     /** The greatest number of quorum keyspaces in one token. */
     static final int VECTORS_MAX = 16;
 
-    private final SessionFloors floors;
+    /** Kept as bytes while a call waits, because parsed floors can take a hundred times as much. */
+    private final ByteString content;
+
     private final GroupId groupId;
-    private final GroupFloor group;
+    private final long epoch;
+    private final long readFloor;
+    private final long writeFloor;
 
     private SessionTokenState(SessionFloors floors, GroupId groupId) {
         this.groupId = groupId;
-        this.floors = floors;
-        this.group =
+        this.content = floors.toByteString();
+        this.epoch = floors.getEpoch();
+        GroupFloor group =
                 floors.getGroupsList().stream()
                         .filter(this::isOfThisGroup)
                         .findFirst()
                         .orElse(GroupFloor.getDefaultInstance());
+        this.readFloor = group.getRead();
+        this.writeFloor = group.getWrite();
+    }
+
+    private SessionFloors floors() {
+        try {
+            return SessionFloors.parseFrom(content);
+        } catch (InvalidProtocolBufferException impossible) {
+            throw new IllegalStateException(impossible);
+        }
     }
 
     private boolean isOfThisGroup(GroupFloor floor) {
@@ -120,6 +135,7 @@ public final class SessionTokenState {
      * highest number stays, because it shows a member that its directory is old.
      */
     SessionTokenState without(Predicate<GroupId> hasEnded) {
+        SessionFloors floors = floors();
         boolean isFull =
                 floors.getRingsCount() >= VECTORS_MAX
                         || floors.getGroupsCount() > Directory.LOCATIONS_MAX + 1;
@@ -152,12 +168,12 @@ public final class SessionTokenState {
 
         long revision = 0;
         if (includes(guarantees, SessionGuarantee.READ_YOUR_WRITES)) {
-            revision = Math.max(revision, group.getWrite());
+            revision = Math.max(revision, writeFloor);
         }
         if (includes(guarantees, SessionGuarantee.MONOTONIC_READS)) {
-            revision = Math.max(revision, group.getRead());
+            revision = Math.max(revision, readFloor);
         }
-        return new Floor(floors.getEpoch(), revision);
+        return new Floor(epoch, revision);
     }
 
     private static boolean includes(Collection<SessionGuarantee> guarantees, SessionGuarantee one) {
@@ -168,6 +184,7 @@ public final class SessionTokenState {
      * The floor in the ring of the call. Throws the call's status if the token has no space for it.
      */
     public RingFloor inRing() {
+        SessionFloors floors = floors();
         for (RingFloor ring : floors.getRingsList()) {
             if (ring.getGroup() == groupId.value()) return ring;
         }
@@ -179,10 +196,10 @@ public final class SessionTokenState {
     }
 
     /** The session's token with another floor in the ring of the call. */
-    public ByteString withRing(long epoch, RingFloor.Builder floor) {
+    public ByteString withRing(long ringEpoch, RingFloor.Builder floor) {
         return sealed(
-                floors.toBuilder()
-                        .setEpoch(epoch)
+                floors().toBuilder()
+                        .setEpoch(ringEpoch)
                         .clearRings()
                         .addAllRings(otherRings())
                         .addRings(floor.setGroup(groupId.value()))
@@ -190,7 +207,7 @@ public final class SessionTokenState {
     }
 
     private List<RingFloor> otherRings() {
-        return floors.getRingsList().stream()
+        return floors().getRingsList().stream()
                 .filter(ring -> ring.getGroup() != groupId.value())
                 .toList();
     }
@@ -206,6 +223,7 @@ public final class SessionTokenState {
 
     /** Throws the call's status if a write would have to follow something in a consensus group. */
     public void refuseOrderAfterGroups(Collection<SessionGuarantee> guarantees) {
+        SessionFloors floors = floors();
         refuseOrder(
                 guarantees,
                 floors.getGroupsList().stream().anyMatch(other -> other.getRead() > 0),
@@ -225,12 +243,14 @@ public final class SessionTokenState {
 
     /** Whether the session has used a group with a higher number. */
     public boolean usesGroupAfter(GroupId last) {
+        SessionFloors floors = floors();
         return floors.getGroupsList().stream().anyMatch(used -> used.getGroup() > last.value())
                 || floors.getRingsList().stream().anyMatch(used -> used.getGroup() > last.value());
     }
 
     /** Whether the session has read and written nothing yet, so that it accepts any state. */
     public boolean isNew() {
+        SessionFloors floors = floors();
         return floors.getGroupsCount() == 0
                 && floors.getRingsCount() == 0
                 && floors.getEpoch() == 0;
@@ -238,13 +258,12 @@ public final class SessionTokenState {
 
     /** The session's token after this read. */
     ByteString afterRead(Floor observed) {
-        return sealed(
-                with(observed, Math.max(group.getRead(), observed.revision()), group.getWrite()));
+        return sealed(with(observed, Math.max(readFloor, observed.revision()), writeFloor));
     }
 
     /** The session's token after this write. */
     public ByteString afterWrite(Floor made) {
-        return sealed(with(made, group.getRead(), Math.max(group.getWrite(), made.revision())));
+        return sealed(with(made, readFloor, Math.max(writeFloor, made.revision())));
     }
 
     /** The session's token after a command that has read and written. */
@@ -254,20 +273,21 @@ public final class SessionTokenState {
 
     /** The same after a command in several groups. */
     ByteString afterBoth(Map<GroupId, Floor> met) {
-        SessionFloors next = floors;
+        SessionFloors next = floors();
         for (var each : met.entrySet())
             next = new SessionTokenState(next, each.getKey()).withBoth(each.getValue());
         return sealed(next);
     }
 
     private SessionFloors withBoth(Floor met) {
-        long read = Math.max(group.getRead(), met.revision());
-        return with(met, read, Math.max(group.getWrite(), met.revision()));
+        long read = Math.max(readFloor, met.revision());
+        return with(met, read, Math.max(writeFloor, met.revision()));
     }
 
     /** A result from an earlier epoch changes nothing. */
     private SessionFloors with(Floor now, long read, long write) {
-        if (now.epoch() < floors.getEpoch()) return floors;
+        SessionFloors floors = floors();
+        if (now.epoch() < epoch) return floors;
         var next = floors.toBuilder().setEpoch(now.epoch()).clearGroups();
         next.addGroups(
                 GroupFloor.newBuilder().setGroup(groupId.value()).setRead(read).setWrite(write));
