@@ -45,13 +45,11 @@ public record Accounts(
     public Access judge(Caller caller, Predicate<Privileges> demands) {
         if (!isEnabled) return Access.ALLOWED;
         Optional<Privileges> privileges = privileges(caller);
-        if (privileges.isEmpty()) return Access.UNAUTHENTICATED;
-        if (demands.test(privileges.get())) return Access.ALLOWED;
-        return caller.isAnonymous() ? Access.UNAUTHENTICATED : Access.DENIED;
+        return privileges.isPresent() ? privileges.get().judge(demands) : Access.UNAUTHENTICATED;
     }
 
     /** Empty if the user is deleted, or its credential has ended. */
-    private Optional<Privileges> privileges(Caller caller) {
+    public Optional<Privileges> privileges(Caller caller) {
         User user = users.get(caller.user());
         if (user == null || user.generation() != caller.generation()) return Optional.empty();
         List<List<Grant>> grants = new ArrayList<>(user.roles().size());

@@ -21,6 +21,12 @@ public final class Privileges {
         return user;
     }
 
+    /** Decides whether the user has what a request demands. */
+    public Access judge(Predicate<Privileges> demands) {
+        if (demands.test(this)) return Access.ALLOWED;
+        return user.caller().isAnonymous() ? Access.UNAUTHENTICATED : Access.DENIED;
+    }
+
     /** Whether the user has a right, for some keys if it names keys. */
     public boolean has(Right right) {
         return find(grant -> grant.right().includes(right)).isPresent();

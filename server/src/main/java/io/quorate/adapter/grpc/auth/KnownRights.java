@@ -1,6 +1,8 @@
 package io.quorate.adapter.grpc.auth;
 
+import io.quorate.core.access.Access;
 import io.quorate.core.access.Accounts;
+import io.quorate.core.access.Caller;
 import io.quorate.core.access.Privileges;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.Keyspaces;
@@ -13,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** What this node knows of users and keyspaces, in all its groups. On the loop. */
@@ -21,6 +24,9 @@ public final class KnownRights {
     /** A number that no keyspace has, so only grants for all keyspaces cover it. */
     private static final int NO_KEYSPACE = -1;
 
+    private record Lookup(Accounts accounts, Caller caller, Optional<Privileges> found) {}
+
+    private Lookup last = new Lookup(Accounts.NONE, Caller.ANONYMOUS, Optional.empty());
     private final Map<GroupId, KeyValueMachine> states = new HashMap<>();
     private final Supplier<Directory> directory;
 
@@ -47,6 +53,18 @@ public final class KnownRights {
     /** The accounts of group 1, which alone have the secrets. */
     public Accounts first() {
         return first.isPresent() ? first.get().accounts() : Accounts.NONE;
+    }
+
+    /** As {@link Accounts#judge}. Calls come in bursts, and each is judged several times. */
+    @SuppressWarnings("ReferenceEquality") // Each change makes a new instance.
+    Access judge(Accounts accounts, Caller caller, Predicate<Privileges> demands) {
+        if (!accounts.isEnabled()) return Access.ALLOWED;
+        Lookup known = last;
+        if (known.accounts != accounts || !known.caller.equals(caller)) {
+            known = new Lookup(accounts, caller, accounts.privileges(caller));
+            last = known;
+        }
+        return known.found.isPresent() ? known.found.get().judge(demands) : Access.UNAUTHENTICATED;
     }
 
     /** The newer of group 1's accounts and a group's copy. Either replica may lag. */

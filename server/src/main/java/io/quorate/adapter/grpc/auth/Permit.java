@@ -105,7 +105,7 @@ public final class Permit {
     }
 
     private Access judge(Accounts accounts, Predicate<Privileges> demands) {
-        return caller.isPresent() ? accounts.judge(caller.get(), demands) : Access.ALLOWED;
+        return caller.isPresent() ? known.judge(accounts, caller.get(), demands) : Access.ALLOWED;
     }
 
     /** The second judgement of a read of some keys, whose keyspace is yet to be found. */
