@@ -1,5 +1,6 @@
 package io.quorate.boot;
 
+import static io.quorate.boot.UserCluster.begin;
 import static io.quorate.boot.UserCluster.done;
 import static io.quorate.boot.UserCluster.get;
 import static io.quorate.boot.UserCluster.put;
@@ -8,13 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.stub.BlockingClientCall;
-import io.grpc.stub.ClientCalls;
 import io.quorate.v1.AuthGrpc;
 import io.quorate.v1.DisableAuthRequest;
 import io.quorate.v1.EnableAuthRequest;
@@ -88,13 +87,6 @@ final class EnableUsersTest {
 
             assertEquals(Status.Code.RESOURCE_EXHAUSTED, refusal.getStatus().getCode());
         }
-    }
-
-    /** Sends the headers of a unary call, which gRPC would keep until its end. */
-    private static <Q, A> BlockingClientCall<Q, A> begin(
-            Channel channel, MethodDescriptor<Q, A> method) {
-        var stream = method.toBuilder().setType(MethodDescriptor.MethodType.BIDI_STREAMING).build();
-        return ClientCalls.blockingBidiStreamingCall(channel, stream, CallOptions.DEFAULT);
     }
 
     /** Sends its request too, but not its end. */

@@ -1,21 +1,32 @@
 package io.quorate.boot;
 
+import static io.quorate.boot.UserCluster.begin;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 
-import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusException;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthGrpc;
 import io.grpc.stub.BlockingClientCall;
-import io.grpc.stub.ClientCalls;
+import io.quorate.adapter.grpc.memory.CallMemory;
+import io.quorate.adapter.tls.Await;
+import io.quorate.etcd.Etcd;
+import io.quorate.etcd.KVGrpc;
+import io.quorate.etcd.WatchGrpc;
+import io.quorate.v1.AuthGrpc;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.PutRequest;
+import io.quorate.v1.SignInRequest;
 import io.quorate.wire.GroupHeader;
 
 import org.junit.jupiter.api.AfterAll;
@@ -25,8 +36,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 
 /** Which requests a whole node reads and parses. Anonymous has no right. */
@@ -36,6 +52,8 @@ import java.util.List;
 final class RequestParsingTest {
 
     private static final ByteString KEY = ByteString.copyFromUtf8("key");
+
+    private static final String REFUSED = "server_requests_refused_total";
 
     private NodeWithUsers node;
     private Channel root;
@@ -50,13 +68,6 @@ final class RequestParsingTest {
     @AfterAll
     void stop() {
         node.close();
-    }
-
-    /** Sends the headers of a call at once, also of a unary one. */
-    private static <Q, A> BlockingClientCall<Q, A> begin(
-            Channel channel, MethodDescriptor<Q, A> method) {
-        var stream = method.toBuilder().setType(MethodDescriptor.MethodType.BIDI_STREAMING).build();
-        return ClientCalls.blockingBidiStreamingCall(channel, stream, CallOptions.DEFAULT);
     }
 
     private static Status.Code endOf(BlockingClientCall<?, ?> call) {
@@ -74,6 +85,93 @@ final class RequestParsingTest {
                 assertEquals(
                         Status.Code.UNAUTHENTICATED, endOf(begin(channel, KvGrpc.getTxnMethod())));
             }
+        }
+    }
+
+    /** A request counts until its client ends the call, which these never do. */
+    @Test
+    void theRequestsOfStrangersLeaveTheBudgetToUsers() throws Exception {
+        var large = ByteString.copyFrom(new byte[1 << 20]);
+        var check = HealthCheckRequest.newBuilder().setServiceBytes(large).build();
+        var signIn = SignInRequest.newBuilder().setUserBytes(large).build();
+        var etcdPut = Etcd.PutRequest.newBuilder().setKey(KEY).setValue(large).build();
+        long budget = CallMemory.ofProcess().requests().bytesMax();
+        double refused = node.metric(REFUSED);
+        ManagedChannel stranger = node.connect();
+        try {
+            for (long sent = 0; sent <= budget; sent += 3L * large.size()) {
+                send(stranger, HealthGrpc.getCheckMethod(), check);
+                send(stranger, AuthGrpc.getSignInMethod(), signIn);
+                send(stranger, KVGrpc.getPutMethod(), etcdPut);
+            }
+            long beyond = budget / 2 / large.size();
+            Await.until("most are refused", () -> node.metric(REFUSED) > refused + beyond);
+
+            KvGrpc.newBlockingV2Stub(root)
+                    .put(PutRequest.newBuilder().setKey(KEY).setValue(large).build());
+            KVGrpc.newBlockingV2Stub(root).put(etcdPut);
+            UserCluster.signIn(node.anonymous(), "root", NodeWithUsers.ROOT_PASSWORD);
+        } finally {
+            stranger.shutdownNow();
+        }
+        Await.until("all is released", () -> node.metric("server_request_bytes") == 0);
+    }
+
+    private static <Q> void send(Channel channel, MethodDescriptor<Q, ?> method, Q request)
+            throws InterruptedException {
+        try {
+            begin(channel, method).write(request);
+        } catch (StatusException refused) {
+            assertEquals(Status.Code.RESOURCE_EXHAUSTED, refused.getStatus().getCode());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {8, 1_000})
+    void aMalformedRequestIsRefusedWithItsType(int size) throws Exception {
+        byte[] garbage = new byte[size];
+        Arrays.fill(garbage, (byte) 0xff);
+        for (MethodDescriptor<?, ?> method :
+                List.of(
+                        HealthGrpc.getCheckMethod(),
+                        KvGrpc.getPutMethod(),
+                        KvGrpc.getTxnMethod(),
+                        KvGrpc.getPipelineMethod(),
+                        KVGrpc.getPutMethod(),
+                        WatchGrpc.getWatchMethod())) {
+            var call = begin(root, method.toBuilder(new Raw(), new Raw()).build());
+            call.write(garbage);
+            call.halfClose();
+
+            Status end = assertThrows(StatusException.class, call::read).getStatus();
+            assertEquals(Status.Code.INTERNAL, end.getCode(), method::getFullMethodName);
+            assertTrue(
+                    end.getDescription().matches("the request is no valid .*Request"),
+                    end::toString);
+        }
+    }
+
+    /** A group takes 1,024 of them at once. */
+    @Test
+    void aPipelineThatEndsWithAMalformedBatchFreesItsPlace() throws Exception {
+        var method = KvGrpc.getPipelineMethod().toBuilder(new Raw(), new Raw()).build();
+        for (int i = 0; i < 1_100; i++) {
+            var call = begin(root, method);
+            call.write(new byte[] {-1});
+            assertEquals(Status.Code.INTERNAL, endOf(call));
+        }
+    }
+
+    private static final class Raw implements MethodDescriptor.Marshaller<byte[]> {
+
+        @Override
+        public InputStream stream(byte[] message) {
+            return new ByteArrayInputStream(message);
+        }
+
+        @Override
+        public byte[] parse(InputStream message) {
+            throw new AssertionError("a response has come");
         }
     }
 

@@ -6,12 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 
+import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.protobuf.StatusProto;
+import io.grpc.stub.BlockingClientCall;
+import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.quorate.adapter.tls.Await;
 import io.quorate.core.command.ClusterVersion;
@@ -247,6 +251,12 @@ final class UserCluster implements AutoCloseable {
     }
 
     /** A right without limits. */
+    /** Sends the headers of a call at once. gRPC would keep those of a unary one until its end. */
+    static <Q, A> BlockingClientCall<Q, A> begin(Channel channel, MethodDescriptor<Q, A> method) {
+        var stream = method.toBuilder().setType(MethodDescriptor.MethodType.BIDI_STREAMING).build();
+        return ClientCalls.blockingBidiStreamingCall(channel, stream, CallOptions.DEFAULT);
+    }
+
     static RoleGrant right(Right right) {
         boolean isOfKeys = right.getNumber() <= Right.RIGHT_LOCK_VALUE;
         return RoleGrant.newBuilder().setRight(right).setKeyspace(isOfKeys ? "*" : "").build();

@@ -32,6 +32,7 @@ import io.quorate.adapter.grpc.memory.MemoryLimiter;
 import io.quorate.adapter.grpc.memory.RequestMarshaller;
 import io.quorate.adapter.grpc.memory.RequestStreams;
 import io.quorate.adapter.grpc.memory.SlowClientEvictor;
+import io.quorate.adapter.grpc.memory.StrangerLimiter;
 import io.quorate.adapter.grpc.peer.GrpcPeers;
 import io.quorate.adapter.grpc.peer.NodeCertificateCheck;
 import io.quorate.adapter.grpc.peer.PeerService;
@@ -58,6 +59,7 @@ import io.quorate.core.engine.Members;
 import io.quorate.peer.v1.PeerGrpc;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.node.Mailboxes;
+import io.quorate.wire.AuthorizationHeader;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -234,6 +236,18 @@ public final class GrpcServers {
                         etcdVersion);
         own.add(health.getHealthService().bindService());
         own.addAll(REFLECTION);
+        var router = new KeyspaceRouter(context.localGroups(), access);
+        var ownStrangers =
+                new StrangerLimiter(
+                        (call, headers) ->
+                                POLICIES.isOpen(call.getMethodDescriptor())
+                                        && access.isStranger(
+                                                call,
+                                                Optional.ofNullable(
+                                                        headers.get(AuthorizationHeader.KEY))));
+        var etcdStrangers =
+                new StrangerLimiter(
+                        (call, headers) -> access.isStranger(call, EtcdApi.authorization(headers)));
         clients =
                 builder(clientListen, clientConnections, KeepAlive.FOR_CLIENTS)
                         .maxInboundMessageSize(CLIENT_MESSAGE_BYTES_MAX)
@@ -245,13 +259,9 @@ public final class GrpcServers {
                                 metered(
                                         intercept(
                                                 own,
-                                                limits,
-                                                List.of(
-                                                        new KeyspaceRouter(
-                                                                context.localGroups(), access),
-                                                        guard,
-                                                        forwarder))))
-                        .addServices(metered(etcd.services(limits)))
+                                                with(ownStrangers, limits),
+                                                List.of(router, guard, forwarder))))
+                        .addServices(metered(etcd.services(with(etcdStrangers, limits))))
                         .build();
         tracing.setServices(clients.getServices());
         memory.responses().setTimer(this::runSoon);
@@ -291,6 +301,11 @@ public final class GrpcServers {
 
     private static List<ServerServiceDefinition> metered(List<ServerServiceDefinition> services) {
         return services.stream().map(RequestMarshaller::useIn).toList();
+    }
+
+    private static List<ServerInterceptor> with(
+            ServerInterceptor first, List<ServerInterceptor> then) {
+        return Stream.concat(Stream.of(first), then.stream()).toList();
     }
 
     /** Each call passes the interceptors in their order. */
@@ -385,7 +400,7 @@ public final class GrpcServers {
     public CallMemoryStats calls() {
         return new CallMemoryStats(
                 memory.calls().get(),
-                memory.requests().held(),
+                memory.requests().held() + memory.strangerRequests().held(),
                 memory.responses().held(),
                 memory.reads().views().get());
     }

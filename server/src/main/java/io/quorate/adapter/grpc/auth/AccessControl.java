@@ -141,6 +141,19 @@ public final class AccessControl {
                 shown -> awaitSignIn(shown, signedIn, refuse));
     }
 
+    /**
+     * Whether users are on, and this node cannot tell at once that a caller is signed in.
+     *
+     * @param authorization the value of that header
+     */
+    public boolean isStranger(ServerCall<?, ?> call, Optional<String> authorization) {
+        return rights.first().isEnabled()
+                && authenticator
+                        .known(authorization, RemoteEnd.of(call))
+                        .filter(authenticator::isSignedIn)
+                        .isEmpty();
+    }
+
     /** This node may lag, so it catches up before it refuses. */
     private void awaitSignIn(Credential shown, Runnable signedIn, Consumer<Credential> refuse) {
         if (authenticator.isSignedIn(shown)) {

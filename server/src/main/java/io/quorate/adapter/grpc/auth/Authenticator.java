@@ -58,9 +58,13 @@ final class Authenticator {
 
     /** The credential of a call, unless it may be a token that is yet to be verified. */
     Optional<Credential> known(Metadata headers, RemoteEnd remote) {
-        String header = headers.get(AuthorizationHeader.KEY);
-        if (header == null) return Optional.of(certificate(remote));
-        String secret = secret(header);
+        return known(Optional.ofNullable(headers.get(AuthorizationHeader.KEY)), remote);
+    }
+
+    /** The same from the value of its authorization header. */
+    Optional<Credential> known(Optional<String> header, RemoteEnd remote) {
+        if (header.isEmpty()) return Optional.of(certificate(remote));
+        String secret = secret(header.get());
         return secret.startsWith(Secrets.API_KEY_PREFIX)
                 ? Optional.of(apiKey(secret))
                 : tokens.verified(secret);
@@ -132,7 +136,7 @@ final class Authenticator {
     boolean isSignedIn(Credential credential) {
         Optional<Caller> caller = caller(credential);
         return caller.isPresent()
-                && known.first().judge(caller.get(), Demands::isSignedIn) == Access.ALLOWED;
+                && known.judge(known.first(), caller.get(), Demands::isSignedIn) == Access.ALLOWED;
     }
 
     @SuppressWarnings("ReferenceEquality") // Each change makes a new instance.

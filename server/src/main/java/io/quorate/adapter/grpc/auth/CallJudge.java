@@ -88,6 +88,10 @@ final class CallJudge {
         credential = shown;
     }
 
+    boolean isIdentified() {
+        return isIdentified;
+    }
+
     boolean hasExpired() {
         return credential instanceof Credential.Token token && node.tokens().hasExpired(token);
     }
@@ -236,8 +240,8 @@ final class CallJudge {
         if (refusal.isPresent()) return refusal.get();
         Access access =
                 node.rights()
-                        .newest(group)
                         .judge(
+                                node.rights().newest(group),
                                 permit.caller().orElseThrow(),
                                 user -> node.rights().sees(user, group) && demands.test(user));
         return access == Access.ALLOWED ? ALLOWED : refused(access);

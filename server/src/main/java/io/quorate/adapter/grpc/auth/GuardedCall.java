@@ -11,6 +11,7 @@ import io.grpc.StatusRuntimeException;
 import io.quorate.adapter.grpc.call.AccessErrors;
 import io.quorate.adapter.grpc.limit.CallUsage;
 import io.quorate.adapter.grpc.limit.RequestCost;
+import io.quorate.adapter.grpc.memory.CallMeter;
 import io.quorate.v1.WatchRequest;
 
 import java.util.ArrayDeque;
@@ -64,10 +65,16 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
         admit(
                 Optional.empty(),
                 () -> {
-                    context.run(() -> service = Optional.of(next.startCall(call, headers)));
+                    context.run(() -> start(headers, next));
                     if (isStream()) node.opened(this);
                     if (missedReady && call.isReady()) onReady();
                 });
+    }
+
+    /** A call of etcd's API counts as a stranger's until here if its token was not yet verified. */
+    private void start(Metadata headers, ServerCallHandler<Q, A> next) {
+        if (judge.isIdentified()) CallMeter.ofCall().setStranger(false);
+        service = Optional.of(next.startCall(call, headers));
     }
 
     @Override

@@ -47,6 +47,11 @@ public final class Policies {
                 method.getFullMethodName(), AccessPolicy.ACCESS_POLICY_UNSPECIFIED);
     }
 
+    /** Whether strangers may call a method. */
+    public boolean isOpen(MethodDescriptor<?, ?> method) {
+        return of(method) == AccessPolicy.ACCESS_OPEN;
+    }
+
     /** The policies by the full names of their methods. */
     public Map<String, AccessPolicy> all() {
         return new TreeMap<>(byMethod);

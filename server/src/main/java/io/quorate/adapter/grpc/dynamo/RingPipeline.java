@@ -98,8 +98,11 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
     private void begin(PipelineRequest batch) {
         isBegun = true;
         begunNanos = System.nanoTime();
-        requestBytes = batch.getSerializedSize();
         unanswered = batch.getOperationsCount();
+        requestBytes =
+                batch.getSerializedSize()
+                        + meter.parsedBytes()
+                        + unanswered * PipelineLimits.OPERATION_BYTES;
         var _ = memory.requests().acquire(requestBytes);
         batch.getOperationsList().forEach(this::begin);
     }

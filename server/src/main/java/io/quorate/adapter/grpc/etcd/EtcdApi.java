@@ -242,6 +242,11 @@ public final class EtcdApi {
                 EtcdAuth::revoke);
     }
 
+    /** What a call shows as its credential, as a value of the authorization header. */
+    public static Optional<String> authorization(Metadata headers) {
+        return EtcdCall.authorization(headers);
+    }
+
     /** Serves calls from now on. */
     public void serve(FirstGroup first) {
         node = Optional.of(newNode.apply(first));

@@ -40,6 +40,10 @@ final class PipelineLookup extends PipelineStep {
         pipelines.confirm(
                 operation,
                 caller,
-                keyspace -> stream().resolved(pipelines.step(stream(), operation, keyspace)));
+                keyspace ->
+                        stream()
+                                .resolved(
+                                        pipelines.step(
+                                                stream(), requestBytes(), operation, keyspace)));
     }
 }

@@ -110,10 +110,13 @@ abstract sealed class PipelineStep
     /** An invalid operation. It fails when its position in the stream is reached. */
     static final class Refused extends PipelineStep {
 
+        /** About the size of a status with its details and its stack trace. */
+        private static final int STATUS_BYTES = 2 << 10;
+
         private final StatusRuntimeException why;
 
         private Refused(PipelineStream stream, int bytes, StatusRuntimeException why) {
-            super(stream, bytes, Effect.NONE, ResultSize.SMALL);
+            super(stream, bytes + STATUS_BYTES, Effect.NONE, ResultSize.SMALL);
             this.why = why;
         }
 

@@ -6,6 +6,7 @@ import io.grpc.stub.StreamObserver;
 import io.quorate.adapter.grpc.auth.Permit;
 import io.quorate.adapter.grpc.memory.CallMeter;
 import io.quorate.adapter.grpc.memory.MemoryLimiter;
+import io.quorate.adapter.grpc.memory.RequestBudget;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.v1.PipelineOperation;
@@ -29,6 +30,9 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     /** The stream is not read while this many bytes of requests are pending. */
     static final int PENDING_BYTES_MAX = 4 << 20;
 
+    /** The same while the budget for requests is used up, which refuses no small batch. */
+    private static final int OVERLOADED_PENDING_BYTES_MAX = 8 << 10;
+
     /** Gets wait while the client has not read this many bytes of results. */
     private static final int RESULT_BYTES_MAX = 4 << 20;
 
@@ -37,6 +41,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
 
     private final Pipelines pipelines;
     private final Permit permit = Permit.ofCall();
+    private final CallMeter meter = CallMeter.ofCall();
     private final ServerCallStreamObserver<PipelineResponse> call;
 
     /** The operations that have not begun, in the order sent. */
@@ -83,13 +88,9 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
         return pipelines;
     }
 
-    /**
-     * Begins to read the stream.
-     *
-     * @param received counts what the client sends
-     */
-    void begin(CallMeter received) {
-        received.onOverload(() -> endWith(pipelines.status(MemoryLimiter.TOO_MANY_REQUESTS)));
+    /** Begins to read the stream. */
+    void begin() {
+        meter.onOverload(() -> endWith(pipelines.status(MemoryLimiter.TOO_MANY_REQUESTS)));
         call.disableAutoRequest();
         call.setOnReadyHandler(this::proceed);
         call.setOnCancelHandler(this::close);
@@ -111,8 +112,12 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
             endWith(invalid.get());
             return;
         }
+        int left = batch.getOperationsCount();
         for (PipelineOperation operation : batch.getOperationsList()) {
-            PipelineStep step = pipelines.step(this, operation);
+            int bytes = operation.getSerializedSize() + PipelineLimits.OPERATION_BYTES;
+            // The last operation is answered last, so it stands for the whole parsed batch.
+            if (--left == 0) bytes += meter.parsedBytes();
+            PipelineStep step = pipelines.step(this, bytes, operation);
             addPendingBytes(step.requestBytes());
             waiting.add(step);
         }
@@ -154,7 +159,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     /** Replaces the next operation, now that its keyspace was found or not. */
     void resolved(PipelineStep next) {
         if (isClosed || end.isPresent()) return;
-        waiting.poll();
+        addPendingBytes(next.requestBytes() - waiting.remove().requestBytes());
         waiting.addFirst(next);
         proceed();
     }
@@ -191,12 +196,19 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     private void requestBatch() {
         boolean canAcceptMore =
                 started.size() + waiting.size() < PENDING_OPERATIONS_MAX
-                        && pendingBytes < PENDING_BYTES_MAX
+                        && pendingBytes < pendingBytesMax()
                         && call.isReady();
         if (isBatchRequested || isClosed || end.isPresent() || hasClientEnded || !canAcceptMore)
             return;
         isBatchRequested = true;
         call.request(1);
+    }
+
+    private int pendingBytesMax() {
+        RequestBudget budget = pipelines.memory().requests();
+        return budget.held() <= budget.bytesMax()
+                ? PENDING_BYTES_MAX
+                : OVERLOADED_PENDING_BYTES_MAX;
     }
 
     /** Whether there is memory for another result. */

@@ -13,7 +13,6 @@ import io.quorate.adapter.grpc.call.FailureCallback;
 import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.call.ResponseHeaders;
 import io.quorate.adapter.grpc.memory.CallMemory;
-import io.quorate.adapter.grpc.memory.CallMeter;
 import io.quorate.core.BudgetShare;
 import io.quorate.core.access.Access;
 import io.quorate.core.command.Command;
@@ -81,7 +80,7 @@ public final class Pipelines {
         } else {
             streams.add(stream);
             share.hold(streams.size());
-            stream.begin(CallMeter.ofCall());
+            stream.begin();
         }
         return stream;
     }
@@ -165,23 +164,24 @@ public final class Pipelines {
         };
     }
 
-    /** Makes the step of an operation. Each operation names its own keyspace. */
-    PipelineStep step(PipelineStream stream, PipelineOperation operation) {
+    /**
+     * Makes the step of an operation. Each operation names its own keyspace.
+     *
+     * @param bytes what it counts in the budget for requests
+     */
+    PipelineStep step(PipelineStream stream, int bytes, PipelineOperation operation) {
         Access access = stream.permit().judge(operation);
         if (access != Access.ALLOWED)
-            return PipelineStep.refused(
-                    stream, operation.getSerializedSize(), AccessErrors.of(access));
+            return PipelineStep.refused(stream, bytes, AccessErrors.of(access));
         return names.ofWrite(context(operation))
-                .map(keyspace -> step(stream, operation, keyspace))
-                .orElseGet(
-                        () -> new PipelineLookup(stream, operation.getSerializedSize(), operation));
+                .map(keyspace -> step(stream, bytes, operation, keyspace))
+                .orElseGet(() -> new PipelineLookup(stream, bytes, operation));
     }
 
     /**
      * Makes the step of an operation in a keyspace. An invalid operation has its result at once.
      */
-    PipelineStep step(PipelineStream stream, PipelineOperation operation, int keyspace) {
-        int bytes = operation.getSerializedSize();
+    PipelineStep step(PipelineStream stream, int bytes, PipelineOperation operation, int keyspace) {
         try {
             return switch (operation.getOperationCase()) {
                 case PUT ->

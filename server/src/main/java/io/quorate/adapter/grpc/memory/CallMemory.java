@@ -15,6 +15,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * @param streams the open streams of batches; each group takes a share
  * @param reads the open views
  * @param requests the requests that have arrived
+ * @param strangerCalls the number of open calls whose callers are not known to be signed in
+ * @param strangerRequests their requests, which do not count among the others
  * @param responses the responses that will be sent
  * @param buffers the buffers of clients' connections
  */
@@ -24,6 +26,8 @@ public record CallMemory(
         BudgetShare streams,
         OpenReads reads,
         RequestBudget requests,
+        AtomicInteger strangerCalls,
+        RequestBudget strangerRequests,
         ResponseBudget responses,
         PooledByteBufAllocator buffers) {
 
@@ -32,6 +36,12 @@ public record CallMemory(
      * replicated command. The log, its followers and watches hold more.
      */
     private static final int HEAP_DIVISOR = 8;
+
+    /** Strangers may have this part of the open calls. */
+    private static final int STRANGER_CALLS_DIVISOR = 4;
+
+    /** The budget for the requests of strangers is this much smaller than that of users. */
+    private static final int STRANGER_BYTES_DIVISOR = 8;
 
     /** There may be one open call for this many bytes of the heap. */
     private static final int BYTES_PER_CALL = 8 << 10;
@@ -52,6 +62,10 @@ public record CallMemory(
     /** Whether more calls are open than allowed. */
     boolean hasTooManyCalls() {
         return calls.get() > callsMax;
+    }
+
+    boolean hasTooManyStrangers() {
+        return strangerCalls.get() > callsMax / STRANGER_CALLS_DIVISOR;
     }
 
     /** Computes the limits from the memory of this process. */
@@ -87,6 +101,8 @@ public record CallMemory(
                 BudgetShare.of(STREAMS_MAX),
                 new OpenReads(),
                 new RequestBudget(requestBytesMax),
+                new AtomicInteger(),
+                new RequestBudget(Math.max(BYTES_MIN, requestBytesMax / STRANGER_BYTES_DIVISOR)),
                 new ResponseBudget(bufferBytesMax, buffers::pinnedDirectMemory, System::nanoTime),
                 buffers);
     }

@@ -8,6 +8,7 @@ import io.quorate.peer.v1.PeerGrpc;
 
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /**
  * Counts the bytes of one call. A request counts from its first byte on. If there is no memory for
@@ -20,10 +21,16 @@ public final class CallMeter extends ServerStreamTracer {
                     "metered",
                     new CallMeter(CallMemory.of(Long.MAX_VALUE, Long.MAX_VALUE), Runnable::run));
 
+    /** So much of a parsed request is within the memory that each call may take. */
+    private static final int UNCOUNTED_BYTES_MAX = 4 << 10;
+
     private final CallMemory memory;
     private final Executor loop;
     private final AtomicLong held = new AtomicLong();
     private Runnable onOverload = () -> {};
+    private Consumer<Status> onMalformed = _ -> {};
+    private int parsedBytes;
+    private boolean isStranger;
     private boolean isOverloaded;
     private boolean hasDropped;
     private volatile boolean isClosed;
@@ -73,6 +80,34 @@ public final class CallMeter extends ServerStreamTracer {
         onOverload = end;
     }
 
+    /** Sets what ends the call if a request is no valid message. */
+    void onMalformed(Consumer<Status> end) {
+        onMalformed = end;
+    }
+
+    /** Ends the call, because a request is no valid message. On the loop. */
+    void refuseMalformed(Status why) {
+        hasDropped = true;
+        onMalformed.accept(why);
+    }
+
+    /** Moves the call to the limits for strangers, or back. On the loop. */
+    public void setStranger(boolean is) {
+        if (is == isStranger || isClosed) return;
+        budget().release(held.get());
+        isStranger = is;
+        var _ = budget().acquire(held.get());
+        memory.strangerCalls().addAndGet(is ? 1 : -1);
+    }
+
+    boolean isStranger() {
+        return isStranger;
+    }
+
+    private RequestBudget budget() {
+        return isStranger ? memory.strangerRequests() : memory.requests();
+    }
+
     /** Has the service end the call, because there is no memory for what it sends. On the loop. */
     void refuseNow() {
         if (!isOverloaded) memory.requests().countRefusal();
@@ -85,8 +120,10 @@ public final class CallMeter extends ServerStreamTracer {
      * memory for that, this refuses the call. On the loop.
      */
     boolean admitParsed(long bytes) {
+        parsedBytes = Math.toIntExact(bytes);
+        if (bytes <= UNCOUNTED_BYTES_MAX) return true;
         if (!isClosed && !hasDropped) {
-            if (memory.requests().tryAcquireWhole(bytes)) {
+            if (budget().tryAcquireWhole(bytes)) {
                 held.addAndGet(bytes);
                 return true;
             }
@@ -94,6 +131,14 @@ public final class CallMeter extends ServerStreamTracer {
         }
         hasDropped = true;
         return false;
+    }
+
+    /**
+     * What the last request takes beyond its bytes on the wire. A stream that keeps the request
+     * counts that too.
+     */
+    public int parsedBytes() {
+        return parsedBytes;
     }
 
     /** Whether a request was not parsed. Neither it nor a later one may be handled. */
@@ -117,20 +162,21 @@ public final class CallMeter extends ServerStreamTracer {
      */
     public Runnable retain() {
         long retained = held.getAndSet(0);
-        return () -> memory.requests().release(retained);
+        RequestBudget budget = budget();
+        return () -> budget.release(retained);
     }
 
     /** Counts a request again that was refused, and waits for another attempt. */
     public void holdAtLeast(long bytes) {
         long more = bytes - held.get();
         if (more <= 0 || isClosed) return;
-        var _ = memory.requests().acquire(more);
+        var _ = budget().acquire(more);
         held.addAndGet(more);
     }
 
     /** Stops counting what has arrived, because it is answered or counted elsewhere. */
     void release() {
-        memory.requests().release(held.getAndSet(0));
+        budget().release(held.getAndSet(0));
     }
 
     @Override
@@ -140,7 +186,7 @@ public final class CallMeter extends ServerStreamTracer {
 
     @Override
     public void inboundWireSize(long bytes) {
-        boolean hasCapacity = memory.requests().acquire(bytes);
+        boolean hasCapacity = budget().acquire(bytes);
         long all = held.addAndGet(bytes);
         if (hasCapacity || isOverloaded || all <= RequestBudget.SMALL_BYTES_MAX) return;
         isOverloaded = true;
@@ -156,8 +202,9 @@ public final class CallMeter extends ServerStreamTracer {
 
     @Override
     public void streamClosed(Status status) {
+        release();
+        setStranger(false);
         isClosed = true;
         memory.calls().decrementAndGet();
-        release();
     }
 }

@@ -50,12 +50,13 @@ public final class MemoryLimiter implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        if (memory.hasTooManyCalls()) {
+        CallMeter meter = CallMeter.ofCall();
+        if (memory.hasTooManyCalls() || (meter.isStranger() && memory.hasTooManyStrangers())) {
             StatusRuntimeException why = failures.of(TOO_MANY_CALLS);
             call.close(why.getStatus(), why.getTrailers());
             return new ServerCall.Listener<>() {};
         }
-        var limited = new LimitedCall<>(call, CallMeter.ofCall());
+        var limited = new LimitedCall<>(call, meter);
         ServerCall.Listener<Q> listener = next.startCall(limited, headers);
         return call.getMethodDescriptor().getType().clientSendsOneMessage()
                 ? new UnaryListener<>(listener, limited)
@@ -67,6 +68,7 @@ public final class MemoryLimiter implements ServerInterceptor {
         private final CallMeter meter;
         private boolean isStarted;
         private boolean isRefused;
+        private boolean isAborted;
         private boolean isClosed;
 
         /**
@@ -79,6 +81,7 @@ public final class MemoryLimiter implements ServerInterceptor {
             super(call);
             this.meter = meter;
             meter.onOverload(this::refuse);
+            meter.onMalformed(this::abort);
         }
 
         /** Whether the request may be handled now. If not, this has answered it. */
@@ -91,6 +94,13 @@ public final class MemoryLimiter implements ServerInterceptor {
         private void refuse() {
             if (isStarted || isClosed) return;
             end(failures.of(TOO_MANY_REQUESTS));
+        }
+
+        private void abort(Status why) {
+            if (isClosed) return;
+            close(why, new Metadata());
+            isRefused = true;
+            isAborted = true;
         }
 
         private void end(StatusRuntimeException why) {
@@ -201,6 +211,18 @@ public final class MemoryLimiter implements ServerInterceptor {
         @Override
         public void onMessage(Q request) {
             if (call.takeNext()) super.onMessage(request);
+        }
+
+        @Override
+        public void onHalfClose() {
+            if (!call.isAborted) super.onHalfClose();
+        }
+
+        /** A service that has not ended its stream itself has to let go of it. */
+        @Override
+        public void onComplete() {
+            if (call.isAborted) super.onCancel();
+            else super.onComplete();
         }
     }
 }

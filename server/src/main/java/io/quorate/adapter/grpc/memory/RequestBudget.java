@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.LongAdder;
 public final class RequestBudget {
 
     /**
-     * Smaller requests are always accepted. For them the number of calls matters, and not their
-     * size.
+     * Smaller requests are accepted, unless they take much more when parsed. For them the number of
+     * calls matters, and not their size.
      */
     static final int SMALL_BYTES_MAX = 1 << 10;
 

@@ -10,6 +10,7 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,9 +32,6 @@ public final class RequestMarshaller<Q> implements MethodDescriptor.Marshaller<Q
     /** A rough size of a nested message or an element of a list, without its content. */
     private static final int OBJECT_BYTES = 96;
 
-    /** So much is within the memory that each call may take. */
-    private static final int UNCOUNTED_BYTES_MAX = 4 << 10;
-
     /** Grows to the largest request. */
     private static final ThreadLocal<byte[]> SCRATCH = ThreadLocal.withInitial(() -> new byte[0]);
 
@@ -41,8 +39,12 @@ public final class RequestMarshaller<Q> implements MethodDescriptor.Marshaller<Q
     private final Message prototype;
     private final int unknownFieldsMax;
 
-    private RequestMarshaller(MethodDescriptor.Marshaller<Q> ofProtobuf) {
-        this.plain = (MethodDescriptor.PrototypeMarshaller<Q>) ofProtobuf;
+    /** Whether a call has only one request. Those of a stream add up. */
+    private final boolean isSingle;
+
+    private RequestMarshaller(MethodDescriptor<Q, ?> method) {
+        this.plain = (MethodDescriptor.PrototypeMarshaller<Q>) method.getRequestMarshaller();
+        this.isSingle = method.getType().clientSendsOneMessage();
         this.prototype = (Message) plain.getMessagePrototype();
         // The requests of other APIs are never forwarded as they are.
         boolean isOwn = prototype.getDescriptorForType().getFullName().startsWith("quorate.");
@@ -67,7 +69,7 @@ public final class RequestMarshaller<Q> implements MethodDescriptor.Marshaller<Q
 
     private static <Q, A> ServerMethodDefinition<Q, A> useIn(ServerMethodDefinition<Q, A> method) {
         MethodDescriptor<Q, A> old = method.getMethodDescriptor();
-        var requests = new RequestMarshaller<>(old.getRequestMarshaller());
+        var requests = new RequestMarshaller<>(old);
         return ServerMethodDefinition.create(
                 old.toBuilder(requests, old.getResponseMarshaller()).build(),
                 method.getServerCallHandler());
@@ -86,24 +88,34 @@ public final class RequestMarshaller<Q> implements MethodDescriptor.Marshaller<Q
                 return parse(inflated, inflated.length, inflated.length);
             }
             int size = stream.available();
-            if (size <= UNSCANNED_BYTES_MAX) return plain.parse(stream);
+            if (size <= UNSCANNED_BYTES_MAX && isSingle) return plain.parse(stream);
             if (SCRATCH.get().length < size) SCRATCH.set(new byte[size]);
             byte[] wire = SCRATCH.get();
             return parse(wire, stream.readNBytes(wire, 0, size), 0);
         } catch (IOException broken) {
-            throw Status.INTERNAL
-                    .withDescription("Invalid protobuf byte sequence")
-                    .withCause(broken)
-                    .asRuntimeException();
+            return refuse(malformed());
+        } catch (StatusRuntimeException broken) {
+            Status why = broken.getStatus();
+            return refuse(why.getCode() == Status.Code.INTERNAL ? malformed() : why);
         }
+    }
+
+    private Status malformed() {
+        String type = prototype.getDescriptorForType().getFullName();
+        return Status.INTERNAL.withDescription("the request is no valid " + type);
+    }
+
+    /** After an exception, gRPC would answer UNKNOWN and log a stack trace. */
+    private Q refuse(Status why) {
+        CallMeter.ofCall().refuseMalformed(why);
+        return plain.getMessagePrototype();
     }
 
     /** Returns an empty request if the call was refused, which {@link MemoryLimiter} drops. */
     private Q parse(byte[] wire, int size, long inflatedBytes) throws IOException {
         FieldCount count = FieldCount.of(prototype.getDescriptorForType(), wire, size);
         long bytes = inflatedBytes + count.objects() * OBJECT_BYTES;
-        if (bytes > UNCOUNTED_BYTES_MAX && !CallMeter.ofCall().admitParsed(bytes))
-            return plain.getMessagePrototype();
+        if (!CallMeter.ofCall().admitParsed(bytes)) return plain.getMessagePrototype();
         Parser<? extends Message> parser = prototype.getParserForType();
         if (count.unknown() > unknownFieldsMax) parser = DiscardUnknownFieldsParser.wrap(parser);
         return plain.getMessageClass().cast(parser.parseFrom(wire, 0, size));

@@ -82,6 +82,19 @@ final class PipelineMemoryTest {
     }
 
     @Test
+    void aStreamOfSmallBatchesPausesWhileTheBudgetIsUsedUp() {
+        var _ = memory.requests().acquire(memory.requests().bytesMax());
+        var client = new PipelineClient(pipelines);
+        int batches = 0;
+        for (; client.isMoreRequested(); batches++) client.sends(get());
+
+        assertTrue(batches > 1 && batches < 100, batches + " batches");
+        goOn();
+        assertEquals(batches, client.results().size());
+        assertTrue(client.isMoreRequested());
+    }
+
+    @Test
     void resultsForAClientThatIsGoneAreDropped() {
         var client = new PipelineClient(pipelines);
         client.sends(put());
