@@ -1,11 +1,13 @@
 package io.quorate.adapter.grpc.auth;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 
 import io.grpc.Attributes;
+import io.grpc.Context;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -13,6 +15,8 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.quorate.adapter.grpc.access.FakeReplica;
 import io.quorate.adapter.grpc.call.CallListener;
+import io.quorate.adapter.grpc.memory.CallMemory;
+import io.quorate.adapter.grpc.memory.CallMeter;
 import io.quorate.adapter.grpc.transport.RemoteEnd;
 import io.quorate.core.access.AccountChange;
 import io.quorate.core.access.Caller;
@@ -33,6 +37,7 @@ import io.quorate.v1.KvGrpc;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.WatchGrpc;
 import io.quorate.wire.AuthorizationHeader;
+import io.quorate.wire.MemberHeader;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
@@ -210,8 +215,11 @@ final class AccessControlTest {
         private final ServerCall.Listener<Q> client;
         private Optional<Permit> permit = Optional.empty();
 
-        <A> OpenCall(MethodDescriptor<Q, A> method, Optional<String> secret) {
-            var headers = new Metadata();
+        OpenCall(MethodDescriptor<Q, ?> method, Optional<String> secret) {
+            this(method, secret, new Metadata());
+        }
+
+        <A> OpenCall(MethodDescriptor<Q, A> method, Optional<String> secret, Metadata headers) {
             secret.ifPresent(
                     its -> headers.put(AuthorizationHeader.KEY, AuthorizationHeader.text(its)));
             var policies = new Policies(List.of(KvGrpc.getServiceDescriptor()));
@@ -283,6 +291,17 @@ final class AccessControlTest {
     }
 
     @Test
+    void aGetForANamedMemberHasItsAddressWhileUsersAreOff() throws InterruptedException {
+        var headers = new Metadata();
+        headers.put(MemberHeader.KEY, "n2");
+        var get = new OpenCall<>(KvGrpc.getGetMethod(), Optional.empty(), headers);
+        get.client.onMessage(GetRequest.newBuilder().setKey(PUT.getKey()).build());
+
+        assertEquals(Status.Code.OK, get.end());
+        assertEquals(AFAR, get.permit.orElseThrow().address());
+    }
+
+    @Test
     void aKeyThatWasUsedEndsWithItsDeletionEvenForAnOpenCall() throws InterruptedException {
         Optional<String> key = keyOfApp();
         var before = openPut(key);
@@ -347,6 +366,50 @@ final class AccessControlTest {
 
         assertEquals(List.of(Status.Code.UNAUTHENTICATED), ends);
         assertEquals(Status.Code.UNAUTHENTICATED, watch(token));
+    }
+
+    @Test
+    void aCallIsAStrangersOnlyUntilItsTokenIsVerified() throws Exception {
+        change(new AccountChange.Enable(HASH));
+        String token = tokenOf(node(CLUSTER));
+        var call = new RecordingCall<>(WatchGrpc.getWatchMethod(), AFAR, _ -> {});
+        var header = Optional.of(AuthorizationHeader.text(token));
+        var memory = CallMemory.ofProcess();
+        assertTrue(node.isStranger(call, header));
+
+        for (String secret : List.of(token, "qk_wrong")) {
+            var meter =
+                    CallMeter.factory(memory, loop::add).newServerStreamTracer("", new Metadata());
+            meter.filterContext(Context.ROOT)
+                    .call(
+                            () -> {
+                                CallMeter.ofCall().setStranger(true);
+                                return watch(secret);
+                            });
+            assertEquals(secret.equals(token) ? 0 : 1, memory.strangerCalls().get());
+        }
+        assertFalse(node.isStranger(call, header));
+    }
+
+    /** Each check of a wrong token counts against its address. */
+    @Test
+    void theGuardTakesTheCredentialThatWasCheckedForARoutedCall() throws Exception {
+        change(new AccountChange.Enable(HASH));
+        String token = tokenOf(node(CLUSTER));
+        var call = new RecordingCall<>(WatchGrpc.getWatchMethod(), AFAR, _ -> {});
+        var wrong = new Metadata();
+        wrong.put(AuthorizationHeader.KEY, AuthorizationHeader.text(token + "AAAA"));
+
+        Context checked =
+                await(
+                        then ->
+                                node.checkSignIn(
+                                        call,
+                                        wrong,
+                                        Assertions::fail,
+                                        () -> then.accept(Context.current())));
+
+        assertEquals(Status.Code.UNAUTHENTICATED, checked.call(() -> watch(token)));
     }
 
     @Test

@@ -65,7 +65,7 @@ final class MemoryLimiterTest {
                         .addStreamTracerFactory(CallMeter.factory(memory, Runnable::run))
                         .intercept(new MemoryLimiter(memory, new GrpcErrors(new PeerDirectory())))
                         .addService(new Keeper())
-                        .addService(new Locker())
+                        .addService(RequestMarshaller.useIn(new Locker().bindService()))
                         .build()
                         .start();
         channel =
@@ -131,6 +131,18 @@ final class MemoryLimiterTest {
         var why = (StatusRuntimeException) next();
         assertEquals(ErrorReason.OVERLOADED, GrpcErrors.detail(GrpcErrors.rpc(why)).getReason());
         assertEquals(1, memory.requests().refused());
+    }
+
+    @Test
+    void underOverloadACompressedRequestIsServedOnlyIfItIsSmall() {
+        var _ = memory.requests().acquire(2 * BYTES_MAX);
+        var locks = LocksGrpc.newBlockingStub(channel).withCompression("gzip");
+        var small = LockRequest.newBuilder().setName(ByteString.copyFrom(new byte[100])).build();
+        var large = LockRequest.newBuilder().setName(ByteString.copyFrom(new byte[20_000])).build();
+
+        assertEquals(small.getName(), locks.lock(small).getFence().getKey());
+        var why = assertThrows(StatusRuntimeException.class, () -> locks.lock(large));
+        assertEquals(ErrorReason.OVERLOADED, GrpcErrors.detail(GrpcErrors.rpc(why)).getReason());
     }
 
     @Test
