@@ -3,6 +3,7 @@ package io.quorate.boot;
 import static io.quorate.boot.UserCluster.begin;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -115,6 +116,19 @@ final class RequestParsingTest {
             stranger.shutdownNow();
         }
         Await.until("all is released", () -> node.metric("server_request_bytes") == 0);
+    }
+
+    @Test
+    void aRangeBetweenTwoLongKeysIsNotEmpty() throws Exception {
+        var create =
+                Etcd.WatchCreateRequest.newBuilder()
+                        .setKey(ByteString.copyFromUtf8("p".repeat(9_000) + "a"))
+                        .setRangeEnd(ByteString.copyFromUtf8("p".repeat(9_000) + "b"));
+        var call = begin(root, WatchGrpc.getWatchMethod());
+        call.write(Etcd.WatchRequest.newBuilder().setCreateRequest(create).build());
+
+        assertNotEquals("mvcc: watcher range is empty", call.read().getCancelReason());
+        call.cancel("the test is over", null);
     }
 
     private static <Q> void send(Channel channel, MethodDescriptor<Q, ?> method, Q request)

@@ -244,10 +244,13 @@ public final class GrpcServers {
                                         && access.isStranger(
                                                 call,
                                                 Optional.ofNullable(
-                                                        headers.get(AuthorizationHeader.KEY))));
+                                                        headers.get(AuthorizationHeader.KEY))),
+                        (_, _, then) -> then.run());
         var etcdStrangers =
                 new StrangerLimiter(
-                        (call, headers) -> access.isStranger(call, EtcdApi.authorization(headers)));
+                        (call, headers) -> access.isStranger(call, EtcdApi.authorization(headers)),
+                        (call, headers, then) ->
+                                access.verify(call, EtcdApi.authorization(headers), then));
         clients =
                 builder(clientListen, clientConnections, KeepAlive.FOR_CLIENTS)
                         .maxInboundMessageSize(CLIENT_MESSAGE_BYTES_MAX)

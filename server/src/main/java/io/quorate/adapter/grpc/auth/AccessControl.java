@@ -18,6 +18,7 @@ import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.api.ReplicaInput;
+import io.quorate.wire.AuthorizationHeader;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -137,7 +138,7 @@ public final class AccessControl {
                 headers,
                 remote,
                 address(headers, remote),
-                why -> refuse.accept(new Credential.Unchecked(why)),
+                why -> refuse.accept(new Credential.Unchecked(new Credential.Invalid(), why)),
                 shown -> awaitSignIn(shown, signedIn, refuse));
     }
 
@@ -154,6 +155,14 @@ public final class AccessControl {
                         .isEmpty();
     }
 
+    /** Verifies a token that this node has not seen, so that {@link #isStranger} knows it. */
+    public void verify(ServerCall<?, ?> call, Optional<String> authorization, Runnable then) {
+        var headers = new Metadata();
+        authorization.ifPresent(its -> headers.put(AuthorizationHeader.KEY, its));
+        RemoteEnd remote = RemoteEnd.of(call);
+        authenticator.read(headers, remote, remote.ipAddress(), _ -> then.run(), _ -> then.run());
+    }
+
     /** This node may lag, so it catches up before it refuses. */
     private void awaitSignIn(Credential shown, Runnable signedIn, Consumer<Credential> refuse) {
         if (authenticator.isSignedIn(shown)) {
@@ -167,7 +176,8 @@ public final class AccessControl {
                         refuse.accept(
                                 isCurrent
                                         ? shown
-                                        : new Credential.Unchecked(AccessErrors.notConfirmed()));
+                                        : new Credential.Unchecked(
+                                                shown, AccessErrors.notConfirmed()));
                 });
     }
 

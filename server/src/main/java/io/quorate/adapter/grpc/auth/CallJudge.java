@@ -249,16 +249,24 @@ final class CallJudge {
 
     /** Puts the caller into the permit, or says why the credential does not count. */
     private Optional<Verdict> identify() {
-        if (credential instanceof Credential.Unchecked(StatusRuntimeException why))
+        if (credential
+                instanceof Credential.Unchecked(Credential shown, StatusRuntimeException why)) {
+            // The audit log names the user.
+            node.authenticator().caller(shown).ifPresent(this::setCaller);
             return Optional.of(new Verdict.Rejected(why));
+        }
         if (node.sync().isTooStale() && !isOfRecovery())
             return Optional.of(new Verdict.Rejected(AccessErrors.notConfirmed()));
         Optional<Caller> caller = node.authenticator().caller(credential);
         if (caller.isEmpty() || (isBound && !caller.equals(permit.caller())))
             return Optional.of(refused(Access.UNAUTHENTICATED));
-        permit.setCaller(caller);
-        isIdentified = true;
+        setCaller(caller.get());
         return Optional.empty();
+    }
+
+    private void setCaller(Caller caller) {
+        permit.setCaller(Optional.of(caller));
+        isIdentified = true;
     }
 
     /** An operator must be able to see why a member has no leader, and to promote its site. */

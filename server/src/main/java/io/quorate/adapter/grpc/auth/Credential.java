@@ -13,7 +13,7 @@ sealed interface Credential {
     record None() implements Credential {}
 
     /** Something that this node could not check. */
-    record Unchecked(StatusRuntimeException why) implements Credential {}
+    record Unchecked(Credential shown, StatusRuntimeException why) implements Credential {}
 
     /** Something that proves nothing. */
     record Invalid() implements Credential {}

@@ -71,7 +71,7 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
                 });
     }
 
-    /** A call of etcd's API counts as a stranger's until here if its token was not yet verified. */
+    /** A call of etcd's API counts as a stranger's until here if this node has lagged. */
     private void start(Metadata headers, ServerCallHandler<Q, A> next) {
         if (judge.isIdentified()) CallMeter.ofCall().setStranger(false);
         service = Optional.of(next.startCall(call, headers));

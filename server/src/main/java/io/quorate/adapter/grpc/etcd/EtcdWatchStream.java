@@ -108,6 +108,11 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
                         .setKey(bounded(request.getKey()))
                         .setRangeEnd(bounded(request.getRangeEnd()))
                         .clearFilters();
+        // Two long keys may differ only after the cut.
+        if (request.getKey().size() > Limits.KEY_BYTES_MAX
+                && kept.getKey().equals(kept.getRangeEnd())
+                && !new EtcdKeys(request.getKey(), request.getRangeEnd()).isEmpty())
+            kept.setRangeEnd(kept.getRangeEnd().concat(EtcdKeys.ZERO));
         for (FilterType filter : List.of(FilterType.NOPUT, FilterType.NODELETE)) {
             if (request.getFiltersList().contains(filter)) kept.addFilters(filter);
         }

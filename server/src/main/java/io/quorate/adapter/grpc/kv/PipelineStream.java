@@ -30,7 +30,9 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     /** The stream is not read while this many bytes of requests are pending. */
     static final int PENDING_BYTES_MAX = 4 << 20;
 
-    /** The same while the budget for requests is used up, which refuses no small batch. */
+    /**
+     * The same while half the budget for requests is used. Streams slow down before others fail.
+     */
     private static final int OVERLOADED_PENDING_BYTES_MAX = 8 << 10;
 
     /** Gets wait while the client has not read this many bytes of results. */
@@ -206,7 +208,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
 
     private int pendingBytesMax() {
         RequestBudget budget = pipelines.memory().requests();
-        return budget.held() <= budget.bytesMax()
+        return budget.held() <= budget.bytesMax() / 2
                 ? PENDING_BYTES_MAX
                 : OVERLOADED_PENDING_BYTES_MAX;
     }

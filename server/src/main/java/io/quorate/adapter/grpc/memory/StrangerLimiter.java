@@ -1,5 +1,6 @@
 package io.quorate.adapter.grpc.memory;
 
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -14,16 +15,55 @@ import java.util.function.BiPredicate;
  */
 public final class StrangerLimiter implements ServerInterceptor {
 
-    private final BiPredicate<ServerCall<?, ?>, Metadata> isStranger;
+    /** Verifies a credential that this node has not seen. It may finish at once. */
+    public interface Verifier {
+        void verify(ServerCall<?, ?> call, Metadata headers, Runnable then);
+    }
 
-    public StrangerLimiter(BiPredicate<ServerCall<?, ?>, Metadata> isStranger) {
+    private final BiPredicate<ServerCall<?, ?>, Metadata> isStranger;
+    private final Verifier verifier;
+
+    public StrangerLimiter(BiPredicate<ServerCall<?, ?>, Metadata> isStranger, Verifier verifier) {
         this.isStranger = isStranger;
+        this.verifier = verifier;
     }
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        if (isStranger.test(call, headers)) CallMeter.ofCall().setStranger(true);
-        return next.startCall(call, headers);
+        if (!isStranger.test(call, headers)) return next.startCall(call, headers);
+        CallMeter meter = CallMeter.ofCall();
+        meter.setStranger(true);
+        var paused = new PausedCall<>(call);
+        verifier.verify(
+                call,
+                headers,
+                () -> {
+                    meter.setStranger(isStranger.test(call, headers));
+                    paused.resume();
+                });
+        return next.startCall(paused, headers);
+    }
+
+    /** Reads no request until it is known in which budget that counts. On the loop. */
+    private static final class PausedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
+
+        private boolean isPaused = true;
+        private int requested;
+
+        PausedCall(ServerCall<Q, A> call) {
+            super(call);
+        }
+
+        @Override
+        public void request(int messages) {
+            if (isPaused) requested = Math.clamp((long) requested + messages, 0, Integer.MAX_VALUE);
+            else super.request(messages);
+        }
+
+        void resume() {
+            isPaused = false;
+            if (requested > 0) super.request(requested);
+        }
     }
 }

@@ -17,6 +17,7 @@ import io.quorate.adapter.grpc.access.FakeReplica;
 import io.quorate.adapter.grpc.call.CallListener;
 import io.quorate.adapter.grpc.memory.CallMemory;
 import io.quorate.adapter.grpc.memory.CallMeter;
+import io.quorate.adapter.grpc.memory.StrangerLimiter;
 import io.quorate.adapter.grpc.transport.RemoteEnd;
 import io.quorate.core.access.AccountChange;
 import io.quorate.core.access.Caller;
@@ -391,6 +392,34 @@ final class AccessControlTest {
         assertFalse(node.isStranger(call, header));
     }
 
+    @Test
+    void aRequestIsReadOnlyWhenItsTokenIsVerifiedAndThenCountsAsAUsers() throws Exception {
+        change(new AccountChange.Enable(HASH));
+        var header = Optional.of(AuthorizationHeader.text(tokenOf(node(CLUSTER))));
+        var call = new RecordingCall<>(KvGrpc.getPutMethod(), AFAR, _ -> {});
+        var memory = CallMemory.ofProcess();
+        var meter = CallMeter.factory(memory, loop::add).newServerStreamTracer("", new Metadata());
+        var limiter =
+                new StrangerLimiter(
+                        (its, _) -> node.isStranger(its, header),
+                        (its, _, then) -> node.verify(its, header, then));
+
+        meter.filterContext(Context.ROOT)
+                .call(
+                        () ->
+                                limiter.interceptCall(
+                                        call,
+                                        new Metadata(),
+                                        (paused, _) -> {
+                                            paused.request(2);
+                                            return new ServerCall.Listener<>() {};
+                                        }));
+        assertEquals(List.of(0, 1), List.of(call.requested, memory.strangerCalls().get()));
+
+        while (call.requested == 0) loop.take().run();
+        assertEquals(List.of(2, 0), List.of(call.requested, memory.strangerCalls().get()));
+    }
+
     /** Each check of a wrong token counts against its address. */
     @Test
     void theGuardTakesTheCredentialThatWasCheckedForARoutedCall() throws Exception {
@@ -571,6 +600,7 @@ final class AccessControlTest {
         private final MethodDescriptor<Q, A> method;
         private final String address;
         private final Consumer<Status.Code> closed;
+        private int requested;
 
         RecordingCall(MethodDescriptor<Q, A> method, String address, Consumer<Status.Code> closed) {
             this.method = method;
@@ -598,7 +628,9 @@ final class AccessControlTest {
         }
 
         @Override
-        public void request(int messages) {}
+        public void request(int messages) {
+            requested += messages;
+        }
 
         @Override
         public void sendHeaders(Metadata headers) {}

@@ -82,8 +82,8 @@ final class PipelineMemoryTest {
     }
 
     @Test
-    void aStreamOfSmallBatchesPausesWhileTheBudgetIsUsedUp() {
-        var _ = memory.requests().acquire(memory.requests().bytesMax());
+    void aStreamPausesWhileHalfTheBudgetIsUsed() {
+        var _ = memory.requests().acquire(memory.requests().bytesMax() / 2);
         var client = new PipelineClient(pipelines);
         int batches = 0;
         for (; client.isMoreRequested(); batches++) client.sends(get());
