@@ -9,15 +9,11 @@ import static java.util.Collections.nCopies;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
-import com.google.protobuf.UnknownFieldSet.Field;
 
-import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
-import io.grpc.netty.NettyChannelBuilder;
 import io.quorate.etcd.Etcd;
 import io.quorate.process.ConcurrentCallers.ReadMode;
 import io.quorate.v1.Compare;
-import io.quorate.v1.ConsistencyLevel;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.PipelineOperation;
@@ -25,9 +21,6 @@ import io.quorate.v1.PipelineRequest;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.RangeContent;
 import io.quorate.v1.RangeRequest;
-import io.quorate.v1.RequestContext;
-import io.quorate.v1.SessionFloors;
-import io.quorate.v1.SessionToken;
 import io.quorate.v1.Txn;
 import io.quorate.v1.TxnOperation;
 import io.quorate.v1.TxnRead;
@@ -50,7 +43,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.zip.CRC32C;
 
 /**
  * A server with the memory that it is shipped with, and far more calls at once than fit into it.
@@ -204,62 +196,6 @@ class CallMemoryTest {
                 .addAllOperations(nCopies(20, get))
                 .addAllOperations(operations)
                 .build();
-    }
-
-    /** Parsed, each token takes some megabytes. */
-    @Test
-    void waitingReadsDoNotKeepTheirTokensParsed() {
-        var nested = UnknownFieldSet.getDefaultInstance();
-        for (int depth = 0; depth < 50; depth++)
-            nested =
-                    UnknownFieldSet.newBuilder()
-                            .addField(1, Field.newBuilder().addGroup(nested).build())
-                            .build();
-        var groups = Field.newBuilder();
-        for (int i = 0; i < 600; i++) groups.addGroup(nested);
-        var unknown = UnknownFieldSet.newBuilder().addField(15, groups.build()).build();
-        var get = PipelineOperation.newBuilder().setGet(getInSession(unknown)).build();
-        Message batch = afterLargeGets(nCopies(30, get));
-        server.await("released", () -> server.metric("quorate_server_request_bytes") == 0);
-        try (var readers = new ConcurrentCallers(server.clientAddress(), 1)) {
-            readers.call(5, ReadMode.READS_WHEN_TOLD, KvGrpc.getPipelineMethod(), _ -> batch);
-            server.await("begun", () -> readers.begun() == 5);
-            readers.resumeReading();
-            server.await("answered", () -> readers.ended() == 5);
-            assertEquals("{OK=5}", readers.outcomes().toString());
-        }
-    }
-
-    private GetRequest getInSession(UnknownFieldSet ofLaterRelease) {
-
-        ByteString floors =
-                SessionFloors.newBuilder()
-                        .setClusterId(clusterId())
-                        .setUnknownFields(ofLaterRelease)
-                        .build()
-                        .toByteString();
-        var crc = new CRC32C();
-        crc.update(floors.asReadOnlyByteBuffer());
-        var token = SessionToken.newBuilder().setFloors(floors).setCrc32C((int) crc.getValue());
-        var context =
-                RequestContext.newBuilder()
-                        .setLevel(ConsistencyLevel.SESSION)
-                        .setSessionToken(token.build().toByteString());
-        return GetRequest.newBuilder()
-                .setKey(ByteString.copyFromUtf8("k"))
-                .setContext(context)
-                .build();
-    }
-
-    private long clusterId() {
-        ManagedChannel channel =
-                NettyChannelBuilder.forTarget(server.clientAddress()).usePlaintext().build();
-        try {
-            var get = GetRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
-            return KvGrpc.newBlockingStub(channel).get(get).getHeader().getClusterId();
-        } finally {
-            channel.shutdownNow();
-        }
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.quorate.adapter.grpc.call;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 
 import io.quorate.core.directory.Directory;
@@ -13,6 +14,7 @@ import io.quorate.v1.SessionGuarantee;
 import io.quorate.v1.SessionToken;
 import io.quorate.wire.TokenText;
 
+import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +36,9 @@ public final class SessionTokenState {
 
     /** The greatest number of quorum keyspaces in one token. */
     static final int VECTORS_MAX = 16;
+
+    /** A later release may add some. Thousands would keep the loop busy for each request. */
+    private static final int UNKNOWN_FIELDS_MAX = 1_024;
 
     /** Kept as bytes while a call waits, because parsed floors can take a hundred times as much. */
     private final ByteString content;
@@ -98,16 +103,25 @@ public final class SessionTokenState {
     private static SessionFloors floors(ByteString bytes) {
         if (bytes.size() > BYTES_MAX) throw malformed("it has " + bytes.size() + " bytes");
         try {
+            checkUnknownFields(SessionToken.getDescriptor(), bytes);
             SessionToken sealed = SessionToken.parseFrom(bytes);
             if (sealed.getCrc32C() != crc(sealed.getFloors())) {
                 throw malformed("its checksum is wrong");
             }
+            checkUnknownFields(SessionFloors.getDescriptor(), sealed.getFloors());
             SessionFloors floors = SessionFloors.parseFrom(sealed.getFloors());
             validate(floors);
             return floors;
-        } catch (InvalidProtocolBufferException cut) {
+        } catch (IOException cut) {
             throw malformed("it is cut short, or it is no token");
         }
+    }
+
+    private static void checkUnknownFields(Descriptor type, ByteString wire) throws IOException {
+        if (wire.size() > UNKNOWN_FIELDS_MAX
+                && FieldCount.of(type, wire.toByteArray(), wire.size()).unknown()
+                        > UNKNOWN_FIELDS_MAX)
+            throw malformed("it has more than " + UNKNOWN_FIELDS_MAX + " unknown fields");
     }
 
     /**

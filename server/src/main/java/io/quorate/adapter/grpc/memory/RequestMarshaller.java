@@ -11,6 +11,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.quorate.adapter.grpc.call.FieldCount;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -115,6 +115,22 @@ final class SessionTokenTest {
         assertEquals(ErrorReason.INVALID, refused(sealed(vectors)));
     }
 
+    /** Parsed, such a token would take some megabytes. */
+    @Test
+    void aTokenWithVeryManyUnknownFieldsIsInvalid() {
+        var one = UnknownFieldSet.Field.newBuilder().addGroup(UnknownFieldSet.getDefaultInstance());
+        var nested = UnknownFieldSet.newBuilder().addField(1, one.build()).build();
+        var many = UnknownFieldSet.Field.newBuilder();
+        for (int i = 0; i < 10_000; i++) many.addGroup(nested);
+        var unknown = UnknownFieldSet.newBuilder().addField(15, many.build()).build();
+
+        assertEquals(
+                ErrorReason.INVALID, refused(sealed(floors(1, 1, 1).setUnknownFields(unknown))));
+        assertEquals(
+                ErrorReason.INVALID,
+                refused(sealed(floors(1, 1, 1)).concat(unknown.toByteString())));
+    }
+
     @Test
     void aTokenOfAnotherClusterIsForeign() {
         assertEquals(

@@ -1,4 +1,4 @@
-package io.quorate.adapter.grpc.memory;
+package io.quorate.adapter.grpc.call;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
@@ -10,7 +10,7 @@ import com.google.protobuf.WireFormat;
 import java.io.IOException;
 
 /** How many objects a parser would make of a protobuf message, found without making any. */
-final class FieldCount {
+public final class FieldCount {
 
     /** The parser's own limit. */
     private static final int DEPTH_MAX = 100;
@@ -27,19 +27,19 @@ final class FieldCount {
     }
 
     /** Throws if the bytes are no such message. */
-    static FieldCount of(Descriptor type, byte[] wire, int size) throws IOException {
+    public static FieldCount of(Descriptor type, byte[] wire, int size) throws IOException {
         var count = new FieldCount(CodedInputStream.newInstance(wire, 0, size));
         count.addFields(type, 0);
         return count;
     }
 
     /** The nested messages, and the elements of lists. */
-    long objects() {
+    public long objects() {
         return objects;
     }
 
     /** The fields that their message's type does not have, or has with another wire type. */
-    long unknown() {
+    public long unknown() {
         return unknown;
     }
 
