@@ -21,6 +21,7 @@ import io.quorate.client.Txn;
 import io.quorate.client.core.Outcome;
 import io.quorate.client.core.Reason;
 import io.quorate.deploy.harness.Distribution;
+import io.quorate.deploy.harness.InProcessKvctl;
 import io.quorate.deploy.harness.KvdProcess;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
@@ -120,7 +121,10 @@ class StuckTxnIT {
     private static KvdProcess takeLeaderFromStuckGroup(LocalCluster cluster, KvClient client) {
         cluster.awaitNewestVersion();
         cluster.kvctl(0, "keyspace", "create", "stuck", "--group", "new", "--engine", "paxos");
-        Eventually.holds(() -> cluster.kvctl(0, "member", "write-quorum", "2", "2"));
+        Eventually.changesMembers(
+                () ->
+                        InProcessKvctl.kvctl(
+                                cluster.endpoints(), "member", "write-quorum", "2", "2"));
         cluster.node("n5").kill();
         Eventually.holds(() -> cluster.kvctl(0, "group", "transfer-leader", "stuck", "n4"));
         cluster.node("n4").kill();

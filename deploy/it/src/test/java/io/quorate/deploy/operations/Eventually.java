@@ -1,8 +1,10 @@
 package io.quorate.deploy.operations;
 
 import io.quorate.deploy.chaos.Polling;
+import io.quorate.deploy.harness.ProgramResult;
 
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /** Repeats assertions until they hold. */
@@ -20,6 +22,21 @@ public final class Eventually {
                 () -> {
                     assertions.run();
                     return true;
+                });
+    }
+
+    /**
+     * Repeats a {@code kvctl member} command until it is done. A new group may get another leader
+     * meanwhile, which leaves the outcome unknown. Only then may the change be refused as done.
+     */
+    public static void changesMembers(Supplier<ProgramResult> command) {
+        var mayBeDone = new AtomicBoolean();
+        holds(
+                () -> {
+                    ProgramResult ended = command.get();
+                    if (ended.exitCode() == BalancedCluster.OUTCOME_UNKNOWN) mayBeDone.set(true);
+                    if (mayBeDone.get() && ended.err().contains("would change nothing")) return;
+                    ended.expect(0);
                 });
     }
 

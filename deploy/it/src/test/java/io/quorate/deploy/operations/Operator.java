@@ -16,7 +16,6 @@ import tools.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -58,19 +57,11 @@ final class Operator {
         configure(cluster, kind);
     }
 
-    /** A new group may get another leader meanwhile, which leaves the outcome unknown. */
     private static void configure(BalancedCluster cluster, KeyspaceKind kind) {
         if (kind.writeQuorum == 0) return;
         int group = cluster.client.groups().of(kind.keyspace());
-        var mayBeDone = new AtomicBoolean();
-        Eventually.holds(
-                () -> {
-                    ProgramResult ended =
-                            cluster.kvctl("member write-quorum " + kind.writeQuorum + " " + group);
-                    if (ended.exitCode() == BalancedCluster.OUTCOME_UNKNOWN) mayBeDone.set(true);
-                    if (mayBeDone.get() && ended.err().contains("would change nothing")) return;
-                    ended.expect(0);
-                });
+        Eventually.changesMembers(
+                () -> cluster.kvctl("member write-quorum " + kind.writeQuorum + " " + group));
     }
 
     void add() {
