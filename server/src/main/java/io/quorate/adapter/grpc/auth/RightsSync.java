@@ -48,7 +48,7 @@ public final class RightsSync {
     /**
      * @param staleMax how long the node judges without a leader; empty for no limit
      */
-    RightsSync(
+    public RightsSync(
             Executor loop,
             Consumer<ReplicaInput> firstGroup,
             LongSupplier clock,

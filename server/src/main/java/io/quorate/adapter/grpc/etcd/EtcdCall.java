@@ -74,7 +74,7 @@ final class EtcdCall {
         this(node, call.getAttributes(), authorization(headers), Context.current());
     }
 
-    private EtcdCall(
+    EtcdCall(
             EtcdNode node, Attributes connection, Optional<String> authorization, Context context) {
         this.node = node;
         this.connection = connection;
@@ -339,23 +339,32 @@ final class EtcdCall {
      * write, and its clients rely on that when they watch or read there next.
      */
     CompletableFuture<Etcd.ResponseHeader> applied(ResponseHeader ofWrite) {
-        long revision = ofWrite.getRevision();
+        return applied(ofWrite.getRevision(), System.nanoTime());
+    }
+
+    /** The wait fails at an election, or if this node lags. The write is done all the same. */
+    private CompletableFuture<Etcd.ResponseHeader> applied(long revision, long startNanos) {
         if (node.revision() >= revision) return completedFuture(node.header(revision));
-        var header = new CompletableFuture<Etcd.ResponseHeader>();
+        var isApplied = new CompletableFuture<Boolean>();
         var callback =
                 new ReadCallback() {
                     @Override
                     public void serve(KeyValueMachine state, ReplicaPosition position) {
-                        node.loop().execute(() -> header.complete(node.header(revision)));
+                        node.loop().execute(() -> isApplied.complete(true));
                     }
 
                     @Override
                     public void failed(Failure why) {
-                        header.completeExceptionally(EtcdError.TIMED_OUT.exception());
+                        isApplied.complete(false);
                     }
                 };
         node.first().mailbox().post(new ReplicaInput.ReadAtLeast(revision, callback));
-        return header;
+        return isApplied.thenCompose(
+                is -> {
+                    if (is) return completedFuture(node.header(revision));
+                    if (!isPatient(startNanos)) throw EtcdError.TIMED_OUT.exception();
+                    return pause(RETRY_MILLIS).thenCompose(_ -> applied(revision, startNanos));
+                });
     }
 
     /**

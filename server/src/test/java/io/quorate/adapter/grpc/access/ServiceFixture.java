@@ -30,7 +30,7 @@ public final class ServiceFixture {
 
     private static final long BUDGET_BYTES = 1_000;
 
-    final KeyValueMachine state = new KeyValueMachine(new MemoryStore());
+    public final KeyValueMachine state = new KeyValueMachine(new MemoryStore());
     public final FakeReplica turns = new FakeReplica();
     public final WatchHub watches = new WatchHub(state, new Ports(), WatchLimits.defaults());
     public final GrpcErrors failures = new GrpcErrors(new PeerDirectory());
