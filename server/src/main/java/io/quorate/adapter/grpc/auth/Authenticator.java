@@ -26,7 +26,7 @@ final class Authenticator {
 
     private Accounts indexed = Accounts.NONE;
     private final Map<String, User> byName = new HashMap<>();
-    private final Map<Bytes, User> byApiKey = new HashMap<>();
+    private final Map<String, User> byApiKey = new HashMap<>();
 
     /** Saves the hash for each call. It has only keys that exist, so the accounts bound it. */
     private final Map<String, Credential> usedApiKeys = new HashMap<>();
@@ -74,7 +74,7 @@ final class Authenticator {
         index();
         Credential used = usedApiKeys.get(secret);
         if (used != null) return used;
-        var key = new Credential.ApiKey(Secrets.hashApiKey(secret));
+        var key = Credential.ApiKey.of(Secrets.hashApiKey(secret));
         if (byApiKey.containsKey(key.sha256())) usedApiKeys.put(secret, key);
         return key;
     }
@@ -118,7 +118,7 @@ final class Authenticator {
                     token.epoch() == known.epoch() && !tokens.hasExpired(token)
                             ? Optional.of(token.caller())
                             : Optional.empty();
-            case Credential.ApiKey(Bytes sha256) -> {
+            case Credential.ApiKey(String sha256) -> {
                 index();
                 yield Optional.ofNullable(byApiKey.get(sha256)).map(User::caller);
             }
@@ -148,7 +148,8 @@ final class Authenticator {
         usedApiKeys.clear();
         for (User user : indexed.users().values()) {
             byName.put(user.name(), user);
-            user.apiKeys().values().forEach(key -> byApiKey.put(key, user));
+            for (Bytes key : user.apiKeys().values())
+                byApiKey.put(Credential.ApiKey.of(key).sha256(), user);
         }
     }
 }

@@ -4,6 +4,7 @@ import io.grpc.StatusRuntimeException;
 import io.quorate.core.Bytes;
 import io.quorate.core.access.Caller;
 
+import java.util.HexFormat;
 import java.util.Optional;
 
 /** What a call shows to prove who it is. It is checked again as long as the call lasts. */
@@ -23,7 +24,15 @@ sealed interface Credential {
      */
     record Certificate(Optional<String> user, String fingerprint) implements Credential {}
 
-    record ApiKey(Bytes sha256) implements Credential {}
+    /**
+     * @param sha256 in hex, because a string computes its hash code only once
+     */
+    record ApiKey(String sha256) implements Credential {
+
+        static ApiKey of(Bytes sha256) {
+            return new ApiKey(HexFormat.of().formatHex(sha256.toArray()));
+        }
+    }
 
     /**
      * What a token says, after its signature was verified.

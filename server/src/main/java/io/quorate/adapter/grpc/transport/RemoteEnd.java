@@ -15,6 +15,7 @@ import java.util.Optional;
  * What is known of the other end of a call's connection.
  *
  * @param address the wildcard address if the call has come by no socket
+ * @param ipAddress its text, without the port and the zone of an IPv6 one
  * @param node from a verified certificate: {@code quorate://CLUSTER-NAME/node/ID}. The node need
  *     not be a member
  * @param user from a verified certificate: {@code quorate://CLUSTER-NAME/user/NAME}, or its common
@@ -23,6 +24,7 @@ import java.util.Optional;
  */
 public record RemoteEnd(
         InetSocketAddress address,
+        String ipAddress,
         boolean isEncrypted,
         Optional<String> node,
         Optional<String> user,
@@ -30,8 +32,7 @@ public record RemoteEnd(
 
     static final Attributes.Key<RemoteEnd> KEY = Attributes.Key.create("quorate-remote-end");
 
-    /** The IP address, without the zone of an IPv6 one. */
-    public String ipAddress() {
+    private static String ipAddress(InetSocketAddress address) {
         String text = address.getAddress().getHostAddress();
         int zone = text.indexOf('%');
         return zone < 0 ? text : text.substring(0, zone);
@@ -58,13 +59,20 @@ public record RemoteEnd(
 
     /** The other end of a connection without TLS. */
     public static RemoteEnd plain(InetSocketAddress address) {
-        return new RemoteEnd(address, false, Optional.empty(), Optional.empty(), Optional.empty());
+        return new RemoteEnd(
+                address,
+                ipAddress(address),
+                false,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     static RemoteEnd of(InetSocketAddress address, Negotiated connection) {
         Optional<Identity> identity = connection.identity();
         return new RemoteEnd(
                 address,
+                ipAddress(address),
                 connection.isEncrypted(),
                 identity.flatMap(Identity::node),
                 identity.flatMap(Identity::user),

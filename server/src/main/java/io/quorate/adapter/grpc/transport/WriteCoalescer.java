@@ -34,9 +34,11 @@ public final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
     private List<ByteBuf> pieces = new ArrayList<>();
     private List<ChannelPromise> promises = new ArrayList<>();
     private int piecesBytes;
+    private boolean needsFlush;
 
     @Override
     public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
+        needsFlush = true;
         if (!(message instanceof ByteBuf piece) || piece.readableBytes() > SMALL_BYTES_MAX) {
             writeCoalesced(ctx);
             ctx.write(message, promise);
@@ -49,8 +51,11 @@ public final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
         if (!promise.isVoid()) promises.add(promise);
     }
 
+    /** HTTP/2 flushes after each read, and TLS works even for a flush of nothing. */
     @Override
     public void flush(ChannelHandlerContext ctx) {
+        if (!needsFlush) return;
+        needsFlush = false;
         writeCoalesced(ctx);
         ctx.flush();
     }

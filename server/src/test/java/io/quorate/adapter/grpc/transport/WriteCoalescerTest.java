@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 
 final class WriteCoalescerTest {
 
@@ -40,6 +41,26 @@ final class WriteCoalescerTest {
         assertEquals("one two three", read());
         assertNull(channel.readOutbound());
         assertEquals(0, first.refCnt());
+    }
+
+    @Test
+    void onlyAFlushAfterAWriteIsPassedOn() {
+        var flushes = new AtomicInteger();
+        channel.pipeline()
+                .addFirst(
+                        new ChannelOutboundHandlerAdapter() {
+                            @Override
+                            public void flush(ChannelHandlerContext ctx) {
+                                flushes.incrementAndGet();
+                                ctx.flush();
+                            }
+                        });
+        for (int bytes : List.of(1, LARGE)) {
+            channel.write(text("x".repeat(bytes)));
+            channel.flush().flush();
+            assertEquals(bytes, read().length());
+        }
+        assertEquals(2, flushes.get());
     }
 
     /** A full socket keeps the buffer of each flush. */
