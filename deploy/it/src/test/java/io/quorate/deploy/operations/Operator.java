@@ -240,6 +240,14 @@ final class Operator {
         cluster.users.changeRights();
     }
 
+    void meetStrangers() {
+        try (var strangers = new Strangers(cluster.network.address())) {
+            strangers.fillBudget();
+            Eventually.holds(strangers::assertUserIsServed);
+            load.awaitService();
+        }
+    }
+
     void rotateCa() {
         new CaRotation(cluster).run();
     }

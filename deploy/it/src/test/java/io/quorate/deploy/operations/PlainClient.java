@@ -43,9 +43,13 @@ final class PlainClient {
 
     private PlainClient() {}
 
+    static ManagedChannel connect(String address) {
+        return Grpc.newChannelBuilder(address, credentials()).build();
+    }
+
     /** Writes a new key in each keyspace and reads it, also by etcd's API and by HTTP. */
     static void check(String address) {
-        ManagedChannel channel = Grpc.newChannelBuilder(address, credentials()).build();
+        ManagedChannel channel = connect(address);
         ByteString key = ByteString.copyFromUtf8("plain/" + UUID.randomUUID());
         try {
             for (KeyspaceKind kind : KeyspaceKind.operated()) {

@@ -26,6 +26,7 @@ enum Procedure {
     HUNG_DISK(Operator::hangDisk),
     ROTATE_CA(Operator::rotateCa),
     CHANGE_RIGHTS(Operator::changeRights),
+    STRANGERS(Operator::meetStrangers),
     ALTER(Operator::alterRings),
     REWIND(Operator::rewind),
     SWITCHOVER(Operator::switchOver),
@@ -37,7 +38,7 @@ enum Procedure {
             Reason.SHUTTING_DOWN,
             Reason.UNREACHABLE);
 
-    private static final List<Procedure> OF_SECURITY = List.of(ROTATE_CA, CHANGE_RIGHTS);
+    private static final List<Procedure> OF_SECURITY = List.of(ROTATE_CA, CHANGE_RIGHTS, STRANGERS);
     private static final List<Procedure> OF_DISASTERS = List.of(REWIND, SWITCHOVER, PROMOTE);
 
     final Consumer<Operator> procedure;
@@ -56,9 +57,8 @@ enum Procedure {
 
     /**
      * No operation comes twice before all have come. So a cluster keeps four to six members. With
-     * TLS, the CA and some rights change half way, as two more steps. The rings are always altered
-     * early, so that the other steps meet such rings. A promotion leaves three members, so it is
-     * last.
+     * TLS, the steps about security come half way, in addition. The rings are always altered early,
+     * so that the other steps meet such rings. A promotion leaves three members, so it is last.
      */
     static List<Procedure> draw(Random random, int steps) {
         List<Procedure> drawn = new ArrayList<>();
