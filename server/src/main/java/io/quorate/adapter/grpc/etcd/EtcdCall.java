@@ -68,6 +68,7 @@ final class EtcdCall {
     private final Optional<String> authorization;
     private final Context context;
     private final Set<Exchange<?, ?>> open = new LinkedHashSet<>();
+    private Runnable onEnd = () -> {};
     private boolean hasEnded;
 
     EtcdCall(EtcdNode node, ServerCall<?, ?> call, Metadata headers) {
@@ -109,10 +110,16 @@ final class EtcdCall {
     /** The client has left, or has its last response. */
     void end() {
         hasEnded = true;
+        onEnd.run();
         for (Exchange<?, ?> exchange : List.copyOf(open)) {
             exchange.cancel();
             exchange.caller.ended(Optional.of(Status.CANCELLED.asRuntimeException()));
         }
+    }
+
+    /** Sets what {@link #end} does first. */
+    void onEnd(Runnable action) {
+        onEnd = action;
     }
 
     boolean hasEnded() {

@@ -78,15 +78,12 @@ final class EtcdLocks {
                                                         lease,
                                                         its.getHeld()));
         return acquire(call, request.getLease(), attempt)
-                .thenCompose(
+                .thenApply(
                         place ->
-                                call.applied(place.header())
-                                        .thenApply(
-                                                header ->
-                                                        EtcdLock.LockResponse.newBuilder()
-                                                                .setHeader(header)
-                                                                .setKey(place.fence().getKey())
-                                                                .build()));
+                                EtcdLock.LockResponse.newBuilder()
+                                        .setHeader(call.node().header(place.header().getRevision()))
+                                        .setKey(place.fence().getKey())
+                                        .build());
     }
 
     static CompletableFuture<EtcdElection.CampaignResponse> campaign(
@@ -110,7 +107,7 @@ final class EtcdLocks {
                                                         lease,
                                                         its.getElected()));
         return acquire(call, request.getLease(), attempt)
-                .thenCompose(
+                .thenApply(
                         place -> {
                             var leader =
                                     EtcdElection.LeaderKey.newBuilder()
@@ -118,13 +115,10 @@ final class EtcdLocks {
                                             .setKey(place.fence().getKey())
                                             .setRev(place.fence().getCreateRevision())
                                             .setLease(place.lease());
-                            return call.applied(place.header())
-                                    .thenApply(
-                                            header ->
-                                                    EtcdElection.CampaignResponse.newBuilder()
-                                                            .setHeader(header)
-                                                            .setLeader(leader)
-                                                            .build());
+                            return EtcdElection.CampaignResponse.newBuilder()
+                                    .setHeader(call.node().header(place.header().getRevision()))
+                                    .setLeader(leader)
+                                    .build();
                         });
     }
 
@@ -171,7 +165,7 @@ final class EtcdLocks {
                                 leave(call.detached(), place.fence());
                                 first.completeExceptionally(Status.CANCELLED.asRuntimeException());
                             } else if (place.isFirst()) {
-                                first.complete(place);
+                                announce(call, place, first);
                             } else {
                                 var next =
                                         attempt.make(
@@ -182,6 +176,19 @@ final class EtcdLocks {
                                 await(call, next, Optional.of(place.fence()), attempt, first);
                             }
                         });
+    }
+
+    /**
+     * Tells the caller that it is the first, also if this member cannot catch up. After a failure
+     * it would hold the lock and not know it.
+     */
+    private static void announce(EtcdCall call, Place place, CompletableFuture<Place> first) {
+        call.onEnd(
+                () -> {
+                    if (first.completeExceptionally(Status.CANCELLED.asRuntimeException()))
+                        leave(call.detached(), place.fence());
+                });
+        var _ = call.applied(place.header()).whenComplete((_, _) -> first.complete(place));
     }
 
     private static void leave(EtcdCall call, Fence place) {

@@ -3,20 +3,32 @@ package io.quorate.adapter.grpc.etcd;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import com.google.protobuf.ByteString;
+
 import io.grpc.Attributes;
 import io.grpc.Context;
+import io.grpc.ServerCallHandler;
 import io.grpc.Status;
+import io.grpc.stub.ServerCalls;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.quorate.adapter.grpc.access.ServiceFixture;
 import io.quorate.adapter.grpc.auth.RightsSync;
+import io.quorate.adapter.grpc.transport.Responses;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.Members;
 import io.quorate.etcd.Etcd;
+import io.quorate.etcd.EtcdLock;
 import io.quorate.replica.api.Failure;
+import io.quorate.v1.Fence;
+import io.quorate.v1.LockRequest;
+import io.quorate.v1.LockResponse;
+import io.quorate.v1.LocksGrpc;
 import io.quorate.v1.ResponseHeader;
+import io.quorate.v1.UnlockRequest;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,9 +40,14 @@ import java.util.concurrent.TimeUnit;
 final class EtcdCallTest {
 
     private static final ResponseHeader WRITE = ResponseHeader.newBuilder().setRevision(5).build();
+    private static final Fence PLACE =
+            Fence.newBuilder().setKey(ByteString.copyFromUtf8("name/1")).build();
+    private static final EtcdLock.LockRequest LOCK =
+            EtcdLock.LockRequest.newBuilder().setLease(1).build();
 
     private final EmbeddedChannel loop = new EmbeddedChannel();
     private final ServiceFixture follower = new ServiceFixture();
+    private final List<Fence> unlocked = new ArrayList<>();
     private boolean isFenced;
     private final EtcdCall call =
             new EtcdCall(node(), Attributes.EMPTY, Optional.empty(), Context.ROOT);
@@ -57,7 +74,19 @@ final class EtcdCallTest {
                 new RightsSync(
                         loop.eventLoop(), follower.turns::post, System::nanoTime, Optional.empty());
         return new EtcdNode(
-                loop.eventLoop(), Map.of(), first, sync, follower.responseBudget, 7, 1, "3.5.0");
+                loop.eventLoop(), leader(), first, sync, follower.responseBudget, 7, 1, "3.5.0");
+    }
+
+    /** It grants each lock at once. */
+    private Map<String, ServerCallHandler<?, ?>> leader() {
+        var held = LockResponse.newBuilder().setHeader(WRITE).setFence(PLACE).setHeld(true).build();
+        return Map.of(
+                LocksGrpc.getLockMethod().getFullMethodName(),
+                ServerCalls.<LockRequest, LockResponse>asyncUnaryCall(
+                        (_, to) -> Responses.send(to, held)),
+                LocksGrpc.getUnlockMethod().getFullMethodName(),
+                ServerCalls.<UnlockRequest, Void>asyncUnaryCall(
+                        (request, _) -> unlocked.add(request.getFence())));
     }
 
     private void turn(Optional<Failure> failure) {
@@ -87,5 +116,29 @@ final class EtcdCallTest {
         assertEquals(
                 "etcdserver: request timed out",
                 Status.fromThrowable(header.exceptionNow()).getDescription());
+    }
+
+    @Test
+    void theHolderOfALockLearnsItEvenIfTheMemberGivesUp() {
+        CompletableFuture<EtcdLock.LockResponse> response = EtcdLocks.lock(call, LOCK);
+        loop.runPendingTasks();
+        assertFalse(response.isDone());
+        isFenced = true;
+        turn(Optional.of(new Failure.NotConfirmed()));
+        assertEquals(PLACE.getKey(), response.resultNow().getKey());
+
+        call.end();
+        loop.runPendingTasks();
+        assertEquals(List.of(), unlocked);
+    }
+
+    @Test
+    void aHolderThatLeavesBeforeItsResponseGivesUpTheLockAtOnce() {
+        var _ = EtcdLocks.lock(call, LOCK);
+        loop.runPendingTasks();
+        call.end();
+        loop.runPendingTasks();
+
+        assertEquals(List.of(PLACE), unlocked);
     }
 }
