@@ -18,7 +18,11 @@ import java.security.spec.InvalidKeySpecException;
 import java.security.spec.X509EncodedKeySpec;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -53,11 +57,16 @@ public final class Tokens {
             Credential.Token claims,
             Bytes signature) {}
 
+    private record Waiter(Consumer<StatusRuntimeException> refused, Consumer<Credential> then) {}
+
     private final long clusterId;
     private final InstantSource clock;
     private final CryptoWorker worker;
     private final Throttle throttle;
     private final RecentlyUsed<String, Credential> verified = new RecentlyUsed<>(VERIFIED_MAX);
+
+    /** The calls that wait for each token's signature. A client may send thousands at once. */
+    private final Map<String, List<Waiter>> verifying = new HashMap<>();
 
     /** The worker draws it for the first token. */
     private volatile Optional<KeyPair> key = Optional.empty();
@@ -150,20 +159,23 @@ public final class Tokens {
             String address,
             Consumer<StatusRuntimeException> refused,
             Consumer<Credential> then) {
-        Consumer<Boolean> checked =
+        Optional<StatusRuntimeException> throttled = throttle.whyNot(address);
+        if (throttled.isPresent()) {
+            refused.accept(throttled.get());
+            return;
+        }
+        List<Waiter> waiters = verifying.computeIfAbsent(token.text(), _ -> new ArrayList<>());
+        waiters.add(new Waiter(refused, then));
+        if (waiters.size() > 1) return;
+        worker.run(
+                () -> Secrets.jdk(() -> isGenuine(token)),
+                why -> verifying.remove(token.text()).forEach(its -> its.refused().accept(why)),
                 isGenuine -> {
                     if (isGenuine) verified.put(token.text(), token.claims());
                     else throttle.charge(address);
-                    then.accept(isGenuine ? token.claims() : new Credential.Invalid());
-                };
-        throttle.whyNot(address)
-                .ifPresentOrElse(
-                        refused,
-                        () ->
-                                worker.run(
-                                        () -> Secrets.jdk(() -> isGenuine(token)),
-                                        refused,
-                                        checked));
+                    Credential found = isGenuine ? token.claims() : new Credential.Invalid();
+                    verifying.remove(token.text()).forEach(its -> its.then().accept(found));
+                });
     }
 
     private static boolean isGenuine(Signed token) throws GeneralSecurityException {

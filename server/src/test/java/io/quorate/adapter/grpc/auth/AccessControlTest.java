@@ -52,6 +52,7 @@ import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -418,6 +419,18 @@ final class AccessControlTest {
 
         while (call.requested == 0) loop.take().run();
         assertEquals(List.of(2, 0), List.of(call.requested, memory.strangerCalls().get()));
+    }
+
+    @Test
+    void aBurstOfCallsSharesTheVerificationOfItsToken() throws Exception {
+        change(new AccountChange.Enable(HASH));
+        var token = node.tokens().parse(tokenOf(node(CLUSTER))).orElseThrow();
+        List<Credential> found = new ArrayList<>();
+        for (int i = 0; i < 3_000; i++)
+            node.tokens().verify(token, AFAR, Assertions::fail, found::add);
+
+        while (found.isEmpty()) loop.take().run();
+        assertEquals(Collections.nCopies(3_000, token.claims()), found);
     }
 
     /** Each check of a wrong token counts against its address. */
