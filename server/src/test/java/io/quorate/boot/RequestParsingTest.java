@@ -111,6 +111,10 @@ final class RequestParsingTest {
             KvGrpc.newBlockingV2Stub(root)
                     .put(PutRequest.newBuilder().setKey(KEY).setValue(large).build());
             KVGrpc.newBlockingV2Stub(root).put(etcdPut);
+            var signedOut = KVGrpc.newBlockingV2Stub(node.as("qt_ended"));
+            assertEquals(
+                    "UNAUTHENTICATED: etcdserver: invalid auth token",
+                    assertThrows(StatusException.class, () -> signedOut.put(etcdPut)).getMessage());
             UserCluster.signIn(node.anonymous(), "root", NodeWithUsers.ROOT_PASSWORD);
         } finally {
             stranger.shutdownNow();

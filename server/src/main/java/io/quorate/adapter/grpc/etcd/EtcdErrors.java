@@ -11,6 +11,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.protobuf.StatusProto;
 import io.quorate.adapter.grpc.call.GrpcErrors;
+import io.quorate.adapter.grpc.memory.CallMeter;
 import io.quorate.v1.ErrorDetail;
 import io.quorate.v1.ErrorReason;
 
@@ -41,6 +42,7 @@ final class EtcdErrors implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        CallMeter meter = CallMeter.ofCall();
         var translated =
                 new SimpleForwardingServerCall<>(call) {
                     @Override
@@ -51,6 +53,7 @@ final class EtcdErrors implements ServerInterceptor {
                                         : translate(
                                                 call.getMethodDescriptor(),
                                                 headers,
+                                                meter,
                                                 status,
                                                 trailers);
                         super.close(ofEtcd, new Metadata());
@@ -60,9 +63,19 @@ final class EtcdErrors implements ServerInterceptor {
     }
 
     private static Status translate(
-            MethodDescriptor<?, ?> method, Metadata headers, Status status, Metadata trailers) {
+            MethodDescriptor<?, ?> method,
+            Metadata headers,
+            CallMeter meter,
+            Status status,
+            Metadata trailers) {
         ErrorDetail detail = detail(status.asRuntimeException(trailers));
         String name = method.getBareMethodName();
+        // The small budget of strangers must not hide from a client that it has to sign in again.
+        boolean hasEndedToken =
+                meter.isStranger()
+                        && EtcdCall.authorization(headers).isPresent()
+                        && !name.equals("Authenticate");
+        if (hasEndedToken && meter.isOverloaded()) return EtcdError.INVALID_TOKEN.status();
         Optional<EtcdError> error =
                 switch (detail.getReason()) {
                     case OVERLOADED ->

@@ -100,7 +100,7 @@ public final class CallMeter extends ServerStreamTracer {
         memory.strangerCalls().addAndGet(is ? 1 : -1);
     }
 
-    boolean isStranger() {
+    public boolean isStranger() {
         return isStranger;
     }
 
