@@ -18,6 +18,12 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.quorate.adapter.tls.Await;
+import io.quorate.client.Bytes;
+import io.quorate.client.Credentials;
+import io.quorate.client.KeyspaceLimits;
+import io.quorate.client.KvClient;
+import io.quorate.client.QuorumSettings;
+import io.quorate.v1.Compare;
 import io.quorate.v1.ErrorDetail;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.GetResponse;
@@ -29,6 +35,8 @@ import io.quorate.v1.OperationOutcome;
 import io.quorate.v1.PipelineOperation;
 import io.quorate.v1.PipelineRequest;
 import io.quorate.v1.RangeRequest;
+import io.quorate.v1.Txn;
+import io.quorate.v1.TxnRequest;
 import io.quorate.v1.WatchGrpc;
 import io.quorate.v1.WatchRequest;
 
@@ -39,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.List;
 
 /** The limits for each user, at a whole node. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -97,6 +106,68 @@ final class UserLimitsTest {
             leases.keepOnce(KeepLeaseRequest.newBuilder().setLease(7).build());
             assertEquals(1_000, read(node.as(add(node, "modest"))).getKv().getVersion());
             for (int i = 0; i < 100; i++) read(node.as(node.rootKey()));
+        }
+    }
+
+    @Test
+    void aBatchToAQuorumKeyspaceIsRefusedForItsRate() throws Exception {
+        try (var node = new NodeWithUsers(directory, "--user-request-rate=5");
+                var root =
+                        KvClient.builder()
+                                .endpoints(List.of(node.address()))
+                                .credentials(Credentials.apiKey(node.rootKey()))
+                                .build()) {
+            root.keyspaces().createQuorum("carts", KeyspaceLimits.NONE, QuorumSettings.DEFAULT);
+            int ring = root.keyspace("carts").get(Bytes.utf8("k")).header().group();
+            var greedy =
+                    KvGrpc.newBlockingV2Stub(
+                            UserCluster.with(
+                                    node.as(add(node, "greedy")), "quorate-group", "" + ring));
+            var operation = PipelineOperation.newBuilder().setGet(get("carts", "k")).build();
+            var batch =
+                    PipelineRequest.newBuilder()
+                            .setUnordered(true)
+                            .addAllOperations(Collections.nCopies(1_000, operation))
+                            .build();
+            var first = greedy.pipeline();
+            first.write(batch);
+            first.read();
+
+            var second = greedy.pipeline();
+            second.write(batch);
+            assertOverloaded("requests a second", second::read);
+        }
+    }
+
+    /** The batch has 100 KB on the wire, and waits behind results that nobody reads. */
+    @Test
+    void aWaitingRequestHoldsItsShareAtItsSizeWhenParsed() throws Exception {
+        try (var node = new NodeWithUsers(directory, "--user-memory-percent=1")) {
+            Channel user = node.as(add(node, "app"));
+            KvGrpc.newBlockingV2Stub(user)
+                    .put(
+                            put("", "large")
+                                    .setValue(ByteString.copyFrom(new byte[1_000_000]))
+                                    .build());
+            var large = PipelineOperation.newBuilder().setGet(get("", "large"));
+            var compares =
+                    Txn.newBuilder()
+                            .addAllCompares(Collections.nCopies(100, Compare.getDefaultInstance()));
+            var txn =
+                    PipelineOperation.newBuilder().setTxn(TxnRequest.newBuilder().setTxn(compares));
+            var waiting = KvGrpc.newBlockingV2Stub(user).pipeline();
+            waiting.write(
+                    PipelineRequest.newBuilder()
+                            .addAllOperations(Collections.nCopies(100, large.build()))
+                            .addAllOperations(Collections.nCopies(500, txn.build()))
+                            .build());
+            Await.until(
+                    "the share is used up",
+                    () -> reason(() -> read(user)) == ErrorReason.OVERLOADED);
+            assertOverloaded("bytes of unanswered requests", () -> read(user));
+
+            waiting.cancel("enough", null);
+            awaitServed(() -> read(user));
         }
     }
 

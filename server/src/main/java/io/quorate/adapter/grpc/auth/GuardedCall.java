@@ -30,6 +30,7 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
     private final CallJudge judge;
     private final EndableCall call;
     private final Context context;
+    private final CallMeter meter = CallMeter.ofCall();
     private final Queue<Runnable> held = new ArrayDeque<>();
     private Optional<ServerCall.Listener<Q>> service = Optional.empty();
 
@@ -44,6 +45,7 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
 
     private boolean isWaiting;
     private boolean isDraining;
+    private boolean hasPassedRequest;
     private boolean isHalfClosed;
     private boolean missedReady;
 
@@ -73,7 +75,7 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
 
     /** A call of etcd's API counts as a stranger's until here if this node has lagged. */
     private void start(Metadata headers, ServerCallHandler<Q, A> next) {
-        if (judge.isIdentified()) CallMeter.ofCall().setStranger(false);
+        if (judge.isIdentified()) meter.setStranger(false);
         service = Optional.of(next.startCall(call, headers));
     }
 
@@ -87,6 +89,7 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
                             () -> {
                                 if (!isWithinLimits(request)) return;
                                 judge.admitted();
+                                hasPassedRequest = true;
                                 if (type().clientSendsOneMessage())
                                     standingRequest = Optional.of(request);
                                 toService(its -> its.onMessage(request));
@@ -108,7 +111,7 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
             usage =
                     judge.limitedCaller()
                             .map(caller -> node.limiter().orElseThrow().open(caller.user(), call));
-        return usage.flatMap(its -> its.admit(request));
+        return usage.flatMap(its -> its.admit(request, meter));
     }
 
     /** A single request is served only now, which its client may have put off for any time. */
@@ -226,11 +229,13 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
 
     /**
      * A refusal says that nothing without a response was done. So a stream of requests ends as if
-     * its client had sent no more, and is refused after the service's last response.
+     * its client had sent no more, and is refused after the service's last response. Before its
+     * first request it is refused at once, because the service may take an empty stream for an
+     * error.
      */
     void refuse(StatusRuntimeException why) {
         if (isOver) return;
-        if (service.isPresent() && !type().clientSendsOneMessage()) {
+        if (hasPassedRequest && !type().clientSendsOneMessage()) {
             if (!isHalfClosed) call.lastWord = Optional.of(why);
             halfClose();
         } else {

@@ -45,7 +45,7 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
 
     private boolean isBegun;
     private long begunNanos;
-    private int requestBytes;
+    private long requestBytes;
     private int unanswered;
     private int gets;
     private long resultBytes;
@@ -99,10 +99,7 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
         isBegun = true;
         begunNanos = System.nanoTime();
         unanswered = batch.getOperationsCount();
-        requestBytes =
-                batch.getSerializedSize()
-                        + meter.parsedBytes()
-                        + unanswered * PipelineLimits.OPERATION_BYTES;
+        requestBytes = meter.memoryBytes(batch);
         var _ = memory.requests().acquire(requestBytes);
         batch.getOperationsList().forEach(this::begin);
     }

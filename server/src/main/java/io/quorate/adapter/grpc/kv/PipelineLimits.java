@@ -15,9 +15,6 @@ public final class PipelineLimits {
     /** A response is sent as soon as it has this many bytes. */
     public static final int RESPONSE_BYTES = 1 << 20;
 
-    /** About how much memory a waiting operation takes beside its request. */
-    public static final int OPERATION_BYTES = 128;
-
     private PipelineLimits() {}
 
     /** Why a batch ends its stream; empty if it is valid. */

@@ -116,7 +116,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
         }
         int left = batch.getOperationsCount();
         for (PipelineOperation operation : batch.getOperationsList()) {
-            int bytes = operation.getSerializedSize() + PipelineLimits.OPERATION_BYTES;
+            int bytes = operation.getSerializedSize() + CallMeter.OPERATION_BYTES;
             // The last operation is answered last, so it stands for the whole parsed batch.
             if (--left == 0) bytes += meter.parsedBytes();
             PipelineStep step = pipelines.step(this, bytes, operation);

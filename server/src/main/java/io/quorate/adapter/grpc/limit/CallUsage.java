@@ -2,6 +2,7 @@ package io.quorate.adapter.grpc.limit;
 
 import io.grpc.ServerCall;
 import io.grpc.StatusRuntimeException;
+import io.quorate.adapter.grpc.memory.CallMeter;
 import io.quorate.v1.PipelineResponse;
 
 import java.net.InetSocketAddress;
@@ -42,8 +43,8 @@ public final class CallUsage {
     }
 
     /** Counts a request, or else returns its refusal. */
-    public Optional<StatusRuntimeException> admit(Object request) {
-        RequestCost cost = RequestCost.of(call.getMethodDescriptor().getType(), request);
+    public Optional<StatusRuntimeException> admit(Object request, CallMeter meter) {
+        RequestCost cost = RequestCost.of(call.getMethodDescriptor().getType(), request, meter);
         long now = limiter.nowNanos();
         synchronized (user) {
             Optional<UserUsage.Excess> excess = user.excess(cost, connection, now);
@@ -55,7 +56,7 @@ public final class CallUsage {
                 user.addWatches(1);
             }
             unanswered.add(cost);
-            user.addRequestBytes(cost.bytes());
+            user.addRequestBytes(cost.memoryBytes());
             return Optional.empty();
         }
     }
@@ -72,7 +73,7 @@ public final class CallUsage {
             answered += response instanceof PipelineResponse batch ? batch.getResultsCount() : 1;
             while (!unanswered.isEmpty() && unanswered.element().operations() <= answered) {
                 answered -= unanswered.element().operations();
-                user.addRequestBytes(-unanswered.remove().bytes());
+                user.addRequestBytes(-unanswered.remove().memoryBytes());
             }
         }
     }
@@ -91,7 +92,7 @@ public final class CallUsage {
             if (isEnded) return;
             isEnded = true;
             drained();
-            while (!unanswered.isEmpty()) user.addRequestBytes(-unanswered.remove().bytes());
+            while (!unanswered.isEmpty()) user.addRequestBytes(-unanswered.remove().memoryBytes());
             if (isWatch) user.addWatches(-1);
         }
     }

@@ -3,14 +3,20 @@ package io.quorate.adapter.grpc.limit;
 import com.google.protobuf.MessageLite;
 
 import io.grpc.MethodDescriptor;
+import io.quorate.adapter.grpc.memory.CallMeter;
 import io.quorate.v1.KeepClientRequest;
 import io.quorate.v1.KeepLeaseRequest;
 import io.quorate.v1.LeaderRequest;
 import io.quorate.v1.PipelineRequest;
 import io.quorate.v1.WatchRequest;
 
-/** What a request counts toward the limits of its user. */
-public record RequestCost(Kind kind, int operations, int bytes) {
+/**
+ * What a request counts toward the limits of its user.
+ *
+ * @param bytes on the wire
+ * @param memoryBytes while it waits for its response
+ */
+public record RequestCost(Kind kind, int operations, int bytes, long memoryBytes) {
 
     public enum Kind {
         ORDINARY,
@@ -22,7 +28,7 @@ public record RequestCost(Kind kind, int operations, int bytes) {
     /** A renewal has a few bytes, unless it is padded with unknown fields. */
     private static final int RENEWAL_BYTES_MAX = 64;
 
-    static RequestCost of(MethodDescriptor.MethodType type, Object request) {
+    static RequestCost of(MethodDescriptor.MethodType type, Object request, CallMeter meter) {
         int bytes = bytesOf(request);
         Kind kind =
                 switch (request) {
@@ -33,7 +39,7 @@ public record RequestCost(Kind kind, int operations, int bytes) {
                     default -> Kind.ORDINARY;
                 };
         int operations = request instanceof PipelineRequest batch ? batch.getOperationsCount() : 1;
-        return new RequestCost(kind, Math.max(1, operations), bytes);
+        return new RequestCost(kind, Math.max(1, operations), bytes, meter.memoryBytes(request));
     }
 
     /** The size of a message on the wire. */

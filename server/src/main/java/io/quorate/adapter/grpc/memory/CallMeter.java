@@ -1,10 +1,13 @@
 package io.quorate.adapter.grpc.memory;
 
+import com.google.protobuf.MessageLite;
+
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.quorate.peer.v1.PeerGrpc;
+import io.quorate.v1.PipelineRequest;
 
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -15,6 +18,9 @@ import java.util.function.Consumer;
  * the next one, the service that handles the call is notified once to end it.
  */
 public final class CallMeter extends ServerStreamTracer {
+
+    /** About how much memory a waiting operation of a pipeline takes beside its request. */
+    public static final int OPERATION_BYTES = 128;
 
     private static final Context.Key<CallMeter> OF_CALL =
             Context.keyWithDefault(
@@ -139,6 +145,13 @@ public final class CallMeter extends ServerStreamTracer {
      */
     public int parsedBytes() {
         return parsedBytes;
+    }
+
+    /** All that the last request takes while it waits for its response. */
+    public long memoryBytes(Object request) {
+        long wire = request instanceof MessageLite message ? message.getSerializedSize() : 0;
+        long operations = request instanceof PipelineRequest batch ? batch.getOperationsCount() : 0;
+        return wire + parsedBytes + operations * OPERATION_BYTES;
     }
 
     /** Whether a request was not parsed. Neither it nor a later one may be handled. */

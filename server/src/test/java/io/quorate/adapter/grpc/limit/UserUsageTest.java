@@ -13,7 +13,7 @@ final class UserUsageTest {
 
     private static final long MILLI = 1_000_000;
     private static final InetSocketAddress CONNECTION = new InetSocketAddress(1);
-    private static final RequestCost ONE = new RequestCost(RequestCost.Kind.ORDINARY, 1, 10);
+    private static final RequestCost ONE = new RequestCost(RequestCost.Kind.ORDINARY, 1, 10, 10);
 
     @Test
     void aUserThatNeverWaitsGetsItsRateAndOneSecondsWorthMore() {
