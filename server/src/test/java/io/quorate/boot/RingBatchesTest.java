@@ -200,6 +200,14 @@ final class RingBatchesTest {
         assertFalse(carts.get(Bytes.utf8("bad")).kv().isPresent());
     }
 
+    @Test
+    void aStreamWithoutABatchIsRefused() {
+        var stream = stream();
+        stream.halfClose();
+        var refusal = assertThrows(StatusException.class, stream::read);
+        assertEquals(Status.Code.INVALID_ARGUMENT, refusal.getStatus().getCode());
+    }
+
     private static Status.Code refusal(PipelineRequest batch) throws Exception {
         var stream = stream();
         stream.write(batch);

@@ -85,7 +85,8 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
 
     @Override
     public void onCompleted() {
-        refuse(GrpcErrors.invalid("the stream has no batch"));
+        // Every batch gets here, and a status costs a stack trace.
+        if (!isBegun) refuse(GrpcErrors.invalid("the stream has no batch"));
     }
 
     /** Ends the stream, unless its batch has begun or it has ended. */
