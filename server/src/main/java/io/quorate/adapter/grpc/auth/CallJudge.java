@@ -92,6 +92,10 @@ final class CallJudge {
         return isIdentified;
     }
 
+    boolean isBound() {
+        return isBound;
+    }
+
     boolean hasExpired() {
         return credential instanceof Credential.Token token && node.tokens().hasExpired(token);
     }

@@ -45,7 +45,7 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
 
     private boolean isWaiting;
     private boolean isDraining;
-    private boolean hasPassedRequest;
+
     private boolean isHalfClosed;
     private boolean missedReady;
 
@@ -89,7 +89,6 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
                             () -> {
                                 if (!isWithinLimits(request)) return;
                                 judge.admitted();
-                                hasPassedRequest = true;
                                 if (type().clientSendsOneMessage())
                                     standingRequest = Optional.of(request);
                                 toService(its -> its.onMessage(request));
@@ -235,7 +234,7 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
      */
     void refuse(StatusRuntimeException why) {
         if (isOver) return;
-        if (hasPassedRequest && !type().clientSendsOneMessage()) {
+        if (judge.isBound() && !type().clientSendsOneMessage()) {
             if (!isHalfClosed) call.lastWord = Optional.of(why);
             halfClose();
         } else {

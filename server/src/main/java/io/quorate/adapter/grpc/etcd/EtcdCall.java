@@ -44,6 +44,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -327,18 +328,26 @@ final class EtcdCall {
 
     /** Completes when this node has applied all that was acknowledged before. */
     CompletableFuture<Void> caughtUp() {
-        return caughtUp(System.nanoTime());
+        return await(this::catchUp, EtcdError.NO_LEADER, System.nanoTime());
     }
 
-    private CompletableFuture<Void> caughtUp(long startNanos) {
+    private CompletableFuture<Boolean> catchUp() {
         var isCurrent = new CompletableFuture<Boolean>();
         node.sync().catchUp(isCurrent::complete);
-        return isCurrent.thenCompose(
-                is -> {
-                    if (is) return completedFuture(null);
-                    if (!isPatient(startNanos)) throw EtcdError.NO_LEADER.exception();
-                    return pause(RETRY_MILLIS).thenCompose(_ -> caughtUp(startNanos));
-                });
+        return isCurrent;
+    }
+
+    /** Repeats a wait until it succeeds, or the call's patience ends. */
+    private CompletableFuture<Void> await(
+            Supplier<CompletableFuture<Boolean>> wait, EtcdError tooLate, long startNanos) {
+        return wait.get()
+                .thenCompose(
+                        hasSucceeded -> {
+                            if (hasSucceeded) return completedFuture(null);
+                            if (!isPatient(startNanos)) throw tooLate.exception();
+                            return pause(RETRY_MILLIS)
+                                    .thenCompose(_ -> await(wait, tooLate, startNanos));
+                        });
     }
 
     /**
@@ -346,12 +355,14 @@ final class EtcdCall {
      * write, and its clients rely on that when they watch or read there next.
      */
     CompletableFuture<Etcd.ResponseHeader> applied(ResponseHeader ofWrite) {
-        return applied(ofWrite.getRevision(), System.nanoTime());
+        long revision = ofWrite.getRevision();
+        return await(() -> hasApplied(revision), EtcdError.TIMED_OUT, System.nanoTime())
+                .thenApply(_ -> node.header(revision));
     }
 
     /** The wait fails at an election, or if this node lags. The write is done all the same. */
-    private CompletableFuture<Etcd.ResponseHeader> applied(long revision, long startNanos) {
-        if (node.revision() >= revision) return completedFuture(node.header(revision));
+    private CompletableFuture<Boolean> hasApplied(long revision) {
+        if (node.revision() >= revision) return completedFuture(true);
         var isApplied = new CompletableFuture<Boolean>();
         var callback =
                 new ReadCallback() {
@@ -366,12 +377,7 @@ final class EtcdCall {
                     }
                 };
         node.first().mailbox().post(new ReplicaInput.ReadAtLeast(revision, callback));
-        return isApplied.thenCompose(
-                is -> {
-                    if (is) return completedFuture(node.header(revision));
-                    if (!isPatient(startNanos)) throw EtcdError.TIMED_OUT.exception();
-                    return pause(RETRY_MILLIS).thenCompose(_ -> applied(revision, startNanos));
-                });
+        return isApplied;
     }
 
     /**
