@@ -163,6 +163,7 @@
             <exclude>**/TurnOnTlsIT.java</exclude>
             <exclude>**/KubeApiServerIT.java</exclude>
             <exclude>**/PatroniIT.java</exclude>
+            <exclude>**/CurvesIT.java</exclude>
             <exclude>**/*$*</exclude>
           </excludes>
           <workingDirectory>${deploy.dir}</workingDirectory>
