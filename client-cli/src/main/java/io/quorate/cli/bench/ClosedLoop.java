@@ -37,6 +37,7 @@ public final class ClosedLoop {
     private int outstanding;
     private long next;
     private boolean inOrder;
+    private boolean measuresEnding;
     private long limit = Long.MAX_VALUE;
     private volatile long completed;
 
@@ -94,6 +95,16 @@ public final class ClosedLoop {
         target.execute(() -> begin(Phase.ENDING));
         ended.await();
         return new BenchReport(measuredNanos, latencies, errors);
+    }
+
+    /** Runs for a time, and also measures the requests that are outstanding at its end. */
+    public BenchReport runAndDrain(long nanos) throws InterruptedException {
+        measuresEnding = true;
+        return run(0, nanos);
+    }
+
+    private boolean isMeasuring() {
+        return phase == Phase.MEASURING || (phase == Phase.ENDING && measuresEnding);
     }
 
     private void startClients() {
@@ -156,7 +167,7 @@ public final class ClosedLoop {
         @Override
         @SuppressWarnings("NonAtomicVolatileUpdate") // only the target's thread writes it
         public void succeeded() {
-            if (phase == Phase.MEASURING) {
+            if (isMeasuring()) {
                 long taken = System.nanoTime() - startedNanos;
                 latencies.recordValue(Math.min(taken, LATENCY_MAX_NANOS));
             }
@@ -166,7 +177,7 @@ public final class ClosedLoop {
 
         @Override
         public void failed(String kind) {
-            if (phase == Phase.MEASURING) errors.merge(kind, 1L, Long::sum);
+            if (isMeasuring()) errors.merge(kind, 1L, Long::sum);
             ended();
         }
 

@@ -78,6 +78,14 @@ final class ClosedLoopTest {
     }
 
     @Test
+    void aDrainedRunMeasuresEveryRequest() throws InterruptedException {
+        var loop = new ClosedLoop(new Counting(), 5, 10);
+        BenchReport report = loop.runAndDrain(1);
+        assertEquals(loop.soFar(), report.latencies().getTotalCount());
+        assertTrue(loop.soFar() >= 5);
+    }
+
+    @Test
     void requestsThatEndWithinIssueDoNotDeepenTheStackAndErrorsAreCountedByKind()
             throws InterruptedException {
         Target atOnce =

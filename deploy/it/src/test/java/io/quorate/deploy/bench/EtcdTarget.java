@@ -14,6 +14,7 @@ import io.quorate.cli.bench.KvTarget;
 import io.quorate.cli.bench.Target;
 import io.quorate.etcd.Etcd;
 import io.quorate.etcd.KVGrpc;
+import io.quorate.etcd.LeaseGrpc;
 import io.quorate.etcd.MaintenanceGrpc;
 
 import java.util.List;
@@ -26,6 +27,7 @@ import java.util.stream.IntStream;
 final class EtcdTarget implements Failover.Writer {
 
     private static final int VALUES = 64;
+    private static final int SHRINK_LEASES = 3;
     private static final long READ_MILLIS = 2_000;
     private static final long ATTEMPT_MILLIS = 100;
 
@@ -33,6 +35,7 @@ final class EtcdTarget implements Failover.Writer {
             new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
     private final List<ManagedChannel> members;
     private int chosen;
+    private int shrinkSteps;
 
     EtcdTarget(List<String> endpoints) {
         members = endpoints.stream().map(endpoint -> DirectCalls.connect(loop, endpoint)).toList();
@@ -112,6 +115,23 @@ final class EtcdTarget implements Failover.Writer {
                         .toList();
         return target(
                 KVGrpc.getPutMethod(), n -> putRequest(KvTarget.key(n), values.get(n % VALUES)));
+    }
+
+    /**
+     * etcd 3.4 copies its read buffer for each read. Puts enlarge that buffer, and only commits
+     * without puts drop it. So reads after a load of puts would cost twice as much for good. The
+     * first calls of this method make such commits, if each has a turn of its own.
+     */
+    void shrinkReadBuffer() {
+        if (shrinkSteps == 2 * SHRINK_LEASES) return;
+        int lease = shrinkSteps % SHRINK_LEASES + 1;
+        if (shrinkSteps++ < SHRINK_LEASES) {
+            var grant = Etcd.LeaseGrantRequest.newBuilder().setID(lease).setTTL(3_600).build();
+            call(chosen, LeaseGrpc.getLeaseGrantMethod(), grant, READ_MILLIS);
+        } else {
+            var revoke = Etcd.LeaseRevokeRequest.newBuilder().setID(lease).build();
+            call(chosen, LeaseGrpc.getLeaseRevokeMethod(), revoke, READ_MILLIS);
+        }
     }
 
     Target gets(boolean isSerializable) {

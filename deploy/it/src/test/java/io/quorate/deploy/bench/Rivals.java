@@ -24,10 +24,12 @@ final class Rivals {
                 Files.isDirectory(BUILT.resolve("lib")),
                 "RheaKV and ZooKeeper are not built; run: mvn -q -DskipTests package -Privals");
         return List.of(
+                "env",
+                "GLIBC_TUNABLES=glibc.malloc.hugetlb=1", // Huge pages, as kvd has them.
                 Jdk.tool("java").toString(),
                 "-Xmx1g",
                 "-XX:+UseParallelGC",
-                "-XX:+UseTransparentHugePages", // As kvd has it.
+                "-XX:+UseTransparentHugePages",
                 "-XX:-UsePerfData",
                 "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow",

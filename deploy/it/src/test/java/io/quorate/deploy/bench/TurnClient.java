@@ -56,6 +56,8 @@ final class TurnClient implements Callable<Integer> {
     /** The first puts go through all keys, so that every get finds one. */
     private int keysPut;
 
+    private Runnable beforeReads = () -> {};
+
     @Override
     public Integer call() throws IOException, InterruptedException, ReflectiveOperationException {
         PrintStream answers = System.out;
@@ -70,7 +72,9 @@ final class TurnClient implements Callable<Integer> {
         var input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
         for (String line = input.readLine(); line != null; line = input.readLine()) {
             List<String> words = Splitter.on(' ').splitToList(line);
-            Target target = choosingKeys(loads.get(words.get(0)), words.get(0).equals("put"));
+            boolean isPut = words.get(0).equals("put");
+            if (!isPut) beforeReads.run();
+            Target target = choosingKeys(loads.get(words.get(0)), isPut);
             Turn turn = run(target, Integer.parseInt(words.get(1)), Long.parseLong(words.get(2)));
             answers.println(new Gson().toJson(turn));
         }
@@ -80,7 +84,7 @@ final class TurnClient implements Callable<Integer> {
     private Turn run(Target target, int clients, long millis) throws InterruptedException {
         var loop = new ClosedLoop(target, clients, keys);
         long begunNanos = System.nanoTime();
-        BenchReport report = loop.run(0, TimeUnit.MILLISECONDS.toNanos(millis));
+        BenchReport report = loop.runAndDrain(TimeUnit.MILLISECONDS.toNanos(millis));
         return Turn.of(loop.soFar(), System.nanoTime() - begunNanos, report, keysPut == keys);
     }
 
@@ -102,6 +106,7 @@ final class TurnClient implements Callable<Integer> {
     private Map<String, Target> ofEtcdClient() {
         var etcd = new EtcdTarget(endpoints);
         etcd.followLeader();
+        beforeReads = etcd::shrinkReadBuffer;
         return Map.of(
                 "put", etcd.puts(valueBytes),
                 "get", etcd.gets(false),
