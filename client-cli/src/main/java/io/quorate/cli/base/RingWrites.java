@@ -5,10 +5,12 @@ import io.quorate.client.DoneException;
 import io.quorate.client.KeyContext;
 import io.quorate.client.Kv;
 import io.quorate.client.KvException;
+import io.quorate.client.NotDoneException;
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.QuorumSettings;
 import io.quorate.client.Ring;
 import io.quorate.client.Update;
+import io.quorate.client.core.Reason;
 
 import java.math.BigInteger;
 import java.time.Duration;
@@ -45,6 +47,10 @@ public final class RingWrites {
     private final Kv store;
     private final QuorumSettings.Conflict type;
     private final AtomicLong count = new AtomicLong();
+
+    /** Unlike {@link #count}, this includes keys that needed no change. */
+    private final AtomicLong finished = new AtomicLong();
+
     private final AtomicReference<KvException> failure = new AtomicReference<>();
     private volatile boolean mayHaveWritten;
 
@@ -103,17 +109,30 @@ public final class RingWrites {
         if (failure.get() != null) throw failure.get();
     }
 
-    /** Each attempt reads first. That does not make a second increment safe. */
+    /**
+     * Each attempt reads first. That does not make a second increment safe. The keys compete for
+     * their user's rate, so one that loses tries again as long as others finish.
+     */
     private boolean attempt(Bytes key, Predicate<Bytes> changes) {
-        for (int attempt = 1; ; attempt++) {
+        int unknownOutcomes = 0;
+        while (true) {
+            long finishedBefore = finished.get();
             try {
                 if (changes.test(key)) count.incrementAndGet();
+                finished.incrementAndGet();
                 return true;
             } catch (KvException why) {
                 boolean repeats =
-                        why instanceof OutcomeUnknownException
-                                && type != QuorumSettings.Conflict.COUNTER
-                                && attempt < ATTEMPTS_MAX;
+                        switch (why) {
+                            case OutcomeUnknownException _ ->
+                                    type != QuorumSettings.Conflict.COUNTER
+                                            && ++unknownOutcomes < ATTEMPTS_MAX;
+                            case NotDoneException _ ->
+                                    why.reason() == Reason.OVERLOADED
+                                            && finished.get() > finishedBefore
+                                            && failure.get() == null;
+                            default -> false;
+                        };
                 if (repeats) continue;
                 failure.compareAndSet(null, why);
                 return false;
