@@ -87,8 +87,8 @@ public final class Main {
         if (System.getProperty("java.vm.info", "").contains("sharing")) return;
         log.info(
                 "the class archive lib/kvd.jsa is not used, so starts and first elections are"
-                        + " slower: the jars need their original times (cp -a), and KVD_JAVA_OPTS"
-                        + " must keep the collector");
+                        + " slower: it must be intact, the jars need their original times (cp -a),"
+                        + " and it does not fit ZGC or a heap of 32 GiB and more");
     }
 
     /** A JVM that is told to stop exits with 143 by default, which looks like a failure. */

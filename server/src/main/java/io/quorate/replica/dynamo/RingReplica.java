@@ -219,7 +219,7 @@ public final class RingReplica implements GroupReplica {
     private void stop() {
         isStopping = true;
         memory.release();
-        String why = "this member is stopping";
+        String why = "this member is stopping, or the keyspace was deleted";
         for (ReplicaInput.RingCall open : calls.values()) {
             RingReply reply =
                     open.call() instanceof RingRequest.Write
