@@ -106,7 +106,7 @@ final class TurnClient implements Callable<Integer> {
     private Map<String, Target> ofEtcdClient() {
         var etcd = new EtcdTarget(endpoints);
         etcd.followLeader();
-        beforeReads = etcd::shrinkReadBuffer;
+        if (store == Store.ETCD) beforeReads = etcd::shrinkReadBuffer;
         return Map.of(
                 "put", etcd.puts(valueBytes),
                 "get", etcd.gets(false),
