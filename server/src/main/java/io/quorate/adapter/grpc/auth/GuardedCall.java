@@ -45,7 +45,6 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
 
     private boolean isWaiting;
     private boolean isDraining;
-
     private boolean isHalfClosed;
     private boolean missedReady;
 
