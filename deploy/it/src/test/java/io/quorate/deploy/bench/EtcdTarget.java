@@ -119,8 +119,8 @@ final class EtcdTarget implements Failover.Writer {
 
     /**
      * etcd 3.4 copies its read buffer for each read. Puts enlarge that buffer, and only commits
-     * without puts drop it. So reads after a load of puts would stay two to three times slower.
-     * The first calls of this method make such commits, if each has a turn of its own.
+     * without puts drop it. So reads after a load of puts would stay two to three times slower. The
+     * first calls of this method make such commits, if each has a turn of its own.
      */
     void shrinkReadBuffer() {
         if (shrinkSteps == 2 * SHRINK_LEASES) return;
