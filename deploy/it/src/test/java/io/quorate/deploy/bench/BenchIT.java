@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 
 import io.quorate.deploy.harness.Distribution;
-import io.quorate.deploy.harness.SystemCommands;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -12,7 +11,6 @@ import org.junit.jupiter.api.Timeout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Runs the script as a developer does, so that its class path and the program stay fit. */
@@ -22,11 +20,8 @@ class BenchIT {
     @Test
     void aScenarioStartsNodesPrintsItsFiguresAndLeavesNoData() throws IOException {
         Path temporary = Distribution.freshDirectory("bench");
-        String script = Distribution.project().resolve("deploy/bench/run.sh").toString();
 
-        String output =
-                SystemCommands.run(
-                        "env", "TMPDIR=" + temporary, script, "idle", "--minutes=1", "--seconds=1");
+        String output = BenchScript.run(temporary, "idle --minutes=1 --seconds=1");
 
         assertLinesMatch(
                 List.of(
@@ -42,18 +37,11 @@ class BenchIT {
 
     @Test
     void storesTakeTurnsAndEachLoadGetsATable() {
-        String script = Distribution.project().resolve("deploy/bench/run.sh").toString();
-        var command =
-                new ArrayList<>(
-                        List.of(
-                                "env",
-                                "TMPDIR=" + Distribution.freshDirectory("bench-compare"),
-                                script));
+        Path temporary = Distribution.freshDirectory("bench-compare");
         String words =
                 "compare quorate etcd --members=1 --warmup=1 --rounds=1 --seconds=1 --keys=100";
-        command.addAll(List.of((words + " --clients=4 --loads=put,get").split(" ")));
 
-        String output = SystemCommands.run(command);
+        String output = BenchScript.run(temporary, words + " --clients=4 --loads=put,get");
 
         String rate = " [1-9][0-9,]* .*";
         assertLinesMatch(
@@ -67,30 +55,15 @@ class BenchIT {
                         "get .*",
                         "quorate" + rate,
                         "etcd" + rate),
-                tableRows(output));
-    }
-
-    static List<String> tableRows(String output) {
-        return output.lines()
-                .filter(line -> line.startsWith("| "))
-                .map(line -> line.replace("| ", ""))
-                .toList();
+                BenchScript.tableRows(output));
     }
 
     /** The scenario fails if a request is refused, and anonymous has no right in it. */
     @Test
     void anOrdinaryUserWithTlsIsMeasuredNextToPlainText() {
-        String script = Distribution.project().resolve("deploy/bench/run.sh").toString();
+        Path temporary = Distribution.freshDirectory("bench-tls");
 
-        String output =
-                SystemCommands.run(
-                        "env",
-                        "TMPDIR=" + Distribution.freshDirectory("bench-tls"),
-                        script,
-                        "tls",
-                        "--warmup=1",
-                        "--seconds=10",
-                        "--clients=4");
+        String output = BenchScript.run(temporary, "tls --warmup=1 --seconds=10 --clients=4");
 
         assertLinesMatch(
                 List.of(

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.deploy.harness.Distribution;
-import io.quorate.deploy.harness.SystemCommands;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -12,7 +11,6 @@ import org.junit.jupiter.api.Timeout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Runs the benchmark of the curves with one point for each. */
@@ -22,14 +20,9 @@ class CurvesIT {
     void eachCurveGetsATableAndAPanel() throws IOException {
         Path temporary = Distribution.freshDirectory("bench-curves");
         Path chart = temporary.resolve("curves.svg");
-        String script = Distribution.project().resolve("deploy/bench/run.sh").toString();
-        var command =
-                new ArrayList<>(
-                        List.of("env", "TMPDIR=" + temporary, script, "curves", "--svg=" + chart));
-        String words = "--warmup=1 --seconds=1 --keys=100 --connections=2 --value-bytes=16";
-        command.addAll(List.of((words + " --members=1").split(" ")));
+        String words = "curves --warmup=1 --seconds=1 --keys=100 --connections=2 --value-bytes=16";
 
-        String output = SystemCommands.run(command);
+        String output = BenchScript.run(temporary, words + " --members=1", "--svg=" + chart);
 
         String rate = " [1-9][0-9,]* .*";
         assertLinesMatch(
@@ -42,7 +35,7 @@ class CurvesIT {
                         "16" + rate,
                         "members .*",
                         "1" + rate),
-                BenchIT.tableRows(output));
+                BenchScript.tableRows(output));
         assertTrue(Files.readString(chart).contains(">members</text>"));
     }
 }

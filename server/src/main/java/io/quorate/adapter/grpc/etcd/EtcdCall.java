@@ -337,7 +337,7 @@ final class EtcdCall {
         return isCurrent;
     }
 
-    /** Repeats a wait until it succeeds, or the call's patience ends. */
+    /** Repeats a wait until it succeeds, or the call has ended or timed out. */
     private CompletableFuture<Void> await(
             Supplier<CompletableFuture<Boolean>> wait, EtcdError tooLate, long startNanos) {
         return wait.get()
