@@ -20,24 +20,26 @@ public final class ContextSigner {
     private static final int TAG_BYTES = 16;
     private static final int BLOCK_BYTES = 64;
 
-    private final byte[] inner;
-    private final byte[] outer;
-    private final MessageDigest hash;
+    /** Each tag goes on from copies of these, which halves its cost (RFC 2104, section 4). */
+    private final MessageDigest inner;
+
+    private final MessageDigest outer;
 
     public ContextSigner(Ring ring) {
-        this.inner = padded(ring.secret(), 0x36);
-        this.outer = padded(ring.secret(), 0x5C);
+        this.inner = keyed(ring.secret(), 0x36);
+        this.outer = keyed(ring.secret(), 0x5C);
+    }
+
+    private static MessageDigest keyed(Bytes secret, int pad) {
+        byte[] block = Arrays.copyOf(secret.toArray(), BLOCK_BYTES);
+        for (int i = 0; i < BLOCK_BYTES; i++) block[i] = (byte) (block[i] ^ pad);
         try {
-            this.hash = MessageDigest.getInstance("SHA-256");
+            MessageDigest hash = MessageDigest.getInstance("SHA-256");
+            hash.update(block);
+            return hash;
         } catch (NoSuchAlgorithmException missing) {
             throw new InvariantViolation("every Java has SHA-256", missing);
         }
-    }
-
-    private static byte[] padded(Bytes secret, int pad) {
-        byte[] block = Arrays.copyOf(secret.toArray(), BLOCK_BYTES);
-        for (int i = 0; i < BLOCK_BYTES; i++) block[i] = (byte) (block[i] ^ pad);
-        return block;
     }
 
     public Bytes sign(Bytes key, DotSet context) {
@@ -58,9 +60,14 @@ public final class ContextSigner {
 
     private byte[] tag(Bytes key, Bytes dots) {
         Bytes text = new RowWriter(BLOCK_BYTES).sized(key).raw(dots).done();
-        hash.update(inner);
-        byte[] first = hash.digest(text.toArray());
-        hash.update(outer);
-        return Arrays.copyOf(hash.digest(first), TAG_BYTES);
+        return Arrays.copyOf(digest(outer, digest(inner, text.toArray())), TAG_BYTES);
+    }
+
+    private static byte[] digest(MessageDigest keyed, byte[] text) {
+        try {
+            return ((MessageDigest) keyed.clone()).digest(text);
+        } catch (CloneNotSupportedException refused) {
+            throw new InvariantViolation("the JDK's SHA-256 can be cloned", refused);
+        }
     }
 }
