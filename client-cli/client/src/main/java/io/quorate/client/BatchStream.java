@@ -162,6 +162,9 @@ final class BatchStream implements TimerWheel.Task, GroupContext.LeaderWaiter {
             open(nowNanos, open.to());
         } else if (effect instanceof PipelineEffect.Send<BatchedCall<?, ?, ?>> send) {
             stream.orElseThrow().send(send.batch());
+        } else if (effect instanceof PipelineEffect.ProbeLeader<BatchedCall<?, ?, ?>> probe) {
+            if (core.links(probe.at()).forPipes(nowNanos).connect())
+                step(nowNanos, new PipelineInput.LeaderConnected<>(probe.leader()));
         } else if (effect instanceof PipelineEffect.Finish) {
             stream.orElseThrow().finish();
         } else if (effect instanceof PipelineEffect.Abandon) {

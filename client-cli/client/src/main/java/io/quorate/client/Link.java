@@ -154,6 +154,11 @@ final class Link {
         return !(guard.isPresent() && guard.get().stops(method)) && isReady(nowNanos);
     }
 
+    /** Connects without a call, and with gRPC's back-off. Returns whether it is connected now. */
+    boolean connect() {
+        return channel.getState(true) == ConnectivityState.READY;
+    }
+
     /** From now on it may move to another member behind the same address. */
     void reconnectBy(Reconnector its) {
         reconnector = Optional.of(its);

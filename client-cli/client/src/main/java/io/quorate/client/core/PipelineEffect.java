@@ -12,6 +12,12 @@ public sealed interface PipelineEffect<O> {
     /** Open a stream to this endpoint. Exactly one of Ended and Broken must follow at its end. */
     record Open<O>(Endpoint to) implements PipelineEffect<O> {}
 
+    /**
+     * Report {@link PipelineInput.LeaderConnected} at once if there is a connection to this
+     * endpoint. Otherwise begin one.
+     */
+    record ProbeLeader<O>(LeaderHint leader, Endpoint at) implements PipelineEffect<O> {}
+
     /** Give the stream a batch. */
     record Send<O>(List<O> batch) implements PipelineEffect<O> {}
 

@@ -51,6 +51,9 @@ public sealed interface PipelineInput<O> {
     /** Another call of this client has found the leader. */
     record LeaderFound<O>() implements PipelineInput<O> {}
 
+    /** The answer to {@link PipelineEffect.ProbeLeader}. */
+    record LeaderConnected<O>(LeaderHint leader) implements PipelineInput<O> {}
+
     /** The caller has closed the pipeline. */
     record Closed<O>() implements PipelineInput<O> {}
 }

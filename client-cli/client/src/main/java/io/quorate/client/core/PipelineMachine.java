@@ -16,6 +16,9 @@ import java.util.function.Function;
  * do, it does no later operation of that stream. Only a write with an unknown outcome may take
  * effect late or never.
  *
+ * <p>A busy stream never ends by itself. So while a member forwards it, the client connects to the
+ * leader beside it. Once that works, the stream waits for its results, and the next goes there.
+ *
  * @param <O> an operation
  */
 public final class PipelineMachine<O> {
@@ -29,13 +32,16 @@ public final class PipelineMachine<O> {
     /** The most unanswered batches. It lets one travel while the server works on others. */
     public static final int BATCHES_UNANSWERED_MAX = 4;
 
+    /** How often a forwarded stream checks for a connection to the leader. */
+    private static final long PROBE_NANOS = 1_000_000_000L;
+
     private enum State {
         IDLE,
         OPENING,
         OPEN,
         /** The machine sends nothing more on the stream, because a member refused an operation. */
         ENDING,
-        /** The machine closes the stream, because nobody has used it for a while. */
+        /** The machine closes the stream, which has no operation on it. */
         CLOSING_UNUSED,
         ABANDONING,
         PAUSING
@@ -54,6 +60,11 @@ public final class PipelineMachine<O> {
     private long openedNanos;
     private long progressNanos;
     private boolean isForwarded;
+    private long probedNanos;
+
+    /** Where the next stream goes, once this forwarded one has all its results. */
+    private Optional<LeaderHint> connectedLeader = Optional.empty();
+
     private boolean isStuck;
     private boolean isClosed;
 
@@ -118,6 +129,10 @@ public final class PipelineMachine<O> {
         if (input instanceof PipelineInput.LeaderFound) {
             return state == State.PAUSING ? nextRound(nowNanos) : List.of();
         }
+        if (input instanceof PipelineInput.LeaderConnected<O> connected) {
+            connectedLeader = Optional.of(connected.leader());
+            return List.of();
+        }
         if (input instanceof PipelineInput.Elapsed) return elapsed(nowNanos);
         if (input instanceof PipelineInput.Closed) return closed();
         return stepOfStream(nowNanos, input);
@@ -151,6 +166,8 @@ public final class PipelineMachine<O> {
         isStuck = false;
         target = endpoint;
         openedNanos = now;
+        probedNanos = now;
+        connectedLeader = Optional.empty();
         isForwarded = kind != CallKind.LOCAL_READ && routing.isHandedOn(now);
         tried |= 1L << endpoint.index();
         dueNanos = now + routing.connectTimeoutNanos(endpoint);
@@ -179,11 +196,28 @@ public final class PipelineMachine<O> {
     private List<PipelineEffect<O>> writable(long now) {
         if (state == State.OPENING) state = State.OPEN;
         if (state != State.OPEN || isStuck() || pending.isFull()) return List.of();
+        if (connectedLeader.isPresent())
+            return pending.anyIsSent() ? List.of() : moveTo(connectedLeader.get());
         if (!pending.anyIsSent()) progressNanos = now;
         List<PipelineEffect<O>> effects = new ArrayList<>(1);
         List<O> batch = pending.nextBatch(now, late -> effects.add(failUndone(late)));
         if (!batch.isEmpty()) effects.add(new PipelineEffect.Send<>(batch));
         return effects;
+    }
+
+    private List<PipelineEffect<O>> moveTo(LeaderHint leader) {
+        routing.learnLeader(leader);
+        tried = 0;
+        return close(State.CLOSING_UNUSED);
+    }
+
+    private Optional<PipelineEffect<O>> probe(long now, String node) {
+        if (now - probedNanos < PROBE_NANOS || routing.isHandedOn(now)) return Optional.empty();
+        probedNanos = now;
+        LeaderHint leader = routing.hintOf(node);
+        return routing.endpointOf(leader.address())
+                .filter(its -> !its.equals(target))
+                .map(its -> new PipelineEffect.ProbeLeader<>(leader, its));
     }
 
     private Piped<O> nextAnswered(long now) {
@@ -207,6 +241,7 @@ public final class PipelineMachine<O> {
         noteReason(now, Reason.DEADLINE_PASSED);
         if (isWrite) routing.writeAnswered(target, openedNanos, node);
         else routing.readAnswered(kind, target, openedNanos, node);
+        if (isForwarded) probe(now, node).ifPresent(effects::add);
         if (done.isCompleted()) return effects;
         done.markCompleted();
         effects.add(new PipelineEffect.Succeed<>(done.operation()));

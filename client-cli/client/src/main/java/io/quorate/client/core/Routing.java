@@ -86,8 +86,8 @@ public final class Routing {
     /** The node that answered the last write; empty if there was none. */
     private String lastWriter = "";
 
-    /** The leader that this client cannot reach, so that members forward calls to it; or empty. */
-    private String unreachable = "";
+    /** The leader that this client cannot reach, so that members forward calls to it; or none. */
+    private LeaderHint unreachable = LeaderHint.NONE;
 
     /** When to try that leader directly again. */
     private long forwardedUntilNanos;
@@ -339,13 +339,20 @@ public final class Routing {
             forwardedUntilNanos = nowNanos + forwardingNanos;
             forwardingNanos = Math.min(2 * forwardingNanos, FORWARDING_NANOS_MAX);
         }
-        unreachable = refused.hint().node();
+        unreachable = refused.hint();
         return true;
+    }
+
+    /** The leader that has answered a forwarded call, with its own address if that is known. */
+    LeaderHint hintOf(String node) {
+        return node.equals(unreachable.node())
+                ? unreachable
+                : new LeaderHint(node, book.members().getOrDefault(node, ""));
     }
 
     /** Whether members are to forward calls to the leader. */
     public boolean isHandedOn(long nowNanos) {
-        return !unreachable.isEmpty() && nowNanos - forwardedUntilNanos < 0;
+        return !unreachable.node().isEmpty() && nowNanos - forwardedUntilNanos < 0;
     }
 
     /**
@@ -353,7 +360,7 @@ public final class Routing {
      * forwarded the write to it.
      */
     void writeAnswered(Endpoint asked, long askedNanos, String node) {
-        if (!node.equals(unreachable)) unreachable = "";
+        if (!node.equals(unreachable.node())) unreachable = LeaderHint.NONE;
         if (isRing && askedNanos < lastReturnNanos) return;
         if (isLeader(asked) && node.equals(leaderNode) && node.equals(lastWriter)) return;
         leader = asked;
@@ -361,7 +368,7 @@ public final class Routing {
         String knownAs = book.nodeAt(asked);
         if (knownAs.isEmpty() || knownAs.equals(node) || isRing) {
             book.noteNode(asked, node);
-        } else if (unreachable.isEmpty()) {
+        } else if (unreachable.node().isEmpty()) {
             book.endpointOfNode(node).filter(book::isTrusted).ifPresent(its -> leader = its);
         }
         if (!lastWriter.isEmpty() && !lastWriter.equals(node)) succeeded.accept(leader());

@@ -172,6 +172,68 @@ class PipelineMachineTest {
         assertEquals(List.of(send("r1", "o1", "w3")), writable());
     }
 
+    /** Leaves a stream to a, which forwards it to the leader n at b. */
+    private void forward(String... names) {
+        write(names);
+        assertEquals(List.of(open(b)), ended(Reason.NOT_LEADER, "b:1"));
+        broken();
+        broken();
+        now = machine.dueNanos();
+        assertEquals(List.of(open(a)), elapsed());
+        assertEquals(List.of(open(a)), ended(Reason.NOT_LEADER, "b:1"));
+        assertEquals(List.of(send(names)), writable());
+    }
+
+    private List<PipelineEffect<String>> answeredBy(String node) {
+        return step(new PipelineInput.Answered<>(node));
+    }
+
+    private static PipelineEffect<String> probe(String node, Endpoint at) {
+        return new PipelineEffect.ProbeLeader<>(new LeaderHint(node, at.address()), at);
+    }
+
+    @Test
+    void aForwardedStreamGoesOnWhileItProbesTheLeaderOnceASecond() {
+        forward("1", "2", "3", "4");
+        assertEquals(List.of(succeed("1")), answeredBy("n"));
+        now += SECOND;
+        assertEquals(List.of(probe("n", b), succeed("2")), answeredBy("n"));
+        assertEquals(List.of(succeed("3")), answeredBy("n"));
+        write("5");
+        assertEquals(List.of(send("5")), writable());
+        now += SECOND;
+        assertEquals(List.of(probe("n", b), succeed("4")), answeredBy("n"));
+    }
+
+    @Test
+    void aForwardedStreamProbesANewLeaderUnlessItIsThereAlready() {
+        forward("1", "2", "3");
+        routing.learnMembers(Map.of("here", "a:1", "next", "c:1"));
+        now += SECOND;
+        Endpoint c = routing.endpointOf("c:1").orElseThrow();
+        assertEquals(List.of(probe("next", c), succeed("1")), answeredBy("next"));
+        now += SECOND;
+        assertEquals(List.of(succeed("2")), answeredBy("here"));
+        now += SECOND;
+        assertEquals(List.of(succeed("3")), answeredBy("unknown"));
+    }
+
+    @Test
+    void aForwardedStreamMovesToAConnectedLeaderAfterItsLastResult() {
+        forward("1", "2");
+        now += SECOND;
+        answeredBy("n");
+        step(new PipelineInput.LeaderConnected<>(new LeaderHint("n", "b:1")));
+        write("3");
+        assertEquals(List.of(), writable(), "nothing may overtake what is under way");
+        assertEquals(List.of(succeed("2")), answeredBy("n"));
+        assertEquals(List.of(ABANDON), writable());
+        assertEquals(List.of(open(b)), broken());
+        assertEquals(List.of(send("3")), writable());
+        now += SECOND;
+        assertEquals(List.of(succeed("3")), answeredBy("n"));
+    }
+
     @Test
     void whatWasNeverSentIsNotLost() {
         write("w1");

@@ -127,6 +127,7 @@ class TornPipelineTest {
                         take(machine.step(now, new PipelineInput.Broken<>("given up")));
                     }
                     case PipelineEffect.Finish<Integer> _,
+                            PipelineEffect.ProbeLeader<Integer> _,
                             PipelineEffect.Wait<Integer> _,
                             PipelineEffect.WakeWaiting<Integer> _ -> {}
                     case PipelineEffect.Fail<Integer> fail ->

@@ -58,7 +58,8 @@ class ClientApiIT {
             CallKind.SLOW_LOCAL_READ CallMachine.failureSoFar CallMachine.signIn Failure.new
             Failure.receipt Input$NotSignedIn Input$PartArrived
             Input$Refused.clusterId Input$Refused.new Input$Refused.receipt Piped.markAsIndependent
-            PipelineEffect$Finish PipelineInput$NotSignedIn
+            PipelineEffect$Finish PipelineEffect$ProbeLeader PipelineInput$LeaderConnected
+            PipelineInput$NotSignedIn
             PipelineMachine.isStuck Routing.UNUSED_NANOS_MAX Routing.alsoGiven Routing.clusterId
             Routing.epoch Routing.forAnotherGroup Routing.isHandedOn Routing.isSilent
             Routing.isTroubled Routing.learnMembers Routing.markAsRing Routing.mayBeBalanced
