@@ -214,9 +214,12 @@ final class RingBatchesTest {
         return assertThrows(StatusException.class, stream::read).getStatus().getCode();
     }
 
+    /** Without a deadline, a write is refused after a short pause of the node. */
     private static BlockingClientCall<PipelineRequest, PipelineResponse> stream() {
         var channel = UserCluster.with(node.as(node.rootKey()), "quorate-group", "" + group);
-        return KvGrpc.newBlockingV2Stub(channel).pipeline();
+        return KvGrpc.newBlockingV2Stub(channel)
+                .withDeadlineAfter(Duration.ofMinutes(1))
+                .pipeline();
     }
 
     private static PipelineRequest batch(List<PipelineOperation> operations) {

@@ -62,7 +62,8 @@ class CallMemoryTest {
 
     @BeforeAll
     void start(@TempDir Path directory) {
-        server = new ServerProcess(directory, 10_000);
+        // On a busy machine the largest batch takes the loop seconds. A paused leader steps down.
+        server = new ServerProcess(directory, 10_000, "--election-timeout", "10s");
         for (int i = 0; i < KEYS; i++) {
             Message put = put(i);
             server.await("written", () -> isDone(KvGrpc.getPutMethod(), put));

@@ -68,8 +68,9 @@ final class ServerProcess implements AutoCloseable {
         command.addAll(List.of("--initial-cluster", "n1=127.0.0.1:" + peerPort));
         command.addAll(List.of("--client-listen", clientAddress()));
         command.addAll(List.of("--http-listen", "127.0.0.1:" + httpPort));
-        command.addAll(List.of("--election-timeout", "2s"));
         command.addAll(List.of(flags));
+        if (!command.contains("--election-timeout"))
+            command.addAll(List.of("--election-timeout", "2s"));
         start(descriptors);
     }
 
