@@ -47,10 +47,7 @@ public final class RingWrites {
     private final Kv store;
     private final QuorumSettings.Conflict type;
     private final AtomicLong count = new AtomicLong();
-
-    /** Unlike {@link #count}, this includes keys that needed no change. */
-    private final AtomicLong finished = new AtomicLong();
-
+    private final AtomicLong callsDone = new AtomicLong();
     private final AtomicReference<KvException> failure = new AtomicReference<>();
     private volatile boolean mayHaveWritten;
 
@@ -109,30 +106,17 @@ public final class RingWrites {
         if (failure.get() != null) throw failure.get();
     }
 
-    /**
-     * Each attempt reads first. That does not make a second increment safe. The keys compete for
-     * their user's rate, so one that loses tries again as long as others finish.
-     */
+    /** Each attempt reads first. That does not make a second increment safe. */
     private boolean attempt(Bytes key, Predicate<Bytes> changes) {
-        int unknownOutcomes = 0;
-        while (true) {
-            long finishedBefore = finished.get();
+        for (int attempts = 1; ; attempts++) {
             try {
                 if (changes.test(key)) count.incrementAndGet();
-                finished.incrementAndGet();
                 return true;
             } catch (KvException why) {
                 boolean repeats =
-                        switch (why) {
-                            case OutcomeUnknownException _ ->
-                                    type != QuorumSettings.Conflict.COUNTER
-                                            && ++unknownOutcomes < ATTEMPTS_MAX;
-                            case NotDoneException _ ->
-                                    why.reason() == Reason.OVERLOADED
-                                            && finished.get() > finishedBefore
-                                            && failure.get() == null;
-                            default -> false;
-                        };
+                        why instanceof OutcomeUnknownException
+                                && type != QuorumSettings.Conflict.COUNTER
+                                && attempts < ATTEMPTS_MAX;
                 if (repeats) continue;
                 failure.compareAndSet(null, why);
                 return false;
@@ -140,9 +124,24 @@ public final class RingWrites {
         }
     }
 
+    /** Calls compete for their user's rate, so one that loses is repeated while others succeed. */
+    private <T> T call(Supplier<T> request) {
+        while (true) {
+            long doneBefore = callsDone.get();
+            try {
+                T result = request.get();
+                callsDone.incrementAndGet();
+                return result;
+            } catch (NotDoneException why) {
+                boolean hasLost = why.reason() == Reason.OVERLOADED && callsDone.get() > doneBefore;
+                if (!hasLost || failure.get() != null) throw why;
+            }
+        }
+    }
+
     private <T> T written(Supplier<T> write) {
         try {
-            T result = write.get();
+            T result = call(write);
             mayHaveWritten = true;
             return result;
         } catch (OutcomeUnknownException | DoneException unsure) {
@@ -155,7 +154,7 @@ public final class RingWrites {
         switch (type) {
             case LAST_WRITER_WINS -> put(key, values.getLast(), KeyContext.NONE);
             case SIBLINGS -> {
-                KeyContext old = store.siblings(key).context();
+                KeyContext old = call(() -> store.siblings(key)).context();
                 values.forEach(value -> put(key, value, old));
             }
             case SET -> replaceElements(key, values);
@@ -173,7 +172,7 @@ public final class RingWrites {
     }
 
     private void replaceElements(Bytes key, List<Value> elements) {
-        Set<Bytes> unwanted = new HashSet<>(store.siblings(key).values());
+        Set<Bytes> unwanted = new HashSet<>(call(() -> store.siblings(key)).values());
         elements.forEach(element -> unwanted.remove(element.bytes()));
         for (Bytes element : unwanted) written(() -> store.removeElement(key, element));
         for (Value element : elements)
@@ -182,7 +181,7 @@ public final class RingWrites {
 
     private void replaceCounter(Bytes key, long wanted) {
         BigInteger now =
-                store.get(key)
+                call(() -> store.get(key))
                         .kv()
                         .map(kv -> new BigInteger(kv.value().text().orElseThrow()))
                         .orElse(BigInteger.ZERO);
