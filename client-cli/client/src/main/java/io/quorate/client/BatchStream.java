@@ -8,6 +8,7 @@ import io.grpc.Status;
 import io.quorate.client.core.CallKind;
 import io.quorate.client.core.Endpoint;
 import io.quorate.client.core.Input;
+import io.quorate.client.core.LeaderHint;
 import io.quorate.client.core.Piped;
 import io.quorate.client.core.PipelineEffect;
 import io.quorate.client.core.PipelineInput;
@@ -35,6 +36,9 @@ final class BatchStream implements TimerWheel.Task, GroupContext.LeaderWaiter {
     private static final PipelineInput<BatchedCall<?, ?, ?>> WRITABLE =
             new PipelineInput.Writable<>();
     private static final String CUT_SHORT = "the stream ended";
+
+    /** How long a probe's connection to the leader may take. */
+    private static final long PROBE_NANOS = 1_000_000_000L;
 
     private final ClientContext core;
     private final GroupContext group;
@@ -163,8 +167,7 @@ final class BatchStream implements TimerWheel.Task, GroupContext.LeaderWaiter {
         } else if (effect instanceof PipelineEffect.Send<BatchedCall<?, ?, ?>> send) {
             stream.orElseThrow().send(send.batch());
         } else if (effect instanceof PipelineEffect.ProbeLeader<BatchedCall<?, ?, ?>> probe) {
-            if (core.links(probe.at()).forPipes(nowNanos).connect())
-                step(nowNanos, new PipelineInput.LeaderConnected<>(probe.leader()));
+            stream.orElseThrow().probe(probe.leader(), core.links(probe.at()).forPipes(nowNanos));
         } else if (effect instanceof PipelineEffect.Finish) {
             stream.orElseThrow().finish();
         } else if (effect instanceof PipelineEffect.Abandon) {
@@ -276,6 +279,17 @@ final class BatchStream implements TimerWheel.Task, GroupContext.LeaderWaiter {
             isUsed = true;
             unanswered += batch.size();
             call.sendMessage(request.build());
+        }
+
+        void probe(LeaderHint leader, Link direct) {
+            direct.connect();
+            core.schedule(
+                    PROBE_NANOS,
+                    () -> {
+                        long now = System.nanoTime();
+                        if (!isOld() && direct.sendsAtOnce(KvGrpc.getPipelineMethod(), now))
+                            step(now, new PipelineInput.LeaderConnected<>(leader));
+                    });
         }
 
         void finish() {

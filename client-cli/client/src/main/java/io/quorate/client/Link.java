@@ -154,9 +154,9 @@ final class Link {
         return !(guard.isPresent() && guard.get().stops(method)) && isReady(nowNanos);
     }
 
-    /** Connects without a call, and with gRPC's back-off. Returns whether it is connected now. */
-    boolean connect() {
-        return channel.getState(true) == ConnectivityState.READY;
+    /** Begins to connect without a call. An unused link gives up after a few seconds. */
+    void connect() {
+        var unused = channel.getState(true);
     }
 
     /** From now on it may move to another member behind the same address. */

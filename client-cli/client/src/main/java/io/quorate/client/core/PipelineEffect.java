@@ -13,8 +13,8 @@ public sealed interface PipelineEffect<O> {
     record Open<O>(Endpoint to) implements PipelineEffect<O> {}
 
     /**
-     * Report {@link PipelineInput.LeaderConnected} at once if there is a connection to this
-     * endpoint. Otherwise begin one.
+     * Connect to this endpoint. If that works while the stream lasts, report {@link
+     * PipelineInput.LeaderConnected}.
      */
     record ProbeLeader<O>(LeaderHint leader, Endpoint at) implements PipelineEffect<O> {}
 

@@ -32,9 +32,6 @@ public final class PipelineMachine<O> {
     /** The most unanswered batches. It lets one travel while the server works on others. */
     public static final int BATCHES_UNANSWERED_MAX = 4;
 
-    /** How often a forwarded stream checks for a connection to the leader. */
-    private static final long PROBE_NANOS = 1_000_000_000L;
-
     private enum State {
         IDLE,
         OPENING,
@@ -211,8 +208,13 @@ public final class PipelineMachine<O> {
         return close(State.CLOSING_UNUSED);
     }
 
+    /** Each pause is as long as all before it, within the bounds of the time of forwarding. */
     private Optional<PipelineEffect<O>> probe(long now, String node) {
-        if (now - probedNanos < PROBE_NANOS || routing.isHandedOn(now)) return Optional.empty();
+        long pauseNanos =
+                Math.max(
+                        Routing.FORWARDING_NANOS_FIRST,
+                        Math.min(probedNanos - openedNanos, Routing.FORWARDING_NANOS_MAX));
+        if (now - probedNanos < pauseNanos || routing.isHandedOn(now)) return Optional.empty();
         probedNanos = now;
         LeaderHint leader = routing.hintOf(node);
         return routing.endpointOf(leader.address())
@@ -241,7 +243,7 @@ public final class PipelineMachine<O> {
         noteReason(now, Reason.DEADLINE_PASSED);
         if (isWrite) routing.writeAnswered(target, openedNanos, node);
         else routing.readAnswered(kind, target, openedNanos, node);
-        if (isForwarded) probe(now, node).ifPresent(effects::add);
+        if (isWrite && isForwarded) probe(now, node).ifPresent(effects::add);
         if (done.isCompleted()) return effects;
         done.markCompleted();
         effects.add(new PipelineEffect.Succeed<>(done.operation()));

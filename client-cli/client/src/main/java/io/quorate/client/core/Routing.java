@@ -318,7 +318,7 @@ public final class Routing {
         notLeading(asked);
         // The member was to forward the request, so it cannot reach the leader.
         if (isHandedOn) avoid(nowNanos, asked);
-        if (!isHandedOn && isOutOfReach(nowNanos, refused)) return Optional.of(asked);
+        if (!isHandedOn && isOutOfReach(nowNanos, asked, refused)) return Optional.of(asked);
         Optional<Endpoint> leader =
                 endpointOf(refused.hint().address()).filter(named -> isUntried(named, tried));
         if (leader.isPresent()) learnLeader(refused.hint());
@@ -327,13 +327,15 @@ public final class Routing {
 
     /**
      * Whether a member has named a leader that this client cannot reach, because the members'
-     * network has other names and addresses than the client's. If so, members forward calls to the
-     * leader from now on, until it is time to try the leader's address again.
+     * network has other names and addresses than the client's, or because the leader's address has
+     * led to this member. If so, members forward calls to the leader from now on, until it is time
+     * to try the leader's address again.
      */
-    private boolean isOutOfReach(long nowNanos, Input.Refused refused) {
+    private boolean isOutOfReach(long nowNanos, Endpoint asked, Input.Refused refused) {
         if (refused.reason() != Reason.NOT_LEADER) return false;
         Optional<Endpoint> named = endpointOf(refused.hint().address());
-        if (named.isPresent() && book.isTrusted(named.get())) return false;
+        if (named.isPresent() && !named.get().equals(asked) && book.isTrusted(named.get()))
+            return false;
         named.ifPresent(book::trust);
         if (!isHandedOn(nowNanos)) {
             forwardedUntilNanos = nowNanos + forwardingNanos;

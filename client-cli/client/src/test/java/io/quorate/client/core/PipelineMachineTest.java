@@ -193,7 +193,7 @@ class PipelineMachineTest {
     }
 
     @Test
-    void aForwardedStreamGoesOnWhileItProbesTheLeaderOnceASecond() {
+    void aForwardedStreamGoesOnWhileItProbesTheLeader() {
         forward("1", "2", "3", "4");
         assertEquals(List.of(succeed("1")), answeredBy("n"));
         now += SECOND;
@@ -214,8 +214,40 @@ class PipelineMachineTest {
         assertEquals(List.of(probe("next", c), succeed("1")), answeredBy("next"));
         now += SECOND;
         assertEquals(List.of(succeed("2")), answeredBy("here"));
-        now += SECOND;
+        now += 2 * SECOND;
         assertEquals(List.of(succeed("3")), answeredBy("unknown"));
+    }
+
+    @Test
+    void probesOfAnUnreachableLeaderBackOff() {
+        forward("0");
+        List<Integer> probed = new ArrayList<>();
+        for (int second = 1; second <= 100; second++) {
+            now += SECOND;
+            if (answeredBy("n").contains(probe("n", b))) probed.add(second);
+            write("w" + second);
+            writable();
+        }
+        assertEquals(List.of(1, 2, 4, 8, 16, 32, 62, 92), probed);
+    }
+
+    @Test
+    void theMemberThatAnswersAReadIsNotProbedAsTheLeader() {
+        forward("1");
+        answeredBy("n");
+        routing.learnMembers(Map.of("follower", "c:1"));
+        read("2");
+        writable();
+        now += SECOND;
+        assertEquals(List.of(succeed("2")), answeredBy("follower"));
+    }
+
+    @Test
+    void aFollowerAtTheLeadersAddressForwards() {
+        write("1");
+        assertEquals(List.of(open(b)), ended(Reason.NOT_LEADER, "b:1"));
+        assertEquals(List.of(open(b)), ended(Reason.NOT_LEADER, "b:1"));
+        assertTrue(routing.isHandedOn(now));
     }
 
     @Test
