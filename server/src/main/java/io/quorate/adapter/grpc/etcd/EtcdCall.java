@@ -21,6 +21,7 @@ import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReadCallback;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.ReplicaPosition;
+import io.quorate.v1.AddUserRequest;
 import io.quorate.v1.AlterKeyspaceRequest;
 import io.quorate.v1.CampaignRequest;
 import io.quorate.v1.ErrorDetail;
@@ -32,6 +33,8 @@ import io.quorate.v1.LockRequest;
 import io.quorate.v1.OperationOutcome;
 import io.quorate.v1.RangeRequest;
 import io.quorate.v1.ResponseHeader;
+import io.quorate.v1.SetPasswordRequest;
+import io.quorate.v1.SignInRequest;
 import io.quorate.v1.TimeToLiveRequest;
 import io.quorate.wire.AuthorizationHeader;
 
@@ -60,6 +63,9 @@ final class EtcdCall {
 
     /** How long an attempt that can be repeated waits for a leader, which may be frozen. */
     private static final long ATTEMPT_MILLIS = 2_000;
+
+    /** A password waits for its turn to be hashed, which takes seconds on a new, busy member. */
+    private static final long PASSWORD_MILLIS = 30_000;
 
     private static final Metadata.Key<String> TOKEN =
             Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
@@ -235,6 +241,8 @@ final class EtcdCall {
         private Optional<Long> timeoutMillis() {
             return switch (request) {
                 case GetRequest _, RangeRequest _ -> Optional.empty();
+                case AddUserRequest _, SetPasswordRequest _, SignInRequest _ ->
+                        Optional.of(PASSWORD_MILLIS);
                 case LockRequest lock -> Optional.of(lock.getWaitMs() + ATTEMPT_MILLIS);
                 case CampaignRequest campaign -> Optional.of(campaign.getWaitMs() + ATTEMPT_MILLIS);
                 default ->
