@@ -362,6 +362,8 @@
             <configuration>
               <systemPropertyVariables>
                 <quorate.seed>${quorate.seed}</quorate.seed>
+                <sim.raftSeeds>1500</sim.raftSeeds>
+                <sim.paxosSeeds>500</sim.paxosSeeds>
                 <raft.seeds>200</raft.seeds>
                 <quorum.fixedSeeds>500</quorum.fixedSeeds>
               </systemPropertyVariables>

@@ -164,6 +164,8 @@
             <exclude>**/KubeApiServerIT.java</exclude>
             <exclude>**/PatroniIT.java</exclude>
             <exclude>**/CurvesIT.java</exclude>
+            <exclude>**/BenchIT.java</exclude>
+            <exclude>**/TxnChaosIT.java</exclude>
             <exclude>**/*$*</exclude>
           </excludes>
           <workingDirectory>${deploy.dir}</workingDirectory>

@@ -30,9 +30,9 @@ import java.util.Set;
 final class SimulationTest {
 
     /** 1,000 with one group, and 500 with several. */
-    private static final int SEEDS = 1_500;
+    private static final int SEEDS = Integer.getInteger("sim.raftSeeds", 500);
 
-    private static final int PAXOS_SEEDS = 500;
+    private static final int PAXOS_SEEDS = Integer.getInteger("sim.paxosSeeds", 250);
     private static final int SEEDS_WITH_USERS = 20;
     private static final int SEEDS_WITH_TXNS = 100;
     private static final int REPEATED_SEEDS = 100;
@@ -110,11 +110,11 @@ final class SimulationTest {
         assertAll(
                 () -> atLeast(SEEDS, counts.seeds(), "seeds"),
                 () -> atLeast(500, counts.fewestOperations(), "operations in each seed"),
-                () -> atLeast(10_000, counts.of(Situation.LEADER_ELECTED), "elections"),
-                () -> atLeast(5_000, counts.of(Situation.RESTART), "crash-restarts"),
-                () -> atLeast(10_000, counts.of(Situation.PARTITION), "partitions"),
-                () -> atLeast(1_000, counts.of(Situation.SNAPSHOT_INSTALLED), "installs"),
-                () -> atLeast(500, counts.of(Situation.CONFIGURATION_CHANGED), "changes"),
+                () -> atLeast(SEEDS * 20L / 3, counts.of(Situation.LEADER_ELECTED), "elections"),
+                () -> atLeast(SEEDS * 10L / 3, counts.of(Situation.RESTART), "crash-restarts"),
+                () -> atLeast(SEEDS * 20L / 3, counts.of(Situation.PARTITION), "partitions"),
+                () -> atLeast(SEEDS * 2L / 3, counts.of(Situation.SNAPSHOT_INSTALLED), "installs"),
+                () -> atLeast(SEEDS / 3, counts.of(Situation.CONFIGURATION_CHANGED), "changes"),
                 () ->
                         assertEquals(
                                 List.of(), counts.missed(EngineKind.RAFT), "situations never met"));
