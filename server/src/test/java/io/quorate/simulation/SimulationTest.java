@@ -29,7 +29,7 @@ import java.util.Set;
 @Tag("simulation")
 final class SimulationTest {
 
-    /** 1,000 with one group, and 500 with several. */
+    /** A third of them have several groups. */
     private static final int SEEDS = Integer.getInteger("sim.raftSeeds", 500);
 
     private static final int PAXOS_SEEDS = Integer.getInteger("sim.paxosSeeds", 250);
