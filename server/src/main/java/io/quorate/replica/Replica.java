@@ -646,8 +646,8 @@ public final class Replica implements GroupReplica {
         }
 
         @Override
-        public boolean isCatchingUp(NodeId member) {
-            return health.of(member) == ReplicaHealth.BEHIND;
+        public ReplicaHealth healthOf(NodeId member) {
+            return health.of(member);
         }
 
         @Override

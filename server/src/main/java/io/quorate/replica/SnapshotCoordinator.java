@@ -8,6 +8,7 @@ import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.store.Store;
+import io.quorate.replica.api.ReplicaHealth;
 import io.quorate.replica.api.SiteStatus;
 import io.quorate.replica.snapshot.CatchUpTracker;
 import io.quorate.replica.snapshot.Manifest;
@@ -63,8 +64,8 @@ final class SnapshotCoordinator
          */
         boolean isWithheldFrom(NodeId member);
 
-        /** Whether a member says that it is catching up. */
-        boolean isCatchingUp(NodeId member);
+        /** A member's health, as it has reported it. */
+        ReplicaHealth healthOf(NodeId member);
 
         SiteStatus site();
 
@@ -161,12 +162,14 @@ final class SnapshotCoordinator
     boolean asksNeighbours(long now, NodeId from, Manifest offered) {
         SiteStatus site = owner.site();
         long index = offered.applied().index();
-        if (!site.far().containsKey(from) || isReceiving() || index <= owner.commitIndex())
-            return false;
+        if (!site.far().containsKey(from) || index <= owner.commitIndex()) return false;
         List<NodeId> others =
                 site.neighbours().stream().filter(it -> !it.equals(site.self())).toList();
         int rank = site.neighbours().indexOf(site.self());
-        if (!nearby.defers(now, rank, others.stream().anyMatch(owner::isCatchingUp))) return false;
+        boolean isOnItsWay =
+                others.stream().anyMatch(it -> owner.healthOf(it) == ReplicaHealth.BEHIND);
+        // The wait also runs during a transfer, or each one that fails would start it anew.
+        if (!nearby.defers(now, offered.bytes(), rank, isOnItsWay) || isReceiving()) return false;
         others.forEach(neighbour -> requestState(neighbour, index - 1));
         send(from, new SnapshotMessage.Busy(offered.id()));
         return true;
@@ -219,10 +222,9 @@ final class SnapshotCoordinator
     void receive(long now, NodeId from, SnapshotMessage message) {
         nowNanos = now;
         switch (message) {
-            case SnapshotMessage.Needed(long afterIndex) -> {
-                OptionalLong index = owner.sendableIndex();
-                boolean isNewer = index.isPresent() && index.getAsLong() > afterIndex;
-                if (isNewer && tryAcquireSlot(from)) sending.begin(nowNanos, from, afterIndex);
+            case SnapshotMessage.Needed(long afterIndex) -> serve(from, afterIndex);
+            case SnapshotMessage.Preparing() -> {
+                if (owner.healthOf(from) == ReplicaHealth.FIT) nearby.preparing(nowNanos);
             }
             case SnapshotMessage.Offer offer -> receiving.receive(nowNanos, from, offer);
             case SnapshotMessage.Chunk chunk -> receiving.receive(nowNanos, chunk);
@@ -230,6 +232,14 @@ final class SnapshotCoordinator
             case SnapshotMessage.ChunkRequest request -> sending.receive(nowNanos, from, request);
             case SnapshotMessage.Ended ended -> sending.receive(nowNanos, from, ended);
         }
+    }
+
+    /** If other groups have all slots, the member's next request tries again. */
+    private void serve(NodeId member, long afterIndex) {
+        OptionalLong index = owner.sendableIndex();
+        if (index.isEmpty() || index.getAsLong() <= afterIndex) return;
+        if (!owner.site().far().isEmpty()) send(member, new SnapshotMessage.Preparing());
+        if (tryAcquireSlot(member)) sending.begin(nowNanos, member, afterIndex);
     }
 
     void handle(long now, SnapshotResult result) {

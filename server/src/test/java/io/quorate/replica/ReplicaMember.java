@@ -20,6 +20,7 @@ import io.quorate.replica.api.Outbox;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.ReplicaObserver;
 import io.quorate.replica.api.ReplicaStatus;
+import io.quorate.replica.api.SiteStatus;
 import io.quorate.replica.digest.DigestEvent;
 import io.quorate.replica.journal.GroupAppend;
 import io.quorate.replica.journal.Journal;
@@ -212,6 +213,10 @@ final class ReplicaMember implements JournalPort, ReplicaObserver {
         if (!mailbox.isEmpty()) replica.turn(nowNanos, mailbox);
     }
 
+    void follow(SiteStatus site) {
+        replica.follow(site);
+    }
+
     int ticks() {
         return ticks;
     }
@@ -282,7 +287,12 @@ final class ReplicaMember implements JournalPort, ReplicaObserver {
         return steps.isPaused();
     }
 
-    void releaseInstalls() {
+    /** Pauses the disk work now, such as the taking of a snapshot. */
+    void holdStateWork() {
+        steps.pause();
+    }
+
+    void releaseStateWork() {
         areInstallsHeld = false;
         steps.resume();
     }

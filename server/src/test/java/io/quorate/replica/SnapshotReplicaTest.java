@@ -237,7 +237,7 @@ class SnapshotReplicaTest {
         cluster.runUntil("all", () -> late.status().engine().commitIndex() >= last);
         assertEquals(appliedBefore, late.status().appliedIndex());
 
-        late.releaseInstalls();
+        late.releaseStateWork();
         cluster.runUntil("an install", () -> installed(late) > 0);
         shortTail.start();
         assertEqualStates(cluster, "first", "a0", "a599", "b0", "b");

@@ -21,11 +21,14 @@ public sealed interface SnapshotMessage extends PeerMessage {
     }
 
     /**
-     * The sender's state is corrupt, and it requests the receiver's.
+     * Requests a member's state, to replace a corrupt one or to spare the link between sites.
      *
      * @param afterIndex the snapshot must end after this entry
      */
     record Needed(long afterIndex) implements SnapshotMessage {}
+
+    /** Answers {@link Needed}: an offer will follow. That takes long if the state is large. */
+    record Preparing() implements SnapshotMessage {}
 
     /** Offers a snapshot. Repeated until there is a response. */
     record Offer(Manifest manifest) implements SnapshotMessage {

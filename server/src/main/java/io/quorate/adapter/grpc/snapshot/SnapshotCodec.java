@@ -30,6 +30,9 @@ public final class SnapshotCodec {
                     (wire, message) -> wire.setSnapshot(encode(message)),
                     wire -> decode(wire.getSnapshot()));
 
+    /** Stands for a snapshot that is not taken yet. Older releases refuse a new kind of message. */
+    private static final Bytes UNNAMED = Bytes.wrap(new byte[ContentHash.BYTES]);
+
     private SnapshotCodec() {}
 
     private static io.quorate.peer.v1.SnapshotMessage encode(SnapshotMessage message) {
@@ -37,6 +40,7 @@ public final class SnapshotCodec {
         return switch (message) {
             case SnapshotMessage.Needed(long behindIndex) ->
                     wire.setNeeded(SnapshotNeeded.newBuilder().setBehindIndex(behindIndex)).build();
+            case SnapshotMessage.Preparing() -> encode(new SnapshotMessage.Busy(UNNAMED));
             case SnapshotMessage.Offer offer ->
                     wire.setOffer(
                                     SnapshotOffer.newBuilder()
@@ -96,7 +100,12 @@ public final class SnapshotCodec {
                     throw new MalformedMessage("a manifest " + malformed.getMessage());
                 }
             }
-            case UNDERWAY -> new SnapshotMessage.Busy(id(message.getUnderway().getSnapshot()));
+            case UNDERWAY -> {
+                Bytes snapshot = id(message.getUnderway().getSnapshot());
+                yield snapshot.equals(UNNAMED)
+                        ? new SnapshotMessage.Preparing()
+                        : new SnapshotMessage.Busy(snapshot);
+            }
             case WANT -> {
                 SnapshotWant body = message.getWant();
                 yield new SnapshotMessage.ChunkRequest(

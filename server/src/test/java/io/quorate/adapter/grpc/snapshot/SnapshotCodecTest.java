@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 /** Snapshot messages survive a round trip, and malformed ones are refused. */
 class SnapshotCodecTest {
 
-    private static final Bytes ID = Bytes.wrap(new byte[32]);
+    private static final Bytes ID = Bytes.utf8("s".repeat(32));
     private static final PeerCodec CODEC = PeerCodecs.ALL;
 
     static Stream<PeerMessage> messages() {
@@ -37,6 +37,7 @@ class SnapshotCodecTest {
                 new Manifest(new LogId(3, 70), 50, List.of(new SnapshotFile("CURRENT", 16, ID)));
         return Stream.of(
                 new SnapshotMessage.Offer(manifest),
+                new SnapshotMessage.Preparing(),
                 new SnapshotMessage.Busy(ID),
                 new SnapshotMessage.ChunkRequest(ID, 3, 1L << 40, 1 << 18),
                 new SnapshotMessage.Chunk(ID, 3, 1L << 40, -7, Bytes.utf8("content")),

@@ -1,0 +1,96 @@
+package io.quorate.replica;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.quorate.core.NodeId;
+import io.quorate.replica.api.SiteStatus;
+import io.quorate.replica.snapshot.SnapshotEvent;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The leader is in another site than a member that needs a snapshot, and than its neighbour. */
+class NearbySnapshotTest {
+
+    private final ReplicaCluster cluster = SnapshotReplicaTest.cluster(1 << 20);
+    private ReplicaMember leader;
+    private ReplicaMember lagging;
+    private ReplicaMember neighbour;
+
+    @BeforeEach
+    void placeInSites() {
+        lagging = SnapshotReplicaTest.leaveBehind(cluster);
+        leader = cluster.leader();
+        neighbour =
+                cluster.members().stream()
+                        .filter(it -> it != leader && it != lagging)
+                        .findAny()
+                        .orElseThrow();
+        cluster.settle();
+        lagging.start();
+        List<NodeId> west = List.of(lagging.id(), neighbour.id());
+        for (ReplicaMember member : List.of(lagging, neighbour)) {
+            member.follow(
+                    new SiteStatus(
+                            member.id(),
+                            west,
+                            Map.of(leader.id(), "east"),
+                            0,
+                            Optional.empty(),
+                            false));
+        }
+    }
+
+    @Test
+    void aNeighbourThatIsSlowToTakeItsSnapshotIsWaitedFor() {
+        neighbour.holdStateWork();
+        cluster.run(20_000);
+        neighbour.releaseStateWork();
+
+        assertInstallsFrom(neighbour);
+    }
+
+    @Test
+    void aNeighbourThatStillSendsOtherGroupsIsWaitedFor() {
+        var otherGroups = neighbour.neighbour().transfers().to(lagging.id());
+        otherGroups.hold(2);
+        cluster.run(20_000);
+        otherGroups.hold(0);
+
+        assertInstallsFrom(neighbour);
+    }
+
+    @Test
+    void aNeighbourThatNeverFinishesIsGivenUp() {
+        neighbour.holdStateWork();
+
+        assertInstallsFrom(leader);
+    }
+
+    @Test
+    void aNeighbourThatDiesIsGivenUpSooner() {
+        neighbour.holdStateWork();
+        cluster.run(5_000);
+        neighbour.crash();
+        cluster.run(12_000);
+
+        assertEquals(List.of(leader.id()), sources());
+    }
+
+    private void assertInstallsFrom(ReplicaMember source) {
+        cluster.runUntil("an installed snapshot", () -> !sources().isEmpty());
+        SnapshotReplicaTest.assertEqualStates(cluster, "a");
+        assertEquals(List.of(source.id()), sources());
+    }
+
+    private List<NodeId> sources() {
+        return lagging.snapshotEvents().stream()
+                .filter(SnapshotEvent.Installed.class::isInstance)
+                .map(event -> ((SnapshotEvent.Installed) event).from())
+                .toList();
+    }
+}
