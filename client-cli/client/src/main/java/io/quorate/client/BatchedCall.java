@@ -5,11 +5,15 @@ import io.quorate.client.core.Failure;
 import io.quorate.client.core.LeaderHint;
 import io.quorate.client.core.Outcome;
 import io.quorate.client.core.Piped;
+import io.quorate.client.core.PipelineMachine;
 import io.quorate.client.core.Reason;
 import io.quorate.v1.ConsistencyLevel;
 import io.quorate.v1.PipelineOperation;
 import io.quorate.v1.PipelineResult;
 import io.quorate.v1.RequestContext;
+import io.quorate.v1.TxnOperation;
+
+import java.util.List;
 
 /** A call on a stream of batches. Runs on the client's event loop. */
 final class BatchedCall<Q, R, T extends CallResult> implements LoopTask, TimerWheel.Task {
@@ -20,6 +24,13 @@ final class BatchedCall<Q, R, T extends CallResult> implements LoopTask, TimerWh
                     Reason.PROTOCOL_BROKEN,
                     "the result of another operation",
                     LeaderHint.NONE);
+
+    /**
+     * What a compare or an operation of a transaction counts in a batch. A leader sends no
+     * heartbeat while it parses and checks a batch, and that time grows with their number.
+     */
+    private static final int TXN_PART_BYTES_MIN =
+            PipelineMachine.BATCH_BYTES_MAX / PipelineMachine.BATCH_OPERATIONS_MAX;
 
     private final ClientContext core;
     private final BatchStream pipe;
@@ -44,7 +55,21 @@ final class BatchedCall<Q, R, T extends CallResult> implements LoopTask, TimerWh
         this.operation = verb.operation(request);
         this.completion = completion;
         int bytes = operation.getSerializedSize();
+        if (operation.hasTxn())
+            bytes = Math.max(bytes, TXN_PART_BYTES_MIN * parts(operation.getTxn().getTxn()));
         this.piped = new Piped<>(this, kind, bytes, System.nanoTime(), deadlineNanos);
+    }
+
+    private static int parts(io.quorate.v1.Txn txn) {
+        return txn.getComparesCount() + parts(txn.getSuccessList()) + parts(txn.getFailureList());
+    }
+
+    private static int parts(List<TxnOperation> operations) {
+        int parts = operations.size();
+        for (TxnOperation each : operations) {
+            if (each.hasTxn()) parts += parts(each.getTxn());
+        }
+        return parts;
     }
 
     @Override

@@ -25,7 +25,7 @@ public final class Piped<O> {
      * A new operation.
      *
      * @param kind decides when the client may repeat it
-     * @param bytes of its request
+     * @param bytes what it counts toward the size of a batch
      * @param deadlineNanos when the caller gets an outcome at the latest. The driver watches this
      *     time
      */
