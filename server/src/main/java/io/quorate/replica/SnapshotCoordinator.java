@@ -157,20 +157,27 @@ final class SnapshotCoordinator
     }
 
     /**
-     * Returns true if the neighbours are asked for a snapshot in place of one from another site.
+     * Returns true if an offer from another site waits, because the neighbours are asked for a
+     * snapshot or one of them sends it.
      */
     boolean asksNeighbours(long now, NodeId from, Manifest offered) {
         SiteStatus site = owner.site();
         long index = offered.applied().index();
-        if (!site.far().containsKey(from) || index <= owner.commitIndex()) return false;
+        boolean isCrossing =
+                receiving().map(SnapshotProgress::peer).filter(site.far()::containsKey).isPresent();
+        if (!site.far().containsKey(from) || isCrossing || index <= owner.commitIndex())
+            return false;
         List<NodeId> others =
                 site.neighbours().stream().filter(it -> !it.equals(site.self())).toList();
         int rank = site.neighbours().indexOf(site.self());
         boolean isOnItsWay =
                 others.stream().anyMatch(it -> owner.healthOf(it) == ReplicaHealth.BEHIND);
-        // The wait also runs during a transfer, or each one that fails would start it anew.
-        if (!nearby.defers(now, offered.bytes(), rank, isOnItsWay) || isReceiving()) return false;
-        others.forEach(neighbour -> requestState(neighbour, index - 1));
+        // The wait also runs while a neighbour sends, or each failure would start it anew.
+        boolean defers = nearby.defers(now, offered, rank, isOnItsWay);
+        if (!isReceiving()) {
+            if (!defers) return false;
+            others.forEach(neighbour -> requestState(neighbour, index - 1));
+        }
         send(from, new SnapshotMessage.Busy(offered.id()));
         return true;
     }
@@ -224,7 +231,8 @@ final class SnapshotCoordinator
         switch (message) {
             case SnapshotMessage.Needed(long afterIndex) -> serve(from, afterIndex);
             case SnapshotMessage.Preparing() -> {
-                if (owner.healthOf(from) == ReplicaHealth.FIT) nearby.preparing(nowNanos);
+                if (owner.healthOf(from) == ReplicaHealth.FIT)
+                    nearby.preparing(nowNanos, owner.commitIndex());
             }
             case SnapshotMessage.Offer offer -> receiving.receive(nowNanos, from, offer);
             case SnapshotMessage.Chunk chunk -> receiving.receive(nowNanos, chunk);
@@ -234,12 +242,15 @@ final class SnapshotCoordinator
         }
     }
 
-    /** If other groups have all slots, the member's next request tries again. */
+    /** If a slot or the last entries are lacking, the member's next request tries again. */
     private void serve(NodeId member, long afterIndex) {
         OptionalLong index = owner.sendableIndex();
-        if (index.isEmpty() || index.getAsLong() <= afterIndex) return;
-        if (!owner.site().far().isEmpty()) send(member, new SnapshotMessage.Preparing());
-        if (tryAcquireSlot(member)) sending.begin(nowNanos, member, afterIndex);
+        if (index.isEmpty()) return;
+        boolean willOffer = owner.commitIndex() > afterIndex && !sending.hasTakingFailed();
+        if (willOffer && !owner.site().far().isEmpty())
+            send(member, new SnapshotMessage.Preparing());
+        if (index.getAsLong() > afterIndex && tryAcquireSlot(member))
+            sending.begin(nowNanos, member, afterIndex);
     }
 
     void handle(long now, SnapshotResult result) {

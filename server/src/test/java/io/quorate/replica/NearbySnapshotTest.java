@@ -3,8 +3,10 @@ package io.quorate.replica;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorate.core.NodeId;
+import io.quorate.replica.ReplicaCluster.Fate;
 import io.quorate.replica.api.SiteStatus;
 import io.quorate.replica.snapshot.SnapshotEvent;
+import io.quorate.replica.snapshot.SnapshotMessage;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -31,6 +33,10 @@ class NearbySnapshotTest {
                         .findAny()
                         .orElseThrow();
         cluster.settle();
+        startLagging();
+    }
+
+    private void startLagging() {
         lagging.start();
         List<NodeId> west = List.of(lagging.id(), neighbour.id());
         for (ReplicaMember member : List.of(lagging, neighbour)) {
@@ -79,6 +85,64 @@ class NearbySnapshotTest {
         cluster.run(12_000);
 
         assertEquals(List.of(leader.id()), sources());
+    }
+
+    @Test
+    void aNeighbourThatHasYetToApplyTheLastEntriesIsWaitedFor() {
+        lagging.crash();
+        neighbour.stallStore(true);
+        cluster.putUntilDone("unapplied", "value");
+        startLagging();
+        cluster.run(3_000);
+        neighbour.stallStore(false);
+
+        assertInstallsFrom(neighbour);
+    }
+
+    @Test
+    void aNeighbourThatCannotTakeASnapshotIsGivenUpSooner() {
+        neighbour.states().fill(true);
+        cluster.run(12_000);
+
+        assertEquals(List.of(leader.id()), sources());
+    }
+
+    @Test
+    void aDistantTransferResumesWithoutASecondLongWait() {
+        neighbour.holdStateWork();
+        awaitTransfer();
+        cluster.disturb(message -> message instanceof SnapshotMessage ? Fate.LOST : Fate.IN_TIME);
+        cluster.run(11_000);
+        cluster.disturb(_ -> Fate.IN_TIME);
+        cluster.run(5_000);
+
+        assertEquals(List.of(leader.id()), sources());
+    }
+
+    @Test
+    void aNeighbourThatPausesKeepsItsTransfer() {
+        awaitTransfer();
+        neighbour.holdStateWork();
+        cluster.run(6_000);
+        neighbour.releaseStateWork();
+
+        assertInstallsFrom(neighbour);
+    }
+
+    @Test
+    void aNeighbourThatHangsLosesItsTransfer() {
+        awaitTransfer();
+        neighbour.holdStateWork();
+
+        assertInstallsFrom(leader);
+    }
+
+    private void awaitTransfer() {
+        cluster.runUntil(
+                "a transfer",
+                () ->
+                        lagging.snapshotEvents().stream()
+                                .anyMatch(SnapshotEvent.ReceivingBegan.class::isInstance));
     }
 
     private void assertInstallsFrom(ReplicaMember source) {

@@ -24,32 +24,41 @@ public final class NearbySource {
     private OptionalLong offeredNanos = OptionalLong.empty();
     private OptionalLong preparingNanos = OptionalLong.empty();
 
+    /** Where the last offer ends that did not have to wait. */
+    private long admittedIndex = -1;
+
     public NearbySource(SnapshotLimits limits) {
         this.limits = limits;
     }
 
-    /** A neighbour has said that it will offer a snapshot. */
-    public void preparing(long nowNanos) {
-        preparingNanos = OptionalLong.of(nowNanos);
+    /**
+     * A neighbour has said that it will offer a snapshot. After one wait has ended, that counts
+     * only once the log has gone on. Otherwise each distant snapshot could be too old after its
+     * wait.
+     */
+    public void preparing(long nowNanos, long commitIndex) {
+        if (commitIndex > admittedIndex) preparingNanos = OptionalLong.of(nowNanos);
     }
 
     /**
      * Whether an offer from another site has to wait.
      *
-     * @param bytes the size of the offered snapshot
      * @param rank this member's position among the neighbours, from 0
      * @param isOnItsWay whether a neighbour is catching up
      */
-    public boolean defers(long nowNanos, long bytes, int rank, boolean isOnItsWay) {
+    public boolean defers(long nowNanos, Manifest offered, int rank, boolean isOnItsWay) {
         if (isOnItsWay || !isRecent(nowNanos, offeredNanos)) sinceNanos = nowNanos;
         offeredNanos = OptionalLong.of(nowNanos);
         long waitNanos = (rank + 1L) * OFFERS_PER_RANK * limits.offerNanos();
         if (isRecent(nowNanos, preparingNanos)) {
             waitNanos +=
                     PREPARING_SILENCES * limits.silenceNanos()
-                            + TimeUnit.SECONDS.toNanos(bytes / PREPARING_BYTES_PER_SECOND_MIN);
+                            + TimeUnit.SECONDS.toNanos(
+                                    offered.bytes() / PREPARING_BYTES_PER_SECOND_MIN);
         }
-        return nowNanos - sinceNanos < waitNanos;
+        if (nowNanos - sinceNanos < waitNanos) return true;
+        admittedIndex = offered.applied().index();
+        return false;
     }
 
     private boolean isRecent(long nowNanos, OptionalLong nanos) {

@@ -80,6 +80,7 @@ public final class SnapshotSender {
 
     private Optional<Current> current = Optional.empty();
     private boolean isTaking;
+    private boolean hasTakingFailed;
 
     /** Whether the snapshot that is being taken must not be sent. */
     private boolean isTakingCorrupt;
@@ -161,6 +162,7 @@ public final class SnapshotSender {
     /** A snapshot was taken, or could not be. */
     public void taken(long nowNanos, Optional<Manifest> manifest) {
         isTaking = false;
+        hasTakingFailed = manifest.isEmpty();
         if (isTakingCorrupt) {
             manifest.ifPresent(corrupt -> snapshots.release(corrupt.id()));
             isTakingCorrupt = false;
@@ -356,6 +358,11 @@ public final class SnapshotSender {
                     }
                 });
         for (NodeId to : silent) end(to, "it does not answer");
+    }
+
+    /** Whether the last attempt to take a snapshot has failed. */
+    public boolean hasTakingFailed() {
+        return hasTakingFailed;
     }
 
     /** Whether no member gets a snapshot or waits for one. */
