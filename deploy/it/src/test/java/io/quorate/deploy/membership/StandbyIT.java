@@ -283,9 +283,9 @@ class StandbyIT {
             assertFalse(node.isReady());
         }
 
-        ProgramResult put = kvctl(sites.east(), "put key again --timeout 2s");
-        assertNotEquals(0, put.exitCode());
-        assertTrue(put.err().contains("site west was promoted without it"), put::toString);
+        Eventually.refused(
+                "site west was promoted without it",
+                () -> kvctl(sites.east(), "put key again --timeout 2s"));
         assertEquals(
                 "lost",
                 kvctl(sites.east(), "get key --consistency eventual").expect(0).text().strip());

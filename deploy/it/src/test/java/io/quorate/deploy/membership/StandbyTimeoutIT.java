@@ -14,13 +14,14 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.health.v1.HealthGrpc;
+import io.quorate.deploy.harness.InProcessKvctl;
 import io.quorate.deploy.harness.KvdProcess;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.NodeEnvironment;
-import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.deploy.harness.RequiredTools;
 import io.quorate.deploy.harness.SystemCommands;
 import io.quorate.deploy.harness.TwoSites;
+import io.quorate.deploy.operations.Eventually;
 import io.quorate.v1.WatchGrpc;
 import io.quorate.v1.WatchRequest;
 import io.quorate.v1.WatchResponse;
@@ -64,8 +65,14 @@ class StandbyTimeoutIT {
         sites.west().getFirst().kill();
 
         primary.await(DEADLINE, "has stopped", () -> !primary.isReady());
-        ProgramResult refused = cluster.kvctl(3, "put", "key", "value", "--timeout=1s");
-        assertTrue(refused.err().contains("within the standby timeout"), refused::toString);
+        assertRefused("put", "key", "value", "--timeout=1s");
+    }
+
+    private void assertRefused(String... command) {
+        Eventually.refused(
+                        "within the standby timeout",
+                        () -> InProcessKvctl.kvctl(cluster.endpoints(), command))
+                .expect(3);
     }
 
     @AfterEach
@@ -107,9 +114,7 @@ class StandbyTimeoutIT {
 
     @Test
     void itGoesOnAfterARestartWithoutTheTimeout() {
-        ProgramResult switchover =
-                cluster.kvctl(3, "standby", "switchover", "east", "--timeout=1s");
-        assertTrue(switchover.err().contains("within the standby timeout"), switchover::toString);
+        assertRefused("standby", "switchover", "east", "--timeout=1s");
         // etcdctl gives up after 5 s, and the API would wait longer for an election.
         String etcdctl = RequiredTools.find("etcdctl", "etcd-client").toString();
         String put =

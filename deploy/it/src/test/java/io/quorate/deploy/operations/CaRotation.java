@@ -1,10 +1,8 @@
 package io.quorate.deploy.operations;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.deploy.harness.KvdProcess;
-import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.deploy.harness.TestCertificates;
 
 import java.io.IOException;
@@ -58,13 +56,10 @@ final class CaRotation {
     }
 
     private void assertRefused(Path client) {
-        ProgramResult ended =
-                BalancedCluster.kvctlAt(
-                        nodes.getFirst().clientAddress(),
-                        "get key --timeout 1s --tls-dir " + client);
-        assertTrue(
-                ended.err().contains("the server refuses the client's certificate"),
-                ended::toString);
+        String get = "get key --timeout 1s --tls-dir " + client;
+        Eventually.refused(
+                "the server refuses the client's certificate",
+                () -> BalancedCluster.kvctlAt(nodes.getFirst().clientAddress(), get));
     }
 
     private static Path snapshot(Path link) {

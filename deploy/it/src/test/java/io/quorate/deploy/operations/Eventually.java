@@ -1,5 +1,8 @@
 package io.quorate.deploy.operations;
 
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.quorate.deploy.chaos.Polling;
 import io.quorate.deploy.harness.ProgramResult;
 
@@ -14,6 +17,9 @@ public final class Eventually {
     private static final Duration DEADLINE = Duration.ofSeconds(90);
 
     private static final Duration PAUSE_MIN = Duration.ofMillis(100);
+
+    /** The exit code of kvctl if no member has done the command. */
+    private static final int NOT_DONE = 3;
 
     private Eventually() {}
 
@@ -38,6 +44,28 @@ public final class Eventually {
                     if (mayBeDone.get() && ended.err().contains("would change nothing")) return;
                     ended.expect(0);
                 });
+    }
+
+    /**
+     * Repeats a command with a short timeout until it is refused with some words. A busy member may
+     * answer too late, which hides the cause or the outcome. Any other result fails at once.
+     */
+    public static ProgramResult refused(String words, Supplier<ProgramResult> command) {
+        ProgramResult last =
+                get(
+                        () -> {
+                            ProgramResult ended = command.get();
+                            assertNotEquals(
+                                    BalancedCluster.OUTCOME_UNKNOWN,
+                                    ended.exitCode(),
+                                    ended::toString);
+                            if (ended.exitCode() == NOT_DONE)
+                                assertTrue(ended.err().contains(words), ended::toString);
+                            return ended;
+                        });
+        assertNotEquals(0, last.exitCode(), last::toString);
+        assertTrue(last.err().contains(words), last::toString);
+        return last;
     }
 
     /** Throws the last failure if the deadline passes. A costly check is repeated less often. */

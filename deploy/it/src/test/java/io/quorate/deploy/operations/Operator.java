@@ -273,10 +273,10 @@ final class Operator {
         victim.start();
         checkDuringFault(victim, MemberCondition.REFUSED);
         assertRefusalsWithout(victim);
-        ProgramResult refused =
-                BalancedCluster.kvctlAt(
-                        victim.process().clientAddress(), "put key value --timeout 2s");
-        assertTrue(refused.err().contains("data directory"), refused::toString);
+        String address = victim.process().clientAddress();
+        Eventually.refused(
+                "data directory",
+                () -> BalancedCluster.kvctlAt(address, "put key value --timeout 2s"));
         saveBackup();
         replace(victim);
     }
