@@ -172,7 +172,8 @@ final class SnapshotCoordinator
         int rank = site.neighbours().indexOf(site.self());
         boolean isOnItsWay =
                 others.stream().anyMatch(it -> owner.healthOf(it) == ReplicaHealth.BEHIND);
-        // The wait also runs while a neighbour sends, or each failure would start it anew.
+        // Offers are recorded during a neighbour's transfer too, so that a failed transfer does not
+        // reset the timeout.
         boolean defers = nearby.defers(now, offered, rank, isOnItsWay);
         if (!isReceiving()) {
             if (!defers) return false;

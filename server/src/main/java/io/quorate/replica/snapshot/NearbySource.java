@@ -24,7 +24,7 @@ public final class NearbySource {
     private OptionalLong offeredNanos = OptionalLong.empty();
     private OptionalLong preparingNanos = OptionalLong.empty();
 
-    /** Where the last offer ends that did not have to wait. */
+    /** The log index of the last offer that was not deferred. */
     private long admittedIndex = -1;
 
     public NearbySource(SnapshotLimits limits) {
@@ -32,9 +32,9 @@ public final class NearbySource {
     }
 
     /**
-     * A neighbour has said that it will offer a snapshot. After one wait has ended, that counts
-     * only once the log has gone on. Otherwise each distant snapshot could be too old after its
-     * wait.
+     * A neighbour has said that it will offer a snapshot. After a timeout, this is ignored until
+     * the member commits entries beyond the distant snapshot. Otherwise a stuck neighbour could
+     * delay every snapshot until the leader has dropped the log that follows it.
      */
     public void preparing(long nowNanos, long commitIndex) {
         if (commitIndex > admittedIndex) preparingNanos = OptionalLong.of(nowNanos);
