@@ -39,8 +39,13 @@ final class Progress {
      */
     private int messageBytes = SLOW_START_BYTES;
 
-    /** Since when the follower has acknowledged none of the messages in flight. */
+    /** Since when the messages in flight have had neither an acknowledgement nor a loss check. */
     private long waitingSinceNanos;
+
+    private LogId lastSentEntry = LogId.NONE;
+
+    /** Whether the follower was asked if it has that entry. */
+    private boolean isCheckingLoss;
 
     private long heardAtNanos;
     private long sentAtNanos;
@@ -144,7 +149,7 @@ final class Progress {
     }
 
     /** Sets the alarm to the first moment at which {@link #hasWaitedLongerThan} holds. */
-    void armRetransmit(Alarm alarm, long nanos) {
+    void armLossCheck(Alarm alarm, long nanos) {
         if (!inflight.isEmpty()) alarm.at(waitingSinceNanos + nanos + 1);
     }
 
@@ -155,11 +160,25 @@ final class Progress {
         sentRound = round;
     }
 
-    /** Entries up to this index leave for the follower. */
-    void sentEntries(long nowNanos, long lastIndex, int bytes) {
+    /** Entries up to this one leave for the follower. */
+    void sentEntries(long nowNanos, LogId last, int bytes) {
+        lastSentEntry = last;
+        isCheckingLoss = false;
         if (inflight.isEmpty()) waitingSinceNanos = nowNanos;
-        inflight.add(lastIndex, bytes);
-        if (mode == Mode.REPLICATE) nextIndex = lastIndex + 1;
+        inflight.add(last.index(), bytes);
+        if (mode == Mode.REPLICATE) nextIndex = last.index() + 1;
+    }
+
+    /** Waits anew, and returns the entry that the follower has unless a message was lost. */
+    LogId beginLossCheck(long nowNanos) {
+        waitingSinceNanos = nowNanos;
+        isCheckingLoss = true;
+        return lastSentEntry;
+    }
+
+    /** Whether a rejection answers the loss check of the messages that are in flight now. */
+    boolean failsLossCheck(long rejectedIndex) {
+        return isCheckingLoss && !inflight.isEmpty() && rejectedIndex == lastSentEntry.index();
     }
 
     void responded(long nowNanos, long round) {

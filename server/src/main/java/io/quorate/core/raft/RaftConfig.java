@@ -11,7 +11,8 @@ import java.util.concurrent.TimeUnit;
  * @param heartbeatNanos the longest time in which a leader sends a follower nothing. Heartbeats
  *     leave at its multiples on the node's clock
  * @param commitNoticeNanos so long after a commit, a leader tells an idle follower of it
- * @param retransmitNanos messages are repeated if they are not acknowledged for this long
+ * @param retransmitNanos after this long without an acknowledgement, a leader checks whether
+ *     entries were lost
  * @param closedDelayMinNanos when the connection from the leader closes, a node asks for pre-votes
  *     after a random delay of at least this
  * @param closedDelayMaxNanos the greatest such delay

@@ -159,6 +159,8 @@ final class Replication {
             follower.matched(state.nowNanos(), reply.matchIndex());
         } else if (follower.isFreshRejection(reply.rejectedIndex())) {
             follower.probeFrom(nextAfterRejection(reply));
+        } else if (follower.failsLossCheck(reply.rejectedIndex())) {
+            follower.lost();
         }
     }
 
@@ -188,16 +190,15 @@ final class Replication {
 
         for (Progress follower : followers.values()) {
             turnEnds(follower, round, heldByAll);
-            inflightShare(follower).hold(follower.inflightBytes());
+            // A follower may stay silent for ever, and other groups need its link.
+            inflightShare(follower).hold(isRecentlyActive(follower) ? follower.inflightBytes() : 0);
         }
         if (removedFollowers.isEmpty()) return;
         for (Progress removed : removedFollowers.ongoing()) turnEnds(removed, round, heldByAll);
     }
 
     private void turnEnds(Progress follower, long round, long heldByAll) {
-        if (follower.hasWaitedLongerThan(state.config.retransmitNanos(), state.nowNanos())) {
-            follower.lost();
-        }
+        checkForLoss(follower, round, heldByAll);
         boolean isSent = sendEntries(follower, round, heldByAll);
         if (!isSent && isHeartbeatDue(follower, round)) {
             send(follower, knownMatch(follower), List.of(), round, heldByAll);
@@ -205,13 +206,26 @@ final class Replication {
     }
 
     /**
-     * A leader wakes for every heartbeat, even without followers. In between it wakes to retransmit
-     * entries, to announce a commit, and to see whether it has lost its quorum.
+     * Late entries may still be on a slow link or wait for a slow disk, where copies would only add
+     * to the delay. So an empty message follows them, which the follower rejects if any was lost.
+     */
+    private void checkForLoss(Progress follower, long round, long heldByAll) {
+        long now = state.nowNanos();
+        if (follower.hasWaitedLongerThan(state.config.retransmitNanos(), now)
+                && isRecentlyActive(follower)) {
+            send(follower, follower.beginLossCheck(now), List.of(), round, heldByAll);
+        }
+    }
+
+    /**
+     * A leader wakes for every heartbeat, even without followers. In between it wakes to check for
+     * lost entries, to announce a commit, and to see whether it has lost its quorum.
      */
     void arm(Alarm alarm) {
         alarm.at(state.heartbeatAfter(state.nowNanos()));
         for (Progress follower : followers.values()) {
-            follower.armRetransmit(alarm, state.config.retransmitNanos());
+            if (isRecentlyActive(follower))
+                follower.armLossCheck(alarm, state.config.retransmitNanos());
             alarm.ifAhead(follower.heardAtNanos() + state.config.electionTimeoutNanos());
             if (follower.sentCommit() < state.commitIndex()) alarm.at(commitNoticeNanos());
             if (follower.missesCommit(state.announcedIndex)) alarm.atOnce();
@@ -232,7 +246,7 @@ final class Replication {
             }
             RaftLog.Slice slice = state.log.sliceWithin(next, appendBytesMax(follower));
             send(follower, prev.get(), slice.entries(), round, heldByAll);
-            follower.sentEntries(state.nowNanos(), slice.to(), slice.bytes());
+            follower.sentEntries(state.nowNanos(), slice.entries().getLast().id(), slice.bytes());
             isSent = true;
         }
         return isSent;
@@ -350,7 +364,7 @@ final class Replication {
         int bytes = 0;
         for (Entry entry : wanted) bytes += entry.bytes();
         send(follower, prev.get(), wanted, round, heldByAll);
-        follower.sentEntries(state.nowNanos(), wanted.getLast().index(), bytes);
+        follower.sentEntries(state.nowNanos(), wanted.getLast().id(), bytes);
         follower.fetchedUpTo(wanted.getLast().id());
     }
 }

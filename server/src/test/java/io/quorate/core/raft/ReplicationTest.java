@@ -13,6 +13,7 @@ import io.quorate.core.raft.RaftMessage.AppendEntriesReply;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /** Sections 5.3, 5.4.2 and 5.5 of the paper, 10.2.1 of the thesis. */
@@ -189,9 +190,41 @@ class ReplicationTest {
         n1.ticks(150);
         n1.receives(2, matched(2, 1));
         assertEquals(
-                List.of("send n2 AppendEntries term=2 prev=2/1 entries=[2/2:a] commit=1"),
+                List.of("send n2 AppendEntries term=2 prev=2/3 commit=1"),
                 n1.ticks(60).stream().filter(each -> each.startsWith("send n2")).toList());
+        assertEquals(
+                List.of("send n2 AppendEntries term=2 prev=2/1 entries=[2/2:a] commit=1"),
+                n1.receives(2, rejected(2, 3, 2, 1)));
         assertEquals(List.of(), n1.ticks(5));
+    }
+
+    @Test
+    void aLostProbeIsSentAgainOnce() {
+        var n1 = RaftFixture.leader(2);
+        assertEquals("send n2 AppendEntries term=2 prev=2/1 commit=0", n1.ticks(210).getFirst());
+        assertEquals(
+                List.of("send n2 AppendEntries term=2 prev=0/0 entries=[2/1] commit=0"),
+                n1.receives(2, rejected(2, 1, 0, 0)));
+        assertEquals(List.of(), n1.receives(2, rejected(2, 1, 0, 0)));
+    }
+
+    /** Copies would hold up all groups and rings that share the link. */
+    @Test
+    void anEntryIsSentOnceOverASlowLinkToASlowDisk() {
+        var n1 = RaftFixture.leader(2);
+        n1.receives(2, matched(2, 1));
+        n1.receives(3, matched(2, 1));
+        n1.applied(1);
+        var effects = new ArrayList<>(n1.proposes("x"));
+        n1.persisted();
+        for (int i = 0; i < 20; i++) {
+            effects.addAll(n1.ticks(100));
+            effects.addAll(n1.receives(3, matched(2, 2)));
+            boolean hasArrived = i >= 10;
+            if (hasArrived) effects.addAll(n1.receives(2, matched(2, 1)));
+        }
+        effects.removeIf(effect -> !effect.contains("entries="));
+        assertEquals(1, messagesToN2(effects), effects::toString);
     }
 
     /** A follower that is silent for an election timeout gets heartbeats alone. */

@@ -69,6 +69,17 @@ class SharedMemoryTest {
     }
 
     @Test
+    void aSilentFollowerLeavesItsLinkToOtherGroups() {
+        Function<LogMemory, BudgetShare> link = memory -> memory.inflight().to(RaftFixture.n(3));
+        n1.proposes(LARGE);
+        n1.ticks(150);
+        holdAndApply(2, 2);
+        assertEquals(BYTES, used(link));
+        n1.ticks(150);
+        assertEquals(0, used(link));
+    }
+
+    @Test
     void onACrowdedLinkEntriesLeaveOneByOne() {
         Function<LogMemory, BudgetShare> crowded = memory -> memory.inflight().to(RaftFixture.n(2));
         crowded.apply(neighbour).hold(crowded.apply(unused).capacity());
