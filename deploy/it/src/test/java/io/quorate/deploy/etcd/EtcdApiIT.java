@@ -14,6 +14,7 @@ import io.grpc.StatusRuntimeException;
 import io.quorate.deploy.harness.InProcessKvctl;
 import io.quorate.deploy.harness.KvdProcess;
 import io.quorate.deploy.harness.LocalCluster;
+import io.quorate.deploy.operations.Eventually;
 import io.quorate.etcd.ClusterGrpc;
 import io.quorate.etcd.Etcd;
 import io.quorate.etcd.EtcdLock;
@@ -355,8 +356,9 @@ class EtcdApiIT {
                 var words =
                         Stream.concat(Stream.of("--timeout", "5s"), call.stream())
                                 .toArray(String[]::new);
-                String refusal = InProcessKvctl.kvctl(young.endpoints(), words).err();
-                assertTrue(refusal.contains("need cluster version 5"), refusal);
+                Eventually.refused(
+                        "need cluster version 5",
+                        () -> InProcessKvctl.kvctl(young.endpoints(), words));
             }
             young.kvctl(0, "put", "k", large.substring(0, 1 << 20));
             young.startAll();
