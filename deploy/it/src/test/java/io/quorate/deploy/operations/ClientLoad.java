@@ -31,7 +31,7 @@ final class ClientLoad implements AutoCloseable {
 
     private static final int CALLERS = 5;
 
-    /** Longer than elections and stalls of a busy machine, so these make no call fail. */
+    /** Longer than elections and stalls of a busy machine. A ring gives up on a write after 5 s. */
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(20);
 
     private static final Duration PAUSE = Duration.ofMillis(110);

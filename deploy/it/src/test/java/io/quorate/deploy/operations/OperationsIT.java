@@ -129,7 +129,11 @@ class OperationsIT {
         for (KeyspaceKind kind : KeyspaceKind.values()) {
             assertTrue(
                     tally.failedWithoutExcuse(kind) <= allowed,
-                    () -> "a ring is less available than consensus: " + tally);
+                    () ->
+                            "a ring is less available than consensus: "
+                                    + tally
+                                    + " "
+                                    + tally.failures());
         }
     }
 
