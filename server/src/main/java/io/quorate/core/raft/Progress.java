@@ -44,7 +44,7 @@ final class Progress {
 
     private LogId lastSentEntry = LogId.NONE;
 
-    /** Whether the follower was asked if it has that entry. */
+    /** Whether a loss check has followed the last entries. Earlier checks say nothing of them. */
     private boolean isCheckingLoss;
 
     private long heardAtNanos;
@@ -169,7 +169,7 @@ final class Progress {
         if (mode == Mode.REPLICATE) nextIndex = last.index() + 1;
     }
 
-    /** Waits anew, and returns the entry that the follower has unless a message was lost. */
+    /** Restarts the timeout, and returns the last entry in flight. */
     LogId beginLossCheck(long nowNanos) {
         waitingSinceNanos = nowNanos;
         isCheckingLoss = true;
