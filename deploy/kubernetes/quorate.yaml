@@ -89,7 +89,7 @@ spec:
                   matchLabels: {app.kubernetes.io/name: quorate}
       containers:
         - name: kvd
-          image: quorate:0.3.0
+          image: quorate:0.4.0
           ports:
             - {name: clients, containerPort: 7101}
             # The members also probe each other over UDP on this port, so a NetworkPolicy should allow
