@@ -70,6 +70,7 @@
     <!-- The quick tier, by JUnit's tags. The profiles below choose the others; docs/internals/testing.md. -->
     <unit.tags>!slow</unit.tags>
     <process.tags>smoke</process.tags>
+    <unit.threads>3</unit.threads>
 
     <!-- 'check' fails the build on a file that is not formatted; -Dformat=write formats it. -->
     <format>check</format>
@@ -78,7 +79,7 @@
          half of their processor time. A long campaign sets -Djit.level=4. -->
     <jit.level>1</jit.level>
     <jit.options></jit.options>
-    <test.jvm.args>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${jit.level} ${jit.options}</test.jvm.args>
+    <test.jvm.args>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx2g -XX:+UseSerialGC -XX:ReservedCodeCacheSize=240m -XX:TieredStopAtLevel=${jit.level} ${jit.options}</test.jvm.args>
   </properties>
 
   <dependencyManagement>
@@ -532,8 +533,18 @@
           <configuration>
             <argLine>${test.jvm.args}</argLine>
             <trimStackTrace>false</trimStackTrace>
-            <!-- Most unit tests have one thread, and the whole test is to use two cores. -->
-            <forkCount>2</forkCount>
+            <!-- A module's classes run side by side in one JVM, which loads and compiles the code
+                 once. Some wait much of the time, so there are more of them than cores. -->
+            <properties>
+              <configurationParameters>
+                junit.jupiter.execution.parallel.enabled=true
+                junit.jupiter.execution.parallel.mode.classes.default=concurrent
+                junit.jupiter.execution.parallel.config.executor-service=worker_thread_pool
+                junit.jupiter.execution.parallel.config.strategy=fixed
+                junit.jupiter.execution.parallel.config.fixed.parallelism=${unit.threads}
+                junit.jupiter.execution.parallel.config.fixed.max-pool-size=${unit.threads}
+              </configurationParameters>
+            </properties>
             <groups>${unit.tags}</groups>
           </configuration>
         </plugin>

@@ -40,6 +40,19 @@
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-http</artifactId>
     </dependency>
+    <!-- gRPC brings these in an older version. Named here, they have ours in embedding programs too. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-http2</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-handler-proxy</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-native-unix-common</artifactId>
+    </dependency>
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-classes-epoll</artifactId>
@@ -116,14 +129,6 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- The tests of real processes and sockets wait much of the time. -->
-          <forkCount>3</forkCount>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <archive>
@@ -143,6 +148,9 @@
     <!-- After the unit tests, one at a time: both simulators, and all planted bugs. -->
     <profile>
       <id>nightly</id>
+      <properties>
+        <unit.threads>1</unit.threads>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -155,7 +163,6 @@
                   <goal>test</goal>
                 </goals>
                 <configuration>
-                  <forkCount>1</forkCount>
                   <includes>
                     <include>**/*Campaign.java</include>
                   </includes>
@@ -172,7 +179,6 @@
                   <goal>test</goal>
                 </goals>
                 <configuration>
-                  <forkCount>1</forkCount>
                   <includes>
                     <include>**/SimulationCampaign.java</include>
                   </includes>

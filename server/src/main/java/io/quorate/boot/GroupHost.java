@@ -1,5 +1,6 @@
 package io.quorate.boot;
 
+import io.quorate.adapter.file.StateThread.Flush;
 import io.quorate.adapter.rocks.RocksStats;
 import io.quorate.boot.storage.FileDescriptorBudget;
 import io.quorate.boot.storage.GroupStorage;
@@ -106,7 +107,7 @@ final class GroupHost {
             stored = next;
             replicas.setStored(next);
             unregisterEnded();
-            if (!closeUnregistered(RETRY_DELAY) || !deleteEnded()) scheduleRetry();
+            if (!closeUnregistered(RETRY_DELAY, Flush.FIRST) || !deleteEnded()) scheduleRetry();
             purgeEnded();
             openNew();
         } catch (IOException refused) {
@@ -132,14 +133,15 @@ final class GroupHost {
             if (!stored.directory().hasEnded(group)) continue;
             HostedReplica ended = replicas.remove(group);
             closing.add(ended);
-            CompletableFuture.runAsync(ended::unregister, node.loop()::run).join();
+            node.loop().run(ended::unregister);
+            node.threads().awaitLoop();
             node.threads().journal().removeGroup(group);
             LOG.info("group={} has ended", group.value());
         }
     }
 
-    private boolean closeUnregistered(Duration timeout) throws IOException {
-        while (!closing.isEmpty() && closing.element().close(timeout)) closing.remove();
+    private boolean closeUnregistered(Duration timeout, Flush flush) throws IOException {
+        while (!closing.isEmpty() && closing.element().close(timeout, flush)) closing.remove();
         return closing.isEmpty();
     }
 
@@ -238,9 +240,13 @@ final class GroupHost {
         };
     }
 
-    /** Follows no more directories, and transfers all leaderships, so that no group has a pause. */
-    void transferLeaderships(Duration timeout) {
+    /** Follows no more directories. */
+    void stopFollowing() {
         thread.close();
+    }
+
+    /** Transfers all leaderships, so that no group has a pause. */
+    void transferLeaderships(Duration timeout) {
         var all =
                 replicas.ofKind(HostedGroup.class)
                         .map(HostedGroup::transferLeadership)
@@ -259,12 +265,23 @@ final class GroupHost {
     }
 
     /**
-     * Closes all stores, when the loop has ended.
+     * Closes all stores, when the loop has ended. If one fails, it closes the others without a
+     * flush.
      *
      * @return false if work on one of them takes longer than the timeout
      */
-    boolean close(Duration timeout) throws IOException {
+    boolean close(Duration timeout, Flush flush) throws IOException {
         closing.addAll(replicas.all());
-        return closeUnregistered(timeout);
+        return closeAll(timeout, flush);
+    }
+
+    private boolean closeAll(Duration timeout, Flush flush) throws IOException {
+        try {
+            return closeUnregistered(timeout, flush);
+        } catch (IOException | RuntimeException | Error failure) {
+            closing.remove();
+            closeAll(timeout, Flush.NEVER);
+            throw failure;
+        }
     }
 }

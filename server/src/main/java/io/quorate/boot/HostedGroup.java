@@ -1,6 +1,7 @@
 package io.quorate.boot;
 
 import io.quorate.adapter.file.StateThread;
+import io.quorate.adapter.file.StateThread.Flush;
 import io.quorate.adapter.grpc.ServedGroup;
 import io.quorate.adapter.loop.LoopValue;
 import io.quorate.adapter.loop.WatchReadPool;
@@ -230,7 +231,7 @@ final class HostedGroup implements HostedReplica {
     }
 
     @Override
-    public boolean close(Duration timeout) throws IOException {
-        return states.closeDirectories(timeout);
+    public boolean close(Duration timeout, Flush flush) throws IOException {
+        return states.closeDirectories(timeout, flush);
     }
 }

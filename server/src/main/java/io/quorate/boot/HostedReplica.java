@@ -1,5 +1,6 @@
 package io.quorate.boot;
 
+import io.quorate.adapter.file.StateThread.Flush;
 import io.quorate.adapter.rocks.RocksStats;
 import io.quorate.core.engine.Members;
 import io.quorate.replica.node.StartupGate.Progress;
@@ -39,10 +40,10 @@ interface HostedReplica {
     void stopWork();
 
     /**
-     * Flushes and closes its store, when the loop no longer uses it.
+     * Closes its store, when the loop no longer uses it.
      *
      * @param timeout how long to wait for work that has begun
      * @return false if that work goes on; the store is then still open
      */
-    boolean close(Duration timeout) throws IOException;
+    boolean close(Duration timeout, Flush flush) throws IOException;
 }

@@ -1,6 +1,7 @@
 package io.quorate.boot;
 
 import io.quorate.adapter.file.StateThread;
+import io.quorate.adapter.file.StateThread.Flush;
 import io.quorate.adapter.grpc.dynamo.ServedRing;
 import io.quorate.adapter.metrics.RingSample;
 import io.quorate.adapter.rocks.RocksStats;
@@ -144,7 +145,7 @@ final class HostedRing implements HostedReplica {
     }
 
     @Override
-    public boolean close(Duration timeout) throws IOException {
-        return states.closeDirectories(timeout);
+    public boolean close(Duration timeout, Flush flush) throws IOException {
+        return states.closeDirectories(timeout, flush);
     }
 }

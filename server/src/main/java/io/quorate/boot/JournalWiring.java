@@ -30,7 +30,7 @@ final class JournalWiring implements JournalListener {
     private SortedMap<GroupId, ReplicaInput> responses = new TreeMap<>();
 
     /**
-     * @param fatal called if the journal fails; it must end the process
+     * @param fatal called if the journal fails; it must end the node
      */
     JournalWiring(
             NodeLoop loop, DiskStatsTracker stats, NodeMetrics metrics, Consumer<Throwable> fatal) {

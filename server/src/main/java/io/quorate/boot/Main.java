@@ -5,14 +5,12 @@ import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.exit.ExitCode;
 import io.quorate.boot.exit.StartupException;
 import io.quorate.boot.log.Logging;
-import io.quorate.boot.recovery.ClusterIdResolver;
 import io.quorate.boot.recovery.SoleSurvivor;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.List;
-import java.util.Locale;
 
 /** {@code kvd}: reads its command line, and runs a node until it is told to stop. */
 public final class Main {
@@ -41,6 +39,7 @@ public final class Main {
     }
 
     private static void makeSoleSurvivor(KvdConfig config) {
+        Logging.start(config.operation().logLevel());
         try {
             String result = SoleSurvivor.recover(config);
             Logging.flush();
@@ -58,19 +57,15 @@ public final class Main {
     }
 
     private static void run(KvdConfig config) {
-        // The first logger reads this property, so it has to be set before.
-        System.setProperty(
-                "quorate.log.level", config.operation().logLevel().name().toLowerCase(Locale.ROOT));
+        Logging.start(config.operation().logLevel());
         Logger log = LoggerFactory.getLogger(Main.class);
         // The JVM's own handler would wait for standard error.
         Thread.setDefaultUncaughtExceptionHandler(
                 (_, failure) -> log.error("a thread has ended: {}", failure.getMessage(), failure));
         try {
-            // A restore cannot be repeated with corrected flags.
-            if (config.cluster().restoreFrom().isPresent()) Node.checkFiles(config);
             var node =
                     NodeSupervisor.start(
-                            ClusterIdResolver.resolve(config), failure -> halt(log, failure));
+                            config, HostProcess.dedicated(failure -> halt(log, failure)));
             Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node), "stop"));
             reportUnusedClassArchive(log);
         } catch (StartupException why) {

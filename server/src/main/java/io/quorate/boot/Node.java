@@ -1,6 +1,9 @@
 package io.quorate.boot;
 
+import io.netty.channel.EventLoopGroup;
+import io.quorate.adapter.file.StateThread.Flush;
 import io.quorate.adapter.grpc.audit.AuditFile;
+import io.quorate.adapter.http.HealthProbe;
 import io.quorate.adapter.http.HttpLimits;
 import io.quorate.adapter.http.HttpServer;
 import io.quorate.adapter.metrics.NodeMetrics;
@@ -13,10 +16,10 @@ import io.quorate.boot.config.KvdVersion;
 import io.quorate.boot.config.PlainTextPorts;
 import io.quorate.boot.console.RecentEvents;
 import io.quorate.boot.exit.StartupException;
-import io.quorate.boot.log.Logging;
 import io.quorate.boot.recovery.RootPasswordReset;
 import io.quorate.boot.storage.NodeStorage;
 import io.quorate.boot.storage.PromotionFile;
+import io.quorate.core.CloseGuard;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.engine.Members;
 import io.quorate.replica.api.ReplicaInput;
@@ -35,8 +38,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
 /**
  * A running node. It is built in stages, each from those before it: storage, threads, network,
@@ -56,6 +60,7 @@ public final class Node implements AutoCloseable {
     /** How many election timeouts a stopping leader waits until another member leads. */
     private static final int TRANSFER_ELECTION_TIMEOUTS = 4;
 
+    private final HostProcess host;
     private final NodeStorage storage;
     private final NodeThreads threads;
     private final NodeNetwork network;
@@ -67,61 +72,81 @@ public final class Node implements AutoCloseable {
     private Optional<RootPasswordReset> rootReset = Optional.empty();
     private Optional<HttpServer> http = Optional.empty();
     private boolean isListening;
+    private volatile boolean isHalted;
 
     /**
      * Starts a node.
      *
      * @param config with the cluster that {@code ClusterIdResolver} has found
-     * @param fatal learns of failures that no node survives; it must end the process
      * @throws StartupException if a certificate, the data directory or an address is not available;
-     *     the process should end
+     *     nothing is then open
      */
-    public static Node start(KvdConfig config, Consumer<Throwable> fatal) throws StartupException {
-        return start(config, readRootReset(config), fatal);
+    public static Node start(KvdConfig config, HostProcess host) throws StartupException {
+        return start(config, readRootReset(config), host);
     }
 
     /**
      * As {@link #start}, after a node has run in this process: operators delete root's password.
      */
-    static Node restart(KvdConfig config, Consumer<Throwable> fatal) throws StartupException {
+    static Node restart(KvdConfig config, HostProcess host) throws StartupException {
         boolean hasFile = config.users().resetRoot().filter(Files::exists).isPresent();
-        return start(config, hasFile ? readRootReset(config) : Optional.empty(), fatal);
+        return start(config, hasFile ? readRootReset(config) : Optional.empty(), host);
     }
 
     private static Node start(
-            KvdConfig config, Optional<RootPasswordReset> rootReset, Consumer<Throwable> fatal)
+            KvdConfig config, Optional<RootPasswordReset> rootReset, HostProcess host)
             throws StartupException {
-        var metrics = new NodeMetrics(config.id(), KvdVersion.current());
-        metrics.watchLog(Logging::linesDropped, Logging::linesSuppressed);
         NodeTls tls = openTls(config);
+        var metrics = new NodeMetrics(config.id(), KvdVersion.current());
+        metrics.watchLog(host.linesDropped(), host.linesSuppressed());
         metrics.watchTls(tls, PlainTextPorts.exposed(config));
         Optional<AuditFile> audit = Optional.empty();
-        NodeStorage storage;
+        Node node;
         try {
             audit = openAudit(config);
-            storage = NodeStorage.open(config, MetricsWiring.store(metrics));
-        } catch (StartupException refused) {
+            node = open(config, tls, audit, metrics, host);
+        } catch (StartupException | RuntimeException | Error refused) {
             audit.ifPresent(AuditFile::close);
             tls.close();
+            metrics.close();
             throw refused;
         }
-        storage.directory().warnings().forEach(LOG::warn);
-        AdvertisedAddresses.warnings(config).forEach(LOG::warn);
-        PlainTextPorts.warning(config).ifPresent(LOG::warn);
-        var node = new Node(config, tls, audit, storage, metrics, fatal);
         Members members = node.status().engine().members();
         AdvertisedAddresses.unknownMovedMembers(config, members).forEach(LOG::warn);
         try {
             node.openGroups(config);
-            requireClosedPeerPort(config, storage);
+            requireClosedPeerPort(config, node.storage);
             node.listen(config);
         } catch (StartupException refused) {
             node.close();
             throw refused;
+        } catch (RuntimeException | Error broken) {
+            node.halt(Duration.ofSeconds(STOP_SECONDS_MAX));
+            throw broken;
         }
         node.rootReset = rootReset;
         rootReset.ifPresent(reset -> reset.start(node.network.servers().root()));
         return node;
+    }
+
+    private static Node open(
+            KvdConfig config,
+            NodeTls tls,
+            Optional<AuditFile> audit,
+            NodeMetrics metrics,
+            HostProcess host)
+            throws StartupException {
+        var storage = NodeStorage.open(config, host.memory(), MetricsWiring.store(metrics));
+        try (var ofStorage = new CloseGuard(storage::close);
+                var ofJournal = new CloseGuard(storage.journal()::close)) {
+            storage.directory().warnings().forEach(LOG::warn);
+            AdvertisedAddresses.warnings(config).forEach(LOG::warn);
+            PlainTextPorts.warning(config).ifPresent(LOG::warn);
+            return ofStorage.keep(
+                    ofJournal.keep(new Node(config, tls, audit, storage, metrics, host)));
+        } catch (IOException cannotClose) {
+            throw new StartupException(cannotClose.getMessage(), cannotClose);
+        }
     }
 
     private static Optional<RootPasswordReset> readRootReset(KvdConfig config)
@@ -160,22 +185,35 @@ public final class Node implements AutoCloseable {
             Optional<AuditFile> audit,
             NodeStorage storage,
             NodeMetrics metrics,
-            Consumer<Throwable> fatal) {
+            HostProcess host) {
+        this.host = host;
         this.storage = storage;
         this.audit = audit;
         this.metrics = metrics;
         this.transferTimeout =
                 config.consensus().electionTimeout().multipliedBy(TRANSFER_ELECTION_TIMEOUTS);
         var events = new RecentEvents();
-        this.threads = NodeThreads.create(storage, metrics, fatal);
+        this.threads = NodeThreads.create(storage, metrics, host.threadPrefix(), this::fail);
         this.network = NodeNetwork.create(config, tls, audit, storage, threads, metrics, events);
         var context =
                 new NodeContext(
-                        config, storage.budgets(), threads, network, metrics, events, fatal);
+                        config, storage.budgets(), threads, network, metrics, events, this::fail);
         this.groups = NodeGroups.create(context, storage);
         this.console = NodeConsole.create(context, groups);
         metrics.watchFaults(network.health()::isDiskStalled, network.gate()::isRefused);
         metrics.watch(status().engine().members().ids(), this::status, this::metricsSnapshot);
+    }
+
+    /** The node promises nothing more, even if its process goes on. Any thread may call this. */
+    private void fail(Throwable failure) {
+        stopTurns();
+        host.fatal().accept(failure);
+    }
+
+    /** The first step of {@link #halt}, which never waits. Any thread may call this. */
+    void stopTurns() {
+        isHalted = true;
+        threads.loop().halt();
     }
 
     /** The status of group 1. */
@@ -208,7 +246,7 @@ public final class Node implements AutoCloseable {
 
     private void listen(KvdConfig config) throws StartupException {
         // Until the loop has registered group 1, the HTTP port would take users for off.
-        CompletableFuture.runAsync(() -> {}, threads.eventLoop()).join();
+        threads.awaitLoop();
         try {
             network.servers().start();
             http =
@@ -239,6 +277,7 @@ public final class Node implements AutoCloseable {
                                 config.id(),
                                 storage.directory().incarnation(),
                                 ClusterVersion.NEWEST));
+        threads.loop().run(network.gate()::announceAcceptance);
         threads.eventLoop().execute(network.peers()::open);
         LOG.info(
                 "node={} cluster={} version={} clients={} peers={} http={} data={}",
@@ -253,7 +292,7 @@ public final class Node implements AutoCloseable {
 
     private HttpServer.Pages pages(KvdConfig config) {
         ReplicaMailbox mailbox = groups.first().served().mailbox();
-        var probes = new HealthProbes(mailbox, threads.loop()::run, network.health());
+        HealthProbes probes = probes();
         return new HttpServer.Pages(
                 () -> HealthProbes.liveness(mailbox),
                 probes::readiness,
@@ -266,6 +305,32 @@ public final class Node implements AutoCloseable {
                         config.advertisePeer().host()),
                 console.authority(),
                 config.users().areMetricsOpen());
+    }
+
+    private HealthProbes probes() {
+        ReplicaMailbox mailbox = groups.first().served().mailbox();
+        return new HealthProbes(mailbox, threads.loop()::run, network.health());
+    }
+
+    /** What {@code /readyz} says. It never completes if the node halts first. */
+    CompletionStage<Boolean> isReady() {
+        return probes().readiness().thenApply(HealthProbe.Result.Yes.class::isInstance);
+    }
+
+    /** Holds the threads that serve the ports, from the return of this call until the end comes. */
+    void pauseUntil(CompletableFuture<?> end) {
+        pause(threads.eventLoop(), end);
+        http.ifPresent(server -> pause(server.thread(), end));
+    }
+
+    private static void pause(Executor thread, CompletableFuture<?> end) {
+        var begun = new CompletableFuture<Void>();
+        thread.execute(
+                () -> {
+                    begun.complete(null);
+                    end.join();
+                });
+        begun.join();
     }
 
     /** Reads the certificates now, and not at the next turn of their timer. */
@@ -318,37 +383,69 @@ public final class Node implements AutoCloseable {
      */
     void close(Duration timeout, Duration drainTimeout) {
         LOG.info("stopping");
-        rootReset.ifPresent(RootPasswordReset::close);
-        network.standby().close();
+        stopBackgroundWork();
         if (isListening) groups.host().transferLeaderships(transferTimeout);
         network.servers().stop();
-        threads.loop().stop(drainTimeout);
+        threads.loop().stop(isListening ? drainTimeout : Duration.ZERO);
         network.servers().stopNow(drainTimeout.toMillis());
+        release(timeout);
+    }
+
+    /**
+     * Stops as a killed process does: it responds to nobody, hands nothing over, and flushes no
+     * store. It leaves no thread and no open file.
+     *
+     * @param timeout as for {@link #close(Duration)}
+     */
+    void halt(Duration timeout) {
+        stopTurns();
+        network.servers().abort();
+        stopBackgroundWork();
+        release(timeout);
+    }
+
+    private void stopBackgroundWork() {
+        rootReset.ifPresent(RootPasswordReset::close);
+        network.standby().close();
+        groups.host().stopFollowing();
+    }
+
+    /** Ends the threads and closes the files, after the gRPC servers have ended. */
+    private void release(Duration timeout) {
         threads.eventLoop().execute(network.peers()::close);
         // Probes are served as long as clients are. Metrics need the journal and the stores.
         http.ifPresent(HttpServer::close);
         console.client().close();
         network.tls().close();
-        var _ = console.loops().shutdownGracefully(0, STOP_SECONDS_MAX, TimeUnit.SECONDS);
+        end(console.loops());
         groups.host().stopWork();
         try {
             threads.journal().close();
-            threads.loops()
-                    .shutdownGracefully(0, STOP_SECONDS_MAX, TimeUnit.SECONDS)
-                    .awaitUninterruptibly();
-            threads.pool().close();
-            audit.ifPresent(AuditFile::close);
-            metrics.close();
-            if (!groups.host().close(timeout)) {
+        } catch (IOException e) {
+            LOG.error("could not close the journal: {}", e.toString());
+        }
+        end(threads.loops());
+        network.servers().recycleBuffers();
+        threads.pool().close();
+        audit.ifPresent(AuditFile::close);
+        metrics.close();
+        try (var directory = new CloseGuard(storage.directory()::close)) {
+            if (!groups.host().close(timeout, isHalted ? Flush.NEVER : Flush.FIRST)) {
+                directory.keep(this);
                 LOG.info(
                         "stopped without waiting for a snapshot: the journal has everything that it"
                                 + " lacks");
                 return;
             }
-            storage.directory().close();
             LOG.info("stopped");
         } catch (IOException e) {
             LOG.error("could not close the data directory: {}", e.toString());
+        } finally {
+            storage.budgets().stores().stopThreads();
         }
+    }
+
+    private static void end(EventLoopGroup loops) {
+        loops.shutdownGracefully(0, STOP_SECONDS_MAX, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 }

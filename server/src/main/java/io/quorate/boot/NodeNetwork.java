@@ -7,7 +7,6 @@ import io.quorate.adapter.grpc.audit.AuditFile;
 import io.quorate.adapter.grpc.audit.AuditLog;
 import io.quorate.adapter.grpc.auth.AccessControl;
 import io.quorate.adapter.grpc.call.CallListener;
-import io.quorate.adapter.grpc.memory.CallMemory;
 import io.quorate.adapter.grpc.peer.GrpcPeers;
 import io.quorate.adapter.grpc.peer.LocalNodeInfo;
 import io.quorate.adapter.http.OriginPolicy;
@@ -106,7 +105,7 @@ record NodeNetwork(
                                 health,
                                 standby.driver(),
                                 takesPlainPeers),
-                        CallMemory.ofProcess(),
+                        storage.budgets().memory().newCallMemory(),
                         threads.pool(),
                         storage.budgets().backups(),
                         calls,

@@ -3,12 +3,15 @@ package io.quorate.boot;
 import io.quorate.adapter.file.DiskReserve;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.exit.StartupException;
+import io.quorate.boot.recovery.ClusterIdResolver;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -17,9 +20,9 @@ import java.util.function.Consumer;
  * Runs a node, and starts it again in this process for the promotion of its site, or if a disk
  * quota has stopped its store and there is free space again. RocksDB goes on by itself after a full
  * disk, but after a used-up quota only a new opening helps. That loses what the store has in
- * memory, so the node replays its journal, as at any start. Any thread may close it.
+ * memory, so the node replays its journal, as at any start. Any thread may pause or stop it.
  */
-final class NodeSupervisor implements AutoCloseable {
+public final class NodeSupervisor implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeSupervisor.class);
 
@@ -39,16 +42,19 @@ final class NodeSupervisor implements AutoCloseable {
     private static final Duration FROZEN_DRAIN_MAX = Duration.ofMillis(200);
 
     private final KvdConfig config;
-    private final Consumer<Throwable> fatal;
+    private final HostProcess host;
     private final CountDownLatch closed = new CountDownLatch(1);
 
     /** Empty while the next node starts, because the heap may be too small for two. */
     private volatile Optional<Node> node;
 
-    private NodeSupervisor(KvdConfig config, Consumer<Throwable> fatal) throws StartupException {
+    /** Incomplete while the node is paused. */
+    private volatile CompletableFuture<Void> resumption = CompletableFuture.completedFuture(null);
+
+    private NodeSupervisor(KvdConfig config, HostProcess host) throws StartupException {
         this.config = config;
-        this.fatal = fatal;
-        supervise(Node.start(config, fatal));
+        this.host = host;
+        supervise(Node.start(config, host));
     }
 
     private synchronized void supervise(Node started) {
@@ -64,7 +70,7 @@ final class NodeSupervisor implements AutoCloseable {
     private void inBackground(String name, Runnable work) {
         Thread.ofPlatform()
                 .name(name)
-                .uncaughtExceptionHandler((_, failure) -> fatal.accept(failure))
+                .uncaughtExceptionHandler((_, failure) -> host.fatal().accept(failure))
                 .start(work);
     }
 
@@ -78,16 +84,22 @@ final class NodeSupervisor implements AutoCloseable {
     private void startNext() {
         node = Optional.empty();
         try {
-            supervise(Node.restart(config, fatal));
+            supervise(Node.restart(config, host));
         } catch (StartupException failure) {
-            fatal.accept(failure);
+            host.fatal().accept(failure);
         }
     }
 
-    /** Starts a node as {@link Node#start} does. */
-    static NodeSupervisor start(KvdConfig config, Consumer<Throwable> fatal)
-            throws StartupException {
-        var supervisor = new NodeSupervisor(config, fatal);
+    /**
+     * Starts a node. It first restores a backup or asks for the cluster to join, if the settings
+     * say so.
+     *
+     * @throws StartupException if it cannot start; nothing is then open
+     */
+    public static NodeSupervisor start(KvdConfig config, HostProcess host) throws StartupException {
+        // A restore cannot be repeated with corrected flags.
+        if (config.cluster().restoreFrom().isPresent()) Node.checkFiles(config);
+        var supervisor = new NodeSupervisor(ClusterIdResolver.resolve(config), host);
         supervisor.inBackground("restarting", supervisor::run);
         return supervisor;
     }
@@ -107,7 +119,7 @@ final class NodeSupervisor implements AutoCloseable {
                 }
             }
         } catch (InterruptedException failure) {
-            fatal.accept(failure);
+            host.fatal().accept(failure);
         }
     }
 
@@ -118,10 +130,48 @@ final class NodeSupervisor implements AutoCloseable {
         startNext();
     }
 
-    /** Stops the node, after a restart that is under way. */
+    /** What {@code /readyz} says. It never completes if the node halts first. */
+    public CompletionStage<Boolean> isReady() {
+        return node.map(Node::isReady).orElseGet(() -> CompletableFuture.completedStage(false));
+    }
+
+    /** Freezes the node until {@link #resume}. Its connections stay open. */
+    public synchronized void pause() {
+        if (!resumption.isDone()) return;
+        resumption = new CompletableFuture<>();
+        node.ifPresent(running -> running.pauseUntil(resumption));
+    }
+
+    /** Continues the node if it is paused. */
+    public void resume() {
+        resumption.complete(null);
+    }
+
+    /** Stops the node, after a restart that is under way. The process is about to end. */
     @Override
-    public synchronized void close() {
+    public void close() {
+        end(Node::close);
+    }
+
+    /** Stops the node gracefully, and waits until it has closed all its files. */
+    public void closeAndWait() {
+        end(running -> running.close(SNAPSHOT_WORK_MAX));
+    }
+
+    /** Stops the node as a kill would, and waits until it has closed all its files. */
+    public void halt() {
+        node.ifPresent(Node::stopTurns);
+        end(running -> running.halt(SNAPSHOT_WORK_MAX));
+    }
+
+    private void end(Consumer<Node> how) {
         closed.countDown();
-        node.ifPresent(Node::close);
+        resume(); // A restart may hold the lock, and wait for the paused loop.
+        synchronized (this) {
+            resume();
+            Optional<Node> last = node;
+            node = Optional.empty();
+            last.ifPresent(how);
+        }
     }
 }

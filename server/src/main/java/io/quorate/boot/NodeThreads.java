@@ -32,8 +32,9 @@ record NodeThreads(
         DiskStatsTracker diskStats,
         ReplicaRegistry replicas) {
 
-    static NodeThreads create(NodeStorage storage, NodeMetrics metrics, Consumer<Throwable> fatal) {
-        EventLoopGroup loops = EventLoops.one("loop");
+    static NodeThreads create(
+            NodeStorage storage, NodeMetrics metrics, String prefix, Consumer<Throwable> fatal) {
+        EventLoopGroup loops = EventLoops.one(prefix + "loop");
         ExecutorService pool = ReadPool.start(loops::isShuttingDown, fatal);
         EventLoop eventLoop = loops.next();
         var loop =
@@ -53,5 +54,10 @@ record NodeThreads(
         JournalPort port = loop.scheduler().watched(batcher);
         return new NodeThreads(
                 loops, eventLoop, loop, pool, journal, batcher, port, diskStats, replicas);
+    }
+
+    /** Waits until the loop has run all tasks that it has now. Not on the loop. */
+    void awaitLoop() {
+        eventLoop.submit(() -> {}).syncUninterruptibly();
     }
 }

@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 
 /**
  * Threads for work that would block the loop: ranges, reads of the past, and pages of watches. An
- * unexpected failure there, such as a corrupt block, ends the process as it would on the loop,
- * because its callers would otherwise wait for ever.
+ * unexpected failure there, such as a corrupt block, ends the node as it would on the loop, because
+ * its callers would otherwise wait for ever.
  */
 final class ReadPool {
 
@@ -21,7 +21,7 @@ final class ReadPool {
      * Starts the threads.
      *
      * @param isStopping whether the loop, which takes the responses, has ended or is about to
-     * @param fatal learns of what a task throws; it must end the process
+     * @param fatal learns of what a task throws; it must end the node
      */
     static ExecutorService start(BooleanSupplier isStopping, Consumer<Throwable> fatal) {
         return Executors.newFixedThreadPool(

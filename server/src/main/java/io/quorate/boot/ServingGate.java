@@ -8,7 +8,9 @@ import io.quorate.boot.console.RecentEvents.Kind;
 import io.quorate.boot.storage.JournalBinding;
 import io.quorate.boot.storage.NodeStorage;
 import io.quorate.core.NodeId;
+import io.quorate.core.engine.GroupId;
 import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.node.DataDirStatus;
 import io.quorate.replica.node.GroupScheduler;
 import io.quorate.replica.node.LostDiskGuard;
@@ -80,6 +82,12 @@ final class ServingGate implements LostDiskGuard.Owner {
         if (current instanceof DataDirStatus.Refused refused) refuseClients(refused.by());
     }
 
+    /** Lets a new cluster hold its first election as soon as its members have met. */
+    void announceAcceptance() {
+        if (current instanceof DataDirStatus.Confirmed)
+            scheduler.post(GroupId.FIRST, new ReplicaInput.Accepted());
+    }
+
     /** The group of these watches has ended. */
     void unregister(WatchHub hub) {
         watches.remove(hub);
@@ -90,6 +98,7 @@ final class ServingGate implements LostDiskGuard.Owner {
         current = status;
         write(status);
         logStatus(status);
+        announceAcceptance();
         if (status instanceof DataDirStatus.Refused refused) {
             refuseClients(refused.by());
         } else if (scheduler.isRefusing()) {

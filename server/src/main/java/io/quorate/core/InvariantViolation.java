@@ -4,7 +4,7 @@ import java.util.Locale;
 
 /**
  * An invariant is broken, so the state can no longer be trusted. Only the outermost handler of a
- * loop catches this error: it logs the error and ends the process.
+ * loop catches this error: it logs the error and ends the node.
  */
 public final class InvariantViolation extends Error {
 

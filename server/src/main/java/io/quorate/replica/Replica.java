@@ -387,6 +387,9 @@ public final class Replica implements GroupReplica {
                 if (error.isPresent()) read.callback().failed(error.get());
                 else reads.submit(nowNanos, read);
             }
+            case ReplicaInput.Accepted _ -> {
+                if (engineView.round() == 0) step(new Input.GroupCreated());
+            }
             case ReplicaInput.Change change -> change(change);
             case ReplicaInput.Transfer transfer -> transfer(transfer);
             case ReplicaInput.FromSnapshotStore stored ->

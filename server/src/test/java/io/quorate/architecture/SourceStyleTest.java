@@ -191,6 +191,7 @@ class SourceStyleTest {
                         "client-cli/testkit",
                         "client-cli",
                         "server",
+                        "server/embedded",
                         "client-cli/checkers",
                         "deploy/it",
                         "deploy/bench/rivals",

@@ -86,7 +86,7 @@ final class GroupCallsTest {
     }
 
     private void start() throws StartupException {
-        node = Optional.of(Node.start(config, fatal::add));
+        node = Optional.of(Node.start(config, HostProcess.dedicated(fatal::add)));
         channel =
                 NettyChannelBuilder.forTarget(config.addresses().clientListen().toString())
                         .usePlaintext()

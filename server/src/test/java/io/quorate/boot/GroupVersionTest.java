@@ -32,8 +32,8 @@ final class GroupVersionTest {
         List<Throwable> fatal = new CopyOnWriteArrayList<>();
         List<KvdConfig> three =
                 NodeFlags.ofCluster(directory, 3).stream().map(GroupVersionTest::config).toList();
-        try (var _ = Node.start(three.get(0), fatal::add);
-                var _ = Node.start(three.get(1), fatal::add);
+        try (var _ = Node.start(three.get(0), HostProcess.dedicated(fatal::add));
+                var _ = Node.start(three.get(1), HostProcess.dedicated(fatal::add));
                 var client = KvClient.of(three.get(0).addresses().clientListen().toString())) {
             var keyspaces =
                     client.with(client.options().withTimeout(Duration.ofMinutes(1))).keyspaces();

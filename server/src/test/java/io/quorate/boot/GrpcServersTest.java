@@ -50,7 +50,7 @@ final class GrpcServersTest {
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
         KvdConfig config = NodeFlags.config(NodeFlags.of(directory));
-        node = Node.start(config, fatal::add);
+        node = Node.start(config, HostProcess.dedicated(fatal::add));
         asClient = channelTo(config.addresses().clientListen());
         asPeer = channelTo(config.addresses().peerListen());
         var health =

@@ -45,7 +45,7 @@ final class MemberChecksTest {
         for (List<String> flags : NodeFlags.ofCluster(directory, size)) {
             var config = NodeFlags.config(flags);
             configs.put(config.id().name(), config);
-            nodes.put(config.id().name(), Node.start(config, fatal::add));
+            nodes.put(config.id().name(), Node.start(config, HostProcess.dedicated(fatal::add)));
         }
         until("keyspace create orders --group new --engine paxos", 0, "orders");
     }
@@ -66,7 +66,7 @@ final class MemberChecksTest {
 
         nodes.remove("n3").close();
         until("member can-stop n2 --except strict", 1, "needs 2; down or unable to write: n3");
-        nodes.put("n3", Node.start(configs.get("n3"), fatal::add));
+        nodes.put("n3", Node.start(configs.get("n3"), HostProcess.dedicated(fatal::add)));
         expect("member can-stop n2 --except strict --wait", 0, "n2 can stop.");
 
         until("member remove n3 --dry-run", 1, "too few voters would be left");
@@ -88,7 +88,7 @@ final class MemberChecksTest {
         nodes.values().forEach(Node::close);
         nodes.clear();
         for (String id : List.of("n1", "n2", "n3"))
-            nodes.put(id, Node.start(configs.get(id), fatal::add));
+            nodes.put(id, Node.start(configs.get(id), HostProcess.dedicated(fatal::add)));
         until("member remove n5 --force", 0, "");
         String why = "has no leader, and needs 4 of 5 voters to elect one; down: n4, n5";
         until("group list -o json", 0, "\"why_behind\":\"" + why);

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 import java.io.IOException;
 import java.net.ConnectException;
@@ -69,6 +70,7 @@ import java.util.regex.Pattern;
 
 /** Whole nodes in this process, as users run them. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Isolated
 final class NodeTest {
 
     private static final long TIMEOUT_SECONDS = 20;
@@ -97,7 +99,7 @@ final class NodeTest {
     private void start(String... others) throws StartupException {
         List<String> flags = NodeFlags.of(directory, others);
         config = NodeFlags.config(flags);
-        node = Node.start(config, fatal::add);
+        node = Node.start(config, HostProcess.dedicated(fatal::add));
         String address = config.addresses().clientListen().toString();
         channel = NettyChannelBuilder.forTarget(address).usePlaintext().build();
     }

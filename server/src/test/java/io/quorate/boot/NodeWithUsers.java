@@ -66,7 +66,7 @@ final class NodeWithUsers implements AutoCloseable {
 
     private void start(String... more) throws Exception {
         config = NodeFlags.config(Stream.concat(flags.stream(), Stream.of(more)).toList());
-        node = Node.start(config, fatal::add);
+        node = Node.start(config, HostProcess.dedicated(fatal::add));
         shared = connect();
         Await.until("the node is ready", () -> get("/readyz", "").status() == 200);
     }

@@ -96,7 +96,7 @@ final class RequestParsingTest {
         var check = HealthCheckRequest.newBuilder().setServiceBytes(large).build();
         var signIn = SignInRequest.newBuilder().setUserBytes(large).build();
         var etcdPut = Etcd.PutRequest.newBuilder().setKey(KEY).setValue(large).build();
-        long budget = CallMemory.ofProcess().requests().bytesMax();
+        long budget = CallMemory.requestBytesMax(Runtime.getRuntime().maxMemory());
         double refused = node.metric(REFUSED);
         ManagedChannel stranger = node.connect();
         try {

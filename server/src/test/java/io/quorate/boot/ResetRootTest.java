@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +30,7 @@ import java.util.ArrayList;
 
 /** {@code kvd --reset-root}. */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Isolated
 final class ResetRootTest {
 
     @TempDir Path directory;
@@ -114,7 +116,8 @@ final class ResetRootTest {
         flags.add("--reset-root=" + file);
         var refusal =
                 assertThrows(
-                        StartupException.class, () -> Node.start(NodeFlags.config(flags), _ -> {}));
+                        StartupException.class,
+                        () -> Node.start(NodeFlags.config(flags), HostProcess.dedicated(_ -> {})));
         assertEquals("--reset-root " + file + ": " + why, refusal.getMessage());
     }
 }

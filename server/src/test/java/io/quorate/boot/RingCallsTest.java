@@ -94,7 +94,7 @@ final class RingCallsTest {
     @BeforeAll
     static void start(@TempDir Path directory) throws StartupException {
         KvdConfig config = NodeFlags.config(NodeFlags.of(directory));
-        node = Node.start(config, FATAL::add);
+        node = Node.start(config, HostProcess.dedicated(FATAL::add));
         address = config.addresses().clientListen().toString();
         client =
                 KvClient.builder()

@@ -62,7 +62,8 @@ final class SwimWiringTest {
         KvdConfig n1 = all.getFirst();
         KvdConfig n3 = all.getLast();
         try (var other = new DatagramSocket(n3.addresses().peerListen().toSocketAddress())) {
-            for (KvdConfig each : all) nodes.put(each, Node.start(each, fatal::add));
+            for (KvdConfig each : all)
+                nodes.put(each, Node.start(each, HostProcess.dedicated(fatal::add)));
             await(
                     n1,
                     "peer_answers_udp{peer=\"n2\"} 1",
@@ -83,7 +84,7 @@ final class SwimWiringTest {
             await(n1, "peer_dead{peer=\"n3\"} 1");
             assertEquals(Liveness.LIVENESS_DEAD, status(n1).getMembers(2).getLiveness());
         }
-        nodes.put(n3, Node.start(n3, fatal::add));
+        nodes.put(n3, Node.start(n3, HostProcess.dedicated(fatal::add)));
         await(n1, "peer_alive{peer=\"n3\"} 1", "peer_answers_udp{peer=\"n3\"} 1");
     }
 

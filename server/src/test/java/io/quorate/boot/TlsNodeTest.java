@@ -201,7 +201,9 @@ final class TlsNodeTest {
     void aNodeWithoutItsCertificateDoesNotStartAndMakesNoDirectory() {
         Path missing = directory.resolve("missing");
         var refused =
-                assertThrows(StartupException.class, () -> Node.start(joining(missing), _ -> {}));
+                assertThrows(
+                        StartupException.class,
+                        () -> Node.start(joining(missing), HostProcess.dedicated(_ -> {})));
         assertEquals(missing.resolve("tls.crt") + ": does not exist", refused.getMessage());
         assertFalse(Files.exists(directory.resolve("n9")));
     }

@@ -57,7 +57,7 @@ final class TlsNodes implements AutoCloseable {
         for (String flag : more) all.removeIf(its -> its.startsWith(flag.split("=")[0] + "="));
         all.addAll(List.of(more));
         configs.put(node, NodeFlags.config(all));
-        running.put(node, Node.start(config(node), fatal::add));
+        running.put(node, Node.start(config(node), HostProcess.dedicated(fatal::add)));
         return config(node);
     }
 

@@ -55,6 +55,26 @@ abstract class ReplicaContract {
     }
 
     @Test
+    void aNewClusterElectsItsFirstLeaderAsSoonAsItsMembersHaveAcceptedEachOther() {
+        var cluster = new ReplicaCluster(3, ReplicaLimits.defaults(), this::engine);
+        cluster.members().forEach(each -> each.post(new ReplicaInput.Accepted()));
+        cluster.run(100);
+        assertTrue(cluster.members().stream().anyMatch(each -> each.status().engine().leads()));
+    }
+
+    @Test
+    void anAcceptanceDisturbsNoLeader() {
+        ReplicaCluster cluster = cluster();
+        cluster.putUntilDone("warm", "up");
+        ReplicaMember leader = cluster.leader();
+        cluster.disturb(_ -> ReplicaCluster.Fate.LOST);
+        cluster.members().forEach(each -> each.post(new ReplicaInput.Accepted()));
+        cluster.run(100);
+        for (ReplicaMember each : cluster.members())
+            assertEquals(leader.status().engine().leader(), each.status().engine().leader());
+    }
+
+    @Test
     void aWriteIsAcknowledgedOnlyOnceAMajorityHasItDurable() {
         ReplicaCluster cluster = cluster();
         ReplicaMember leader = cluster.leader();

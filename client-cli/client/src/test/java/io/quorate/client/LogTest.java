@@ -11,6 +11,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
@@ -19,6 +20,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 
 /** What the client logs about what it does by itself. */
 @Timeout(240)
+@Isolated
 final class LogTest extends ClientCases {
 
     private static final Logger LOG = (Logger) LoggerFactory.getLogger("io.quorate.client");

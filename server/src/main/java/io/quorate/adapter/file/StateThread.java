@@ -38,6 +38,13 @@ public final class StateThread implements StateWorker.TaskRunner {
         T of(StateDirectories directories) throws IOException;
     }
 
+    /** Whether a store writes what it has in memory before it is closed. */
+    public enum Flush {
+        FIRST,
+        /** After a failure the memory is not trusted. The journal has all of it. */
+        NEVER
+    }
+
     private final StateDirectories directories;
     private final StateWorker work;
     private final Consumer<Throwable> fatal;
@@ -54,7 +61,7 @@ public final class StateThread implements StateWorker.TaskRunner {
     /**
      * Takes over the state directories.
      *
-     * @param fatal learns of failures that the node does not survive; it must end the process
+     * @param fatal learns of failures that the node does not survive; it must end the node
      */
     public StateThread(
             StateDirectories directories,
@@ -144,17 +151,18 @@ public final class StateThread implements StateWorker.TaskRunner {
     }
 
     /**
-     * Waits for the current work, and then flushes and closes the state directories.
+     * Waits for the current work, and then closes the state directories.
      *
      * @return false if the work takes longer; the state directories are then still open
      */
-    public boolean closeDirectories(Duration timeout) throws IOException {
+    public boolean closeDirectories(Duration timeout, Flush flush) throws IOException {
         if (!hasEndedWithin(timeout)) return false;
-        if (!directories.flush())
-            LOG.warn(
-                    "did not flush the store, because the disk is full: the journal has"
-                            + " all its data");
-        directories.close();
+        try (directories) {
+            if (flush == Flush.FIRST && !directories.flush())
+                LOG.warn(
+                        "did not flush the store, because the disk is full: the journal has"
+                                + " all its data");
+        }
         return true;
     }
 }

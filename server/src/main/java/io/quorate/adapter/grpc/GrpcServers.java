@@ -484,6 +484,22 @@ public final class GrpcServers {
         context.access().stop();
     }
 
+    /** Drops all connections without a word, as the end of a process does, and ends all calls. */
+    public void abort() {
+        loop.execute(
+                () ->
+                        Stream.of(clientConnections, peerConnections)
+                                .forEach(ConnectionTracker::dropAll));
+        clients.shutdown();
+        peers.shutdown();
+        stopNow(0);
+    }
+
+    /** Leaves the buffers to the next node of this process, after the loop has ended. */
+    public void recycleBuffers() {
+        memory.recycleBuffers();
+    }
+
     private static void end(Server server, long waitMillis) {
         try {
             server.awaitTermination(waitMillis, TimeUnit.MILLISECONDS);

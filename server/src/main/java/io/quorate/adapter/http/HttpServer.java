@@ -18,6 +18,7 @@ import io.quorate.adapter.tls.TlsPort;
 
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -114,6 +115,11 @@ public final class HttpServer implements AutoCloseable {
     /** The address of the server, with the port that the system chose if it had to. */
     public InetSocketAddress address() {
         return (InetSocketAddress) listener.localAddress();
+    }
+
+    /** The thread that serves all connections. */
+    public Executor thread() {
+        return loop;
     }
 
     /** The number of connections that were closed at once because of the limit. */

@@ -44,7 +44,7 @@ public final class NodeLoop implements Mailboxes {
     /** From the beginning, because the first pass is that of {@link #start}. */
     private boolean isPassScheduled = true;
 
-    private boolean isDead;
+    private volatile boolean isDead;
     private volatile int mailboxDepth;
     private volatile long refused;
 
@@ -53,7 +53,7 @@ public final class NodeLoop implements Mailboxes {
      *
      * @param requestsMax how many client requests may wait in the mailboxes or be in flight
      * @param turnTook learns how long each turn took, in nanoseconds
-     * @param fatal learns of everything that a turn throws; it must end the process
+     * @param fatal learns of everything that a turn throws; it must end the node
      */
     public NodeLoop(
             EventLoop loop, int requestsMax, LongConsumer turnTook, Consumer<Throwable> fatal) {
@@ -114,9 +114,14 @@ public final class NodeLoop implements Mailboxes {
     public void stop(Duration timeout) {
         long end = System.nanoTime() + timeout.toNanos();
         run(scheduler::drain);
-        while (hasPendingRequests() && System.nanoTime() - end < 0)
+        while (!isDead && hasPendingRequests() && System.nanoTime() - end < 0)
             LockSupport.parkNanos(DRAIN_POLL_NANOS);
         postAll(new ReplicaInput.Stop());
+    }
+
+    /** Begins no more passes and tasks, so the replicas promise nothing more. Any thread. */
+    public void halt() {
+        isDead = true;
     }
 
     private boolean hasPendingRequests() {
@@ -200,7 +205,7 @@ public final class NodeLoop implements Mailboxes {
         schedulePass();
     }
 
-    /** Runs a task at once. Everything that it throws ends the process. On the loop. */
+    /** Runs a task at once. Everything that it throws ends the node. On the loop. */
     public void guard(Runnable task) {
         if (isDead) return;
         try {

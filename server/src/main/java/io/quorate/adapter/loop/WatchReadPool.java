@@ -18,7 +18,7 @@ public final class WatchReadPool implements WatchPorts {
 
     /**
      * @param pool reads the pages; must not be the loop
-     * @param fatal learns of what a read throws; it must end the process
+     * @param fatal learns of what a read throws; it must end the node
      */
     public WatchReadPool(Executor pool, ReplicaMailbox mailbox, Consumer<Throwable> fatal) {
         this.pool = pool;

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -85,6 +86,13 @@ public final class RocksBudget {
         this.thread = thread;
         compactionThread.setKeepAliveTime(5, TimeUnit.SECONDS);
         compactionThread.allowCoreThreadTimeOut(true);
+        compactionThread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+    }
+
+    /** Ends the threads, after the stores are closed. Without work they also end by themselves. */
+    public void stopThreads() {
+        compactionThread.shutdownNow();
+        if (thread instanceof ExecutorService own) own.shutdown();
     }
 
     RocksLimits limits() {

@@ -79,7 +79,13 @@ final class RocksOpener {
         }
         RocksStore store =
                 new RocksStore(db, tuning, handles.toArray(new ColumnFamilyHandle[0]), listener);
-        requireKnownFormat(directory, store);
+        boolean isKnown = false;
+        try {
+            requireKnownFormat(directory, store);
+            isKnown = true;
+        } finally {
+            if (!isKnown) store.close();
+        }
         budget.opened(store, directory, options.maxOpenFiles());
         return store;
     }
@@ -140,7 +146,6 @@ final class RocksOpener {
         if (row.isEmpty()) return;
         int format = RowLayout.format(row.get());
         if (format <= RowLayout.FORMAT) return;
-        store.close();
         throw new StoreOpenException(
                 StoreOpenException.Reason.NEWER,
                 directory,

@@ -50,8 +50,15 @@ final class Handshaker implements AutoCloseable {
         TlsContext context = store.current();
         SSLEngine engine = context.newEngine(side, protocols);
         prepare.accept(engine);
-        var tls = new SslHandler(engine, task -> execute(connection, task));
         Promise<Optional<Identity>> result = after.executor().newPromise();
+        var tls =
+                new SslHandler(
+                        engine,
+                        task -> {
+                            // A client of TLS 1.2 could demand one handshake after the other.
+                            if (result.isDone() && !engine.getUseClientMode()) close(connection);
+                            else execute(connection, task);
+                        });
         tls.handshakeFuture()
                 .addListener(
                         done -> {
@@ -72,7 +79,7 @@ final class Handshaker implements AutoCloseable {
             result.setSuccess(verified.add(connection, engine, context));
         } catch (CertificateException expired) {
             result.setFailure(new SSLHandshakeException(expired.getMessage()));
-            var _ = connection.close();
+            close(connection);
         }
     }
 
@@ -84,8 +91,12 @@ final class Handshaker implements AutoCloseable {
                         if (connection.isOpen()) task.run();
                     });
         } catch (RejectedExecutionException _) {
-            var _ = connection.close(); // The node is stopping.
+            close(connection); // The node is stopping.
         }
+    }
+
+    private static void close(Channel connection) {
+        var _ = connection.close();
     }
 
     @Override

@@ -58,11 +58,6 @@ record TlsContext(
     /** The key store exists only in memory. */
     private static final char[] NO_PASSWORD = {};
 
-    static {
-        // A client of TLS 1.2 could otherwise demand one handshake after the other.
-        System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
-    }
-
     static TlsContext load(CertificateFiles files) throws CertificateFileException {
         PemFile file = files.certificate();
         List<X509Certificate> chain = file.certificates();

@@ -51,7 +51,7 @@ public final class FailureDetector {
     private long alarmNanos;
 
     /**
-     * @param guard runs a step at once, and ends the process if it throws
+     * @param guard runs a step at once, and ends the node if it throws
      * @param tls that of the peer port; under {@code ONLY}, every datagram is sealed
      */
     public FailureDetector(

@@ -14,7 +14,7 @@ import java.util.Locale;
  * as key=value, and then the exception. Characters that would break the line or control a terminal
  * become blanks.
  */
-final class LogLayout extends LayoutBase<ILoggingEvent> {
+public final class LogLayout extends LayoutBase<ILoggingEvent> {
 
     /** The most frames of one stack trace. The top ones are the useful ones. */
     private static final int FRAMES_MAX = 32;

@@ -3,9 +3,6 @@ package io.quorate.boot.log;
 import ch.qos.logback.classic.ClassicConstants;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.spi.Configurator;
-import ch.qos.logback.classic.spi.ConfiguratorRank;
-import ch.qos.logback.core.spi.ContextAwareBase;
 
 import io.quorate.boot.config.KvdConfig;
 
@@ -22,15 +19,11 @@ import java.util.logging.SimpleFormatter;
 import java.util.stream.Stream;
 
 /**
- * Configures logging in code, because reading an XML file would double the time until the first log
- * line. {@code -Dlogback.configurationFile=FILE} still replaces this. The service loader creates
- * it.
+ * The log of {@code kvd}. It is configured in code, because reading an XML file would double the
+ * time until the first line. {@code -Dlogback.configurationFile=FILE} replaces this. Only {@code
+ * Main} starts it, so an embedded node leaves the logging of its program alone.
  */
-@ConfiguratorRank(ConfiguratorRank.CUSTOM_HIGH_PRIORITY)
-public final class Logging extends ContextAwareBase implements Configurator {
-
-    /** The level of this project's classes until the settings are read, for tests and tools. */
-    static final String LEVEL_PROPERTY = "quorate.log.level";
+public final class Logging {
 
     static final String PROJECT_PACKAGE = "io.quorate";
 
@@ -52,11 +45,18 @@ public final class Logging extends ContextAwareBase implements Configurator {
                     .map(java.util.logging.Logger::getLogger)
                     .toList();
 
-    @Override
-    public ExecutionStatus configure(LoggerContext context) {
-        if (System.getProperty(ClassicConstants.CONFIG_FILE_PROPERTY) != null) {
-            return ExecutionStatus.INVOKE_NEXT_IF_ANY;
-        }
+    private Logging() {}
+
+    /** Sends all lines of this process to standard error. Libraries log only warnings. */
+    public static void start(KvdConfig.LogLevel level) {
+        if (System.getProperty(ClassicConstants.CONFIG_FILE_PROPERTY) != null) return;
+        var context = (LoggerContext) LoggerFactory.getILoggerFactory();
+        context.reset();
+        configure(context, level);
+    }
+
+    /** Sets up a context that has no configuration yet. */
+    public static void configure(LoggerContext context, KvdConfig.LogLevel level) {
         NOISY_GRPC_LOGGERS.forEach(logger -> logger.setLevel(java.util.logging.Level.SEVERE));
         var root = context.getLogger(Logger.ROOT_LOGGER_NAME);
         root.setLevel(Level.WARN);
@@ -64,9 +64,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
         STANDARD_ERROR.start();
         root.addAppender(STANDARD_ERROR);
         redirectJdkLogging();
-        Level level = Level.toLevel(System.getProperty(LEVEL_PROPERTY), Level.INFO);
-        context.getLogger(PROJECT_PACKAGE).setLevel(level);
-        return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+        context.getLogger(PROJECT_PACKAGE).setLevel(Level.toLevel(level.name()));
     }
 
     /** gRPC logs through the JDK, whose own handler would wait for standard error. */
@@ -117,11 +115,5 @@ public final class Logging extends ContextAwareBase implements Configurator {
     /** The number of lines that were left out because their kind came too often. */
     public static long linesSuppressed() {
         return STANDARD_ERROR.limiter().suppressed();
-    }
-
-    /** Sets the level of this project's classes. Libraries log only warnings. */
-    public static void setLevel(KvdConfig.LogLevel level) {
-        var context = (LoggerContext) LoggerFactory.getILoggerFactory();
-        context.getLogger(PROJECT_PACKAGE).setLevel(Level.toLevel(level.name()));
     }
 }

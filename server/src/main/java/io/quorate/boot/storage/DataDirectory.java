@@ -7,14 +7,10 @@ import io.quorate.core.NodeId;
 import io.quorate.core.engine.EngineKind;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
@@ -44,7 +40,6 @@ import java.util.TreeSet;
  */
 public final class DataDirectory implements AutoCloseable {
 
-    private static final String LOCK = "lock";
     private static final String JOURNAL = "journal";
     private static final String STORE = "store";
 
@@ -53,7 +48,13 @@ public final class DataDirectory implements AutoCloseable {
      * lost+found.
      */
     private static final Set<String> BEFORE_IDENTITY =
-            new TreeSet<>(List.of(LOCK, JOURNAL, STORE, IdentityFile.FILE + ".new", "lost+found"));
+            new TreeSet<>(
+                    List.of(
+                            DirectoryLock.FILE,
+                            JOURNAL,
+                            STORE,
+                            IdentityFile.FILE + ".new",
+                            "lost+found"));
 
     private static final Set<PosixFilePermission> OWNER_ONLY =
             PosixFilePermissions.fromString("rwx------");
@@ -64,19 +65,19 @@ public final class DataDirectory implements AutoCloseable {
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final Path path;
-    private final FileChannel lockFile;
+    private final DirectoryLock lock;
     private final IdentityFile identity;
     private final KnownPeers knownPeers;
     private final List<String> warnings;
 
     private DataDirectory(
             Path path,
-            FileChannel lockFile,
+            DirectoryLock lock,
             IdentityFile identity,
             KnownPeers knownPeers,
             List<String> warnings) {
         this.path = path;
-        this.lockFile = lockFile;
+        this.lock = lock;
         this.identity = identity;
         this.knownPeers = knownPeers;
         this.warnings = List.copyOf(warnings);
@@ -93,14 +94,14 @@ public final class DataDirectory implements AutoCloseable {
             List<String> warnings = new ArrayList<>();
             createIfMissing(path);
             refuseForeign(path);
-            FileChannel lockFile = lock(path);
+            DirectoryLock lock = DirectoryLock.acquire(path);
             try {
                 restrictToOwner(path, warnings);
                 IdentityFile identity = checkOrCreateIdentity(path, node, clusterId, engine);
                 KnownPeers peers = KnownPeers.read(path);
-                return new DataDirectory(path, lockFile, identity, peers, warnings);
+                return new DataDirectory(path, lock, identity, peers, warnings);
             } catch (IOException refused) {
-                lockFile.close();
+                lock.close();
                 throw refused;
             }
         } catch (DataDirectoryException refused) {
@@ -135,7 +136,7 @@ public final class DataDirectory implements AutoCloseable {
             throws IOException {
         createIfMissing(path);
         refuseForeign(path);
-        try (FileChannel _ = lock(path)) {
+        try (var _ = DirectoryLock.acquire(path)) {
             restrictToOwner(path, new ArrayList<>());
             if (IdentityFile.read(path).isPresent()) {
                 throw new DataDirectoryException(
@@ -220,21 +221,6 @@ public final class DataDirectory implements AutoCloseable {
                             + IdentityFile.FILE
                             + "', so it belongs to no node; choose an empty or a new directory");
         }
-    }
-
-    private static FileChannel lock(Path path) throws IOException {
-        FileChannel channel =
-                FileChannel.open(
-                        path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        FileLock lock;
-        try {
-            lock = channel.tryLock();
-        } catch (OverlappingFileLockException heldByThisProcess) {
-            lock = null;
-        }
-        if (lock != null) return channel;
-        channel.close();
-        throw new DataDirectoryException(Reason.LOCKED, path, "is in use by another kvd");
     }
 
     /**
@@ -394,6 +380,6 @@ public final class DataDirectory implements AutoCloseable {
     /** Releases the lock. */
     @Override
     public void close() throws IOException {
-        lockFile.close();
+        lock.close();
     }
 }

@@ -4,6 +4,7 @@ import io.quorate.adapter.file.FileStateDisk;
 import io.quorate.adapter.rocks.RocksStores;
 import io.quorate.adapter.rocks.StoreListener;
 import io.quorate.boot.config.KvdConfig;
+import io.quorate.core.CloseGuard;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.Route;
 import io.quorate.core.directory.KeyspaceLocation;
@@ -112,13 +113,11 @@ public record GroupStorage<S>(
             FileStateDisk disk =
                     group.isFirst() ? FileStateDisk.open(path) : RosterFile.openStates(path);
             StateDirectories directories = StateDirectories.open(disk, stores, kind);
-            try {
+            try (var guard = new CloseGuard(directories::close)) {
                 Loaded<S> loaded = loader.load(directories.live());
                 RecoveredState recovered = log.after(group, loaded.applied(), loaded.members());
-                return new GroupStorage<>(directories, stores, loaded.state(), recovered);
-            } catch (IOException | JournalCorruptException refused) {
-                directories.close();
-                throw refused;
+                return guard.keep(
+                        new GroupStorage<>(directories, stores, loaded.state(), recovered));
             }
         }
     }

@@ -12,13 +12,13 @@ import io.quorate.replica.watch.WatchLimits;
 import java.util.stream.IntStream;
 
 /**
- * Divides the memory of this process. Everything that grows with a group or a ring is a share of
- * one of these budgets, and is included in one of the sums here.
+ * Divides the memory of a node. Everything that grows with a group or a ring is a share of one of
+ * these budgets, and is included in one of the sums here.
  *
  * @param heapLimit in bytes
  * @param directLimit of the memory outside the heap, in bytes
  */
-record MemoryBudget(long heapLimit, long directLimit) {
+public record MemoryBudget(long heapLimit, long directLimit) {
 
     private static final long MIB = 1 << 20;
 
@@ -43,8 +43,25 @@ record MemoryBudget(long heapLimit, long directLimit) {
     /** The chunks of the stores' snapshots may take this part of the memory outside the heap. */
     private static final int CHUNKS_DIVISOR = 10;
 
-    static MemoryBudget ofProcess() {
+    /** What the launcher allows outside the heap. */
+    private static final long FULL_DIRECT_BYTES = 256 * MIB;
+
+    /** For a node that has its process to itself. */
+    public static MemoryBudget ofProcess() {
         return new MemoryBudget(Runtime.getRuntime().maxMemory(), CallMemory.directBytesMax());
+    }
+
+    /** For a node in another program's process: no more than the launcher gives {@code kvd}. */
+    public static MemoryBudget ofEmbeddedNode() {
+        MemoryBudget all = ofProcess();
+        return new MemoryBudget(
+                Math.min(all.heapLimit, FULL_HEAP_BYTES),
+                Math.min(all.directLimit, FULL_DIRECT_BYTES));
+    }
+
+    /** New budgets for the calls of clients. */
+    public CallMemory newCallMemory() {
+        return CallMemory.within(heapLimit, directLimit);
     }
 
     int latestCacheBytes() {

@@ -5,6 +5,7 @@ import io.quorate.adapter.rocks.RocksLimits;
 import io.quorate.adapter.rocks.StoreListener;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.exit.StartupException;
+import io.quorate.core.CloseGuard;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.state.KeyValueMachine;
@@ -50,6 +51,12 @@ public record NodeStorage(
      */
     static final int BATCH_BYTES_MAX = 8 << 20;
 
+    /** Opens the storage of a node that has its process to itself. */
+    public static NodeStorage open(KvdConfig config, StoreListener listener)
+            throws StartupException {
+        return open(config, MemoryBudget.ofProcess(), listener);
+    }
+
     /**
      * Opens the data directory, the journal and the store.
      *
@@ -57,7 +64,7 @@ public record NodeStorage(
      * @throws StartupException if that fails; nothing is then open, and nothing of another node was
      *     changed
      */
-    public static NodeStorage open(KvdConfig config, StoreListener listener)
+    public static NodeStorage open(KvdConfig config, MemoryBudget memory, StoreListener listener)
             throws StartupException {
         DataDirectory directory;
         try {
@@ -70,16 +77,15 @@ public record NodeStorage(
         } catch (DataDirectoryException refused) {
             throw new StartupException(refused.getMessage(), refused);
         }
-        try {
-            return open(directory, config, listener);
+        try (var guard = new CloseGuard(directory::close)) {
+            return guard.keep(open(directory, config, memory, listener));
         } catch (JournalCorruptException | JournalVersionException | IOException refused) {
-            close(directory);
             throw new StartupException(refused.getMessage(), refused);
         }
     }
 
     private static NodeStorage open(
-            DataDirectory directory, KvdConfig config, StoreListener listener)
+            DataDirectory directory, KvdConfig config, MemoryBudget memory, StoreListener listener)
             throws IOException, JournalCorruptException, JournalVersionException {
         // An earlier process may have renamed the roster, and ended before that was durable.
         ChecksummedFile.syncDirectory(directory.path());
@@ -91,9 +97,9 @@ public record NodeStorage(
                         FileDisk.open(directory.journal()),
                         journalLimits(config),
                         expectedJournal(known, directory.knownPeers(), roster));
-        try {
+        try (var ofJournal = new CloseGuard(journal::close)) {
             journal.registerGroups(roster.directory());
-            ResourceBudgets budgets = ResourceBudgets.of(config);
+            ResourceBudgets budgets = ResourceBudgets.of(config, memory);
             GroupStorage.LogSource log =
                     promotion
                             .pending(config.id())
@@ -102,18 +108,15 @@ public record NodeStorage(
             GroupStorage<KeyValueMachine> first =
                     new GroupStorage.Opener(config, budgets, listener, log)
                             .first(directory.store());
-            try {
+            try (var ofStore = new CloseGuard(first.directories()::close)) {
                 if (first.recovered().hole().isPresent()) journal.holes().forEach(LOG::error);
                 JournalBinding binding = bindJournal(known, directory, journal);
-                return new NodeStorage(
-                        directory, binding, roster, promotion, budgets, journal, log, first);
-            } catch (IOException refused) {
-                first.directories().close();
-                throw refused;
+                var storage =
+                        new NodeStorage(
+                                directory, binding, roster, promotion, budgets, journal, log,
+                                first);
+                return ofJournal.keep(ofStore.keep(storage));
             }
-        } catch (IOException | JournalCorruptException refused) {
-            journal.close();
-            throw refused;
         }
     }
 
@@ -174,13 +177,5 @@ public record NodeStorage(
     public void close() throws IOException {
         first.directories().close();
         directory.close();
-    }
-
-    private static void close(DataDirectory directory) throws StartupException {
-        try {
-            directory.close();
-        } catch (IOException e) {
-            throw new StartupException("cannot close " + directory.path() + ": " + e, e);
-        }
     }
 }

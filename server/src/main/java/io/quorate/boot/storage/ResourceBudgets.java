@@ -30,6 +30,7 @@ import java.util.stream.Stream;
  * @param capacity with so many stores, this node lets the cluster create no more
  */
 public record ResourceBudgets(
+        MemoryBudget memory,
         ReplicaLimits limits,
         RocksBudget stores,
         GroupBudgets shares,
@@ -43,7 +44,7 @@ public record ResourceBudgets(
      */
     private static final int OWN_THREADS = 64;
 
-    static ResourceBudgets of(KvdConfig config) {
+    static ResourceBudgets of(KvdConfig config, MemoryBudget memory) {
         KvdConfig.Storage storage = config.storage();
         SnapshotLimits snapshots =
                 SnapshotLimits.defaults().withBytesPerSecond(storage.snapshotBytesPerSecond());
@@ -52,7 +53,6 @@ public record ResourceBudgets(
                         .with(storage.journalTailBytes(), snapshots)
                         .with(DigestLimits.defaults(storage.scrubBytesPerSecond()))
                         .withRetention(storage.historyKeep());
-        var memory = MemoryBudget.ofProcess();
         var descriptors = FileDescriptorBudget.ofProcess();
         var shares =
                 new GroupBudgets(
@@ -66,6 +66,7 @@ public record ResourceBudgets(
                                 BudgetShare.of(memory.recentChangeBytes())),
                         NodeQuotas.of(limits, memory.leasesMax()));
         return new ResourceBudgets(
+                memory,
                 limits,
                 new RocksBudget(NodeStorage.storeLimits(config)),
                 shares,

@@ -107,6 +107,12 @@ public sealed interface ReplicaInput {
      */
     record Drain() implements Common {}
 
+    /**
+     * All members have accepted this node's data directory. A group that has never had an election
+     * need not wait for a leader any longer.
+     */
+    record Accepted() implements ForGroup {}
+
     /** The node is stopping. The replica completes all waiting requests and refuses new ones. */
     record Stop() implements Common {}
 

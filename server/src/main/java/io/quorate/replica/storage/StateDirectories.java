@@ -1,6 +1,7 @@
 package io.quorate.replica.storage;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.CloseGuard;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.state.digest.DigestCoverage;
@@ -71,7 +72,7 @@ public final class StateDirectories implements AutoCloseable {
         if (isNew) deleteUninitialized(disk, stores, StateNames.state(number));
         disk.directory(StateNames.state(number));
         Store live = stores.open(StateNames.state(number));
-        try {
+        try (var guard = new CloseGuard(live::close)) {
             if (!DigestCoverage.computeIfMissing(live)) {
                 throw new IOException("the store cannot take its digest: is the disk full?");
             }
@@ -83,10 +84,7 @@ public final class StateDirectories implements AutoCloseable {
             else disk.root().syncDirectory();
             for (Disk.Name name : disk.root().list()) directories.deleteIfOld(name);
             disk.root().syncDirectory();
-            return directories;
-        } catch (IOException refused) {
-            live.close();
-            throw refused;
+            return guard.keep(directories);
         }
     }
 

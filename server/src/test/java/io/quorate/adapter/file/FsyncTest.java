@@ -7,12 +7,14 @@ import io.quorate.replica.journal.DiskFile;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 
 /** What a power cut must not undo. */
+@Isolated
 final class FsyncTest {
 
     private static final String FILE = "file";

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.boot.HostProcess;
 import io.quorate.boot.Node;
 import io.quorate.boot.NodeFlags;
 import io.quorate.boot.config.KvdConfig;
@@ -37,7 +38,7 @@ final class ClusterConsoleTest {
 
     private KvdConfig start(List<String> flags) throws StartupException {
         KvdConfig config = NodeFlags.config(flags);
-        nodes.add(Node.start(config, fatal::add));
+        nodes.add(Node.start(config, HostProcess.dedicated(fatal::add)));
         return config;
     }
 

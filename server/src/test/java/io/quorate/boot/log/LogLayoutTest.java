@@ -10,10 +10,12 @@ import ch.qos.logback.classic.spi.LoggingEvent;
 import io.quorate.boot.config.KvdConfig;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
 import java.time.Instant;
 
+@Isolated
 class LogLayoutTest {
 
     @Test
@@ -43,11 +45,11 @@ class LogLayoutTest {
     @Test
     void ourLevelIsTheSettingsAndThatOfLibrariesIsWarn() {
         var ours = LoggerFactory.getLogger("io.quorate.boot.Example");
-        Logging.setLevel(KvdConfig.LogLevel.TRACE);
+        Logging.start(KvdConfig.LogLevel.TRACE);
         assertTrue(ours.isTraceEnabled());
-        Logging.setLevel(KvdConfig.LogLevel.ERROR);
+        Logging.start(KvdConfig.LogLevel.ERROR);
         assertTrue(!ours.isWarnEnabled() && ours.isErrorEnabled());
-        Logging.setLevel(KvdConfig.LogLevel.INFO);
+        Logging.start(KvdConfig.LogLevel.INFO);
         assertTrue(ours.isInfoEnabled() && !ours.isDebugEnabled());
         var theirs = LoggerFactory.getLogger("io.netty.Example");
         assertTrue(theirs.isWarnEnabled() && !theirs.isInfoEnabled());
@@ -56,7 +58,7 @@ class LogLayoutTest {
     /** The name of a stopped container has none, and a link tries ten times a second. */
     @Test
     void aPeersNameWithoutAnAddressPrintsNoStackTraces() throws ClassNotFoundException {
-        Logging.setLevel(KvdConfig.LogLevel.INFO);
+        Logging.start(KvdConfig.LogLevel.INFO);
         String channels = Class.forName("io.grpc.internal.ManagedChannelImpl").getName();
         assertEquals(
                 java.util.logging.Level.SEVERE,

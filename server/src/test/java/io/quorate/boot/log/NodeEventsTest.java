@@ -13,10 +13,12 @@ import io.quorate.core.engine.Event;
 import io.quorate.core.engine.GroupId;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
 import java.util.List;
 
+@Isolated
 final class NodeEventsTest {
 
     private static final NodeId N1 = new NodeId("n1");

@@ -44,6 +44,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,6 +59,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 @Tag("slow")
+@Isolated
 class BackupRestorerTest {
 
     private static final String MEMBERS = "n1=127.0.0.1:7201,n2=127.0.0.1:7202";

@@ -6,11 +6,13 @@ import io.quorate.adapter.file.FsyncRecorder;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 import java.nio.file.Path;
 import java.util.List;
 
 /** The small files in a node's data directory. */
+@Isolated
 final class ChecksummedFileTest {
 
     @TempDir Path directory;

@@ -4,6 +4,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.UnpooledHeapByteBuf;
 
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -31,6 +34,12 @@ final class BufferAllocator extends PooledByteBufAllocator {
 
     private static final int PAGE_BYTES = 8 << 10;
 
+    /**
+     * The pools of nodes that have stopped. Only a finalizer frees the chunks of a pool, and Netty
+     * refuses new ones at its limit without asking for a garbage collection.
+     */
+    private static final Queue<BufferAllocator> IDLE = new ConcurrentLinkedQueue<>();
+
     private final AtomicInteger heapMessages = new AtomicInteger();
 
     BufferAllocator() {
@@ -43,6 +52,20 @@ final class BufferAllocator extends PooledByteBufAllocator {
                 defaultSmallCacheSize(),
                 defaultNormalCacheSize(),
                 true);
+    }
+
+    /** The pool of a node that has stopped, or else a new one. */
+    static BufferAllocator take() {
+        return Optional.ofNullable(IDLE.poll()).orElseGet(BufferAllocator::new);
+    }
+
+    /**
+     * Buffers that were never released would count against the next node, so such a pool is lost.
+     */
+    void recycle() {
+        if (pinnedDirectMemory() > 0) return;
+        heapMessages.set(0);
+        IDLE.add(this);
     }
 
     @Override

@@ -64,15 +64,18 @@ public record CallMemory(
         return calls.get() > callsMax;
     }
 
+    /** Leaves the pool of buffers to the next node of this process. Nothing may use it any more. */
+    public void recycleBuffers() {
+        if (buffers instanceof BufferAllocator own) own.recycle();
+    }
+
     boolean hasTooManyStrangers() {
         return strangerCalls.get() > callsMax / STRANGER_CALLS_DIVISOR;
     }
 
-    /** Computes the limits from the memory of this process. */
-    public static CallMemory ofProcess() {
-        return of(
-                requestBytesMax(Runtime.getRuntime().maxMemory()),
-                bufferBytesMax(directBytesMax()));
+    /** Computes the limits from the memory of a node, in the heap and outside it. */
+    public static CallMemory within(long heapBytes, long directBytes) {
+        return of(requestBytesMax(heapBytes), bufferBytesMax(directBytes), heapBytes);
     }
 
     /** The limit of this process on memory outside the heap. */
@@ -91,13 +94,14 @@ public record CallMemory(
     }
 
     public static CallMemory of(long requestBytesMax, long bufferBytesMax) {
-        var buffers = new BufferAllocator();
+        return of(requestBytesMax, bufferBytesMax, Runtime.getRuntime().maxMemory());
+    }
+
+    private static CallMemory of(long requestBytesMax, long bufferBytesMax, long heapBytes) {
+        var buffers = BufferAllocator.take();
         return new CallMemory(
                 new AtomicInteger(),
-                (int)
-                        Math.min(
-                                Integer.MAX_VALUE,
-                                Runtime.getRuntime().maxMemory() / BYTES_PER_CALL),
+                (int) Math.min(Integer.MAX_VALUE, heapBytes / BYTES_PER_CALL),
                 BudgetShare.of(STREAMS_MAX),
                 new OpenReads(),
                 new RequestBudget(requestBytesMax),

@@ -67,6 +67,14 @@ public final class ConnectionTracker extends ChannelInboundHandlerAdapter {
         return List.copyOf(open);
     }
 
+    /** Closes all connections, and any new one, before their handlers can send anything more. */
+    public void dropAll() {
+        connectionsMax = 0;
+        for (Channel connection : open()) {
+            if (connection.isRegistered()) connection.unsafe().close(connection.voidPromise());
+        }
+    }
+
     /** The connection on which a call has come, if it is one of these. */
     public Optional<Channel> of(ServerCall<?, ?> call) {
         SocketAddress here = call.getAttributes().get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR);

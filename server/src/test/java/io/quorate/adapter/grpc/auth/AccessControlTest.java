@@ -376,7 +376,8 @@ final class AccessControlTest {
         String token = tokenOf(node(CLUSTER));
         var call = new RecordingCall<>(WatchGrpc.getWatchMethod(), AFAR, _ -> {});
         var header = Optional.of(AuthorizationHeader.text(token));
-        var memory = CallMemory.ofProcess();
+        var memory =
+                CallMemory.within(Runtime.getRuntime().maxMemory(), CallMemory.directBytesMax());
         assertTrue(node.isStranger(call, header));
 
         for (String secret : List.of(token, "qk_wrong")) {
@@ -398,7 +399,8 @@ final class AccessControlTest {
         change(new AccountChange.Enable(HASH));
         var header = Optional.of(AuthorizationHeader.text(tokenOf(node(CLUSTER))));
         var call = new RecordingCall<>(KvGrpc.getPutMethod(), AFAR, _ -> {});
-        var memory = CallMemory.ofProcess();
+        var memory =
+                CallMemory.within(Runtime.getRuntime().maxMemory(), CallMemory.directBytesMax());
         var meter = CallMeter.factory(memory, loop::add).newServerStreamTracer("", new Metadata());
         var limiter =
                 new StrangerLimiter(

@@ -22,6 +22,7 @@ import io.quorate.wire.Address;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
 import java.util.concurrent.BlockingQueue;
@@ -30,6 +31,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /** A link whose peer has no address, as a container's name while it is down. */
+@Isolated
 class PeerLinkTest {
 
     /** Longer than a label may be, so that no name server has to be asked. */

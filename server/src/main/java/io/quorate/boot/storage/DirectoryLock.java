@@ -1,0 +1,72 @@
+package io.quorate.boot.storage;
+
+import io.quorate.boot.storage.DataDirectoryException.Reason;
+import io.quorate.core.CloseGuard;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/**
+ * Keeps other nodes out of a data directory. A lock on a file keeps other processes out. But a
+ * process loses that lock when it closes any descriptor of the file, so a second node of this JVM
+ * must not even open it. A lock on the directory itself stops that node first, because the JVM
+ * refuses overlapping locks of its own, whatever class loader asks.
+ */
+final class DirectoryLock implements Closeable {
+
+    static final String FILE = "lock";
+
+    private final FileChannel directory;
+    private final FileChannel file;
+
+    private DirectoryLock(FileChannel directory, FileChannel file) {
+        this.directory = directory;
+        this.file = file;
+    }
+
+    /**
+     * @throws DataDirectoryException if another node holds the lock
+     */
+    static DirectoryLock acquire(Path path) throws IOException {
+        FileChannel directory = FileChannel.open(path, StandardOpenOption.READ);
+        try (var guard = new CloseGuard(directory::close)) {
+            claimInThisJvm(directory);
+            return guard.keep(new DirectoryLock(directory, lockFile(path)));
+        } catch (OverlappingFileLockException heldInThisJvm) {
+            throw inUse(path);
+        }
+    }
+
+    private static void claimInThisJvm(FileChannel directory) {
+        try {
+            var _ = directory.tryLock(0, Long.MAX_VALUE, /* shared= */ true);
+        } catch (IOException noLocksOnDirectories) {
+            // On such a file system, only the lock on the file protects the node.
+        }
+    }
+
+    private static FileChannel lockFile(Path path) throws IOException {
+        FileChannel file =
+                FileChannel.open(
+                        path.resolve(FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        try (var guard = new CloseGuard(file::close)) {
+            if (file.tryLock() == null) throw inUse(path);
+            return guard.keep(file);
+        }
+    }
+
+    private static DataDirectoryException inUse(Path path) {
+        return new DataDirectoryException(Reason.LOCKED, path, "is in use by another kvd");
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (directory) {
+            file.close();
+        }
+    }
+}
