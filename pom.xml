@@ -26,6 +26,7 @@
     <module>client-cli/checkers</module>
     <module>client-cli</module>
     <module>server</module>
+    <module>server/embedded</module>
     <module>deploy</module>
     <module>deploy/it</module>
   </modules>
@@ -157,6 +158,11 @@
       <dependency>
         <groupId>io.quorate</groupId>
         <artifactId>quorate-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
+        <artifactId>quorate-embedded</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

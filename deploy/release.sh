@@ -47,6 +47,9 @@ add_artifact() {
 }
 add_artifact . quorate
 add_artifact proto quorate-proto
+add_artifact proto/etcd quorate-etcd-proto
+add_artifact server quorate-server
+add_artifact server/embedded quorate-embedded
 add_artifact client-cli quorate-client-cli
 for module in client testkit checkers; do add_artifact "client-cli/$module" "quorate-$module"; done
 

@@ -127,6 +127,7 @@ class ManualTest {
                         "client-cli/testkit",
                         "client-cli",
                         "server",
+                        "server/embedded",
                         "client-cli/checkers",
                         "deploy/it")) {
             try (Stream<Path> files = Files.walk(TREE.resolve(module).resolve("src/test/java"))) {

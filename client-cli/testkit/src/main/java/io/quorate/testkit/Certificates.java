@@ -2,6 +2,8 @@ package io.quorate.testkit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorate.testkit.process.EmbeddedRuntime;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -47,6 +49,11 @@ final class Certificates implements AutoCloseable {
         } catch (IOException cannotRun) {
             throw new UncheckedIOException(cannotRun);
         }
+    }
+
+    /** Has the {@code kvctl} in this JVM write them. */
+    void issue(EmbeddedRuntime jvm, List<String> ids) {
+        jvm.kvctl(command(directory.path().toString(), ids));
     }
 
     static IllegalStateException failure(String output) {

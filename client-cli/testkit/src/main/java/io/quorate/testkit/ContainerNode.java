@@ -14,7 +14,6 @@ import org.testcontainers.containers.wait.strategy.WaitAllStrategy;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
 
 /**
  * A container of Quorate's image. Only this class needs Testcontainers, which creates and removes
@@ -75,13 +74,12 @@ final class ContainerNode extends Node {
     }
 
     /** The members of a new cluster, on a network that ends with the last one. Nothing runs yet. */
-    static List<Node> cluster(int size, String image, Optional<Certificates> tls) {
-        List<String> ids = IntStream.rangeClosed(1, size).mapToObj(i -> "n" + i).toList();
+    static List<Node> cluster(List<String> ids, String image, Optional<Certificates> tls) {
         tls.ifPresent(its -> ImageCertificates.issue(image, ids, its));
         String cluster =
                 ids.stream().map(id -> id + "=" + id + ":" + PEER_PORT).collect(joining(","));
         Network network = Network.newNetwork();
-        var members = new AtomicInteger(size);
+        var members = new AtomicInteger(ids.size());
         Runnable leave =
                 () -> {
                     if (members.decrementAndGet() == 0) network.close();
@@ -103,14 +101,31 @@ final class ContainerNode extends Node {
 
     @Override
     void kill() {
-        if (!isAlive()) return;
-        signal("KILL");
+        if (isAlive()) end("KILL");
+    }
+
+    @Override
+    void stop() {
+        end("TERM");
+    }
+
+    private void end(String signal) {
+        signal(signal);
         engine.waitContainerCmd(container.getContainerId()).start().awaitStatusCode();
     }
 
     /** Docker's own pause may fail while the image's health check starts. */
     @Override
-    void signal(String name) {
+    void pause() {
+        signal("STOP");
+    }
+
+    @Override
+    void resume() {
+        signal("CONT");
+    }
+
+    private void signal(String name) {
         engine.killContainerCmd(container.getContainerId()).withSignal(name).exec();
     }
 
@@ -125,7 +140,7 @@ final class ContainerNode extends Node {
     }
 
     @Override
-    public void close() {
+    void remove() {
         container.stop();
         leaveNetwork.run();
     }

@@ -2,10 +2,14 @@ package io.quorate.testkit;
 
 import io.quorate.testkit.process.FreePorts;
 
+import java.util.ArrayList;
+import java.util.List;
+
 /** One member. Its data and its addresses stay the same, whatever happens to what runs on them. */
 abstract class Node implements AutoCloseable {
 
     private final String id;
+    private final List<Integer> ports = new ArrayList<>();
     private final String clientAddress = freeAddress();
     private final String httpAddress = freeAddress();
 
@@ -13,8 +17,11 @@ abstract class Node implements AutoCloseable {
         this.id = id;
     }
 
-    static String freeAddress() {
-        return "127.0.0.1:" + FreePorts.take();
+    /** An address that is its own until it is closed. */
+    final String freeAddress() {
+        int port = FreePorts.take();
+        ports.add(port);
+        return "127.0.0.1:" + port;
     }
 
     /** Its id in the cluster. */
@@ -35,21 +42,17 @@ abstract class Node implements AutoCloseable {
     /** Starts it, with the data that it has. It must not run. */
     abstract void start();
 
-    /** SIGKILL. Returns when it has ended; does nothing if it does not run. */
+    /** Ends it as SIGKILL does. Returns when it has ended; does nothing if it does not run. */
     abstract void kill();
 
-    /** SIGSTOP: it is paused, and its connections stay open. */
-    final void pause() {
-        signal("STOP");
-    }
+    /** Shuts it down gracefully. Returns when it has ended. It must run, and not be paused. */
+    abstract void stop();
 
-    /** SIGCONT. */
-    final void resume() {
-        signal("CONT");
-    }
+    /** Freezes it. Its connections stay open. */
+    abstract void pause();
 
-    /** Sends it a signal, named without SIG. */
-    abstract void signal(String name);
+    /** Continues it. */
+    abstract void resume();
 
     /** Whether it has not ended; true while it is paused. */
     abstract boolean isAlive();
@@ -58,6 +61,12 @@ abstract class Node implements AutoCloseable {
     abstract String log();
 
     /** Kills it, and removes all that it has left. */
+    abstract void remove();
+
     @Override
-    public abstract void close();
+    public final void close() {
+        remove();
+        ports.forEach(FreePorts::release);
+        ports.clear();
+    }
 }

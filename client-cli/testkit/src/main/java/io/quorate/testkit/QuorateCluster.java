@@ -18,15 +18,17 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * A cluster of one or three real members, for tests. Each member is a {@code kvd} process with data
- * of its own and free ports on loopback. The members are numbered from 1.
+ * A cluster of one or three real members, for tests. Each member has data of its own and free ports
+ * on loopback. The members are numbered from 1.
  *
- * <p>The system property {@code quorate.home}, or else the environment variable {@code
- * QUORATE_HOME}, names the directory of the distribution to run. If {@code quorate.image} or {@code
- * QUORATE_IMAGE} names an image, Testcontainers runs each member in a container of it instead.
+ * <p>With the artifact {@code quorate-embedded} on the class path, the members run in this JVM. If
+ * the system property {@code quorate.home}, or else the environment variable {@code QUORATE_HOME},
+ * names the directory of a distribution, each is a {@code kvd} process of that instead. If {@code
+ * quorate.image} or {@code QUORATE_IMAGE} names an image, Testcontainers runs each member in a
+ * container of it.
  *
- * <p>Closing the cluster ends the processes and deletes their data. So does the end of the JVM,
- * even if it is killed. A cluster for all tests of a JVM can therefore stay in a static field.
+ * <p>Closing the cluster ends the members and deletes their data. So does the end of the JVM, even
+ * if it is killed. A cluster for all tests of a JVM can therefore stay in a static field.
  *
  * <p>All threads may use the {@linkplain #client client} and the {@linkplain #endpoints endpoints}.
  * Only one thread at a time may call the other methods.
@@ -116,7 +118,7 @@ public final class QuorateCluster implements AutoCloseable {
     }
 
     private static QuorateCluster started(int size, Optional<Certificates> tls) {
-        var cluster = new QuorateCluster(DistributionLocator.cluster(size, tls), tls);
+        var cluster = new QuorateCluster(NodeFactory.cluster(size, tls), tls);
         try {
             cluster.nodes.forEach(Node::start);
             MemberWaiter.awaitPage("/readyz", cluster.nodes);
@@ -197,6 +199,16 @@ public final class QuorateCluster implements AutoCloseable {
         Node node = node(number);
         node.kill();
         paused.remove(node);
+    }
+
+    /**
+     * Shuts a member down gracefully, as SIGTERM does: a leader first transfers its leadership. Its
+     * data stays.
+     */
+    public void stop(int number) {
+        resume(number);
+        Node node = node(number);
+        if (node.isAlive()) node.stop();
     }
 
     /** Freezes a member. Its connections stay open, but it responds to nothing. */

@@ -1,10 +1,13 @@
 package io.quorate.testkit.process;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 
 /**
  * Ports of loopback that nobody listens on. They lie below the range from which the system takes
@@ -19,15 +22,19 @@ public final class FreePorts {
     private static final int END = 32_000;
     private static final int BLOCK = 100;
 
-    /** The claims of this process, by their ports. They last until the process ends. */
+    /**
+     * The claims of this process, by their ports. Each lasts while a port of its block is taken.
+     */
     private static final Map<Integer, ServerSocket> CLAIMS = new HashMap<>();
+
+    private static final NavigableSet<Integer> TAKEN = new TreeSet<>();
 
     // Another process likely begins elsewhere.
     private static int next = FIRST + (int) (ProcessHandle.current().pid() * 97 % (END - FIRST));
 
     private FreePorts() {}
 
-    /** A port that was free a moment ago and that no other call has returned. */
+    /** A port that was free a moment ago and that no other caller holds. */
     public static synchronized int take() {
         for (int tried = 0; tried < END - FIRST; tried++) {
             int port = next;
@@ -37,13 +44,27 @@ public final class FreePorts {
         throw new IllegalStateException("no free port from " + FIRST + " to " + END);
     }
 
+    /** Gives a port back. It is taken again only after all others. */
+    public static synchronized void release(int port) {
+        TAKEN.remove(port);
+        int block = port - port % BLOCK;
+        if (!CLAIMS.containsKey(block) || !TAKEN.subSet(block, block + BLOCK).isEmpty()) return;
+        try {
+            CLAIMS.remove(block).close();
+        } catch (IOException cannotClose) {
+            throw new UncheckedIOException(cannotClose);
+        }
+    }
+
     private static boolean tryToTake(int port) {
+        if (TAKEN.contains(port)) return false;
         int block = port - port % BLOCK;
         try {
             if (!CLAIMS.containsKey(block)) CLAIMS.put(block, listenOn(block));
             listenOn(port).close();
-            return true;
+            return TAKEN.add(port);
         } catch (IOException taken) {
+            release(port);
             return false;
         }
     }

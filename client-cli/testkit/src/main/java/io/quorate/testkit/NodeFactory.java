@@ -1,0 +1,69 @@
+package io.quorate.testkit;
+
+import io.quorate.testkit.process.EmbeddedRuntime;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/** Makes members of the image or the distribution that the user has named, or else in this JVM. */
+final class NodeFactory {
+
+    private static final String ADVICE =
+            "On Java 25, add the dependency io.quorate:quorate-embedded, and name no directory."
+                    + " Or unpack a distribution of Quorate, or build one in deploy/target/quorate"
+                    + " with `mvn -DskipTests package`. Then name its directory with"
+                    + " -Dquorate.home=DIRECTORY or in the environment variable QUORATE_HOME."
+                    + " Or name an image with -Dquorate.image=IMAGE or in QUORATE_IMAGE.";
+
+    private NodeFactory() {}
+
+    /** The members of a new cluster, whose certificates it issues. Nothing runs yet. */
+    static List<Node> cluster(int size, Optional<Certificates> tls) {
+        List<String> ids = IntStream.rangeClosed(1, size).mapToObj(i -> "n" + i).toList();
+        return setting("quorate.image", "QUORATE_IMAGE")
+                .map(image -> containers(ids, image, tls))
+                .or(
+                        () ->
+                                setting("quorate.home", "QUORATE_HOME")
+                                        .map(home -> processes(ids, home, tls)))
+                .orElseGet(() -> LocalNode.cluster(ids, embedded(), tls));
+    }
+
+    private static List<Node> containers(
+            List<String> ids, String image, Optional<Certificates> tls) {
+        try {
+            return ContainerNode.cluster(ids, image, tls);
+        } catch (NoClassDefFoundError missing) {
+            throw new IllegalStateException(
+                    "To run an image, add the test dependency org.testcontainers:testcontainers.",
+                    missing);
+        }
+    }
+
+    private static List<Node> processes(
+            List<String> ids, String named, Optional<Certificates> tls) {
+        Path home = Path.of(named).toAbsolutePath();
+        if (!Files.isExecutable(home.resolve("bin/kvd"))) {
+            throw new IllegalStateException("There is no bin/kvd in " + home + ". " + ADVICE);
+        }
+        return LocalNode.cluster(ids, home, tls);
+    }
+
+    private static EmbeddedRuntime embedded() {
+        try {
+            return EmbeddedRuntime.find()
+                    .orElseThrow(() -> new IllegalStateException("No kvd to run. " + ADVICE));
+        } catch (UnsupportedClassVersionError tooOld) {
+            throw new IllegalStateException("This Java is too old for a node. " + ADVICE, tooOld);
+        }
+    }
+
+    private static Optional<String> setting(String property, String variable) {
+        return Optional.ofNullable(System.getProperty(property))
+                .or(() -> Optional.ofNullable(System.getenv(variable)))
+                .filter(value -> !value.isEmpty());
+    }
+}

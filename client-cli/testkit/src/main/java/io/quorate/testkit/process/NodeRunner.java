@@ -1,0 +1,196 @@
+package io.quorate.testkit.process;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Runs one node: as a {@linkplain NodeProcess process}, or {@linkplain EmbeddedRuntime in this
+ * JVM}. It may be started again after it has ended, and it does not outlive this JVM. A wait that
+ * fails throws an {@link AssertionError} with the end of the log. One thread at a time starts and
+ * stops it.
+ */
+public abstract class NodeRunner {
+
+    private static final Duration STOP_DEADLINE = Duration.ofSeconds(60);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration METRICS_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration PAUSE = Duration.ofMillis(20);
+    private static final long BACKOFF_NANOS_MIN = Duration.ofMillis(25).toNanos();
+    private static final int TAIL_LINES = 40;
+
+    protected final String id;
+    protected final Path log;
+    private final String httpAddress;
+
+    /**
+     * Nothing runs yet.
+     *
+     * @param id what messages call the node
+     * @param httpAddress where its flags make it serve HTTP: host:port
+     * @param log the file to which each start appends its output
+     */
+    protected NodeRunner(String id, String httpAddress, Path log) {
+        this.id = id;
+        this.httpAddress = httpAddress;
+        this.log = log;
+    }
+
+    /** Starts it without more variables. Does not wait. */
+    public final void start(List<String> command) {
+        start(command, inherited -> {});
+    }
+
+    /**
+     * Starts it. Does not wait.
+     *
+     * @param command the flags. For a process the program comes first; if that wraps {@code kvd},
+     *     it must {@code exec} it, so that signals arrive
+     * @param environment changes the variables that the node sees
+     */
+    public abstract void start(List<String> command, Consumer<Map<String, String>> environment);
+
+    /** Whether it has started and not ended; true while it is paused. */
+    public abstract boolean isAlive();
+
+    /** Ends it as SIGKILL does, without waiting for the end. */
+    public abstract void kill();
+
+    /** Kills it, if it runs. Waits for the end, even if this thread is interrupted. */
+    public abstract void killAndWait();
+
+    /** Begins a graceful shutdown, as SIGTERM does. */
+    protected abstract void shutDown();
+
+    /** Freezes it, as SIGSTOP does. Its connections stay open. */
+    public abstract void pause();
+
+    /** Continues it, if it is paused. */
+    public abstract void resume();
+
+    /** Waits so long for the end. The exit code is empty if the node still runs. */
+    protected abstract OptionalInt exitCodeWithin(long nanos) throws InterruptedException;
+
+    /** Shuts it down gracefully, waits for the end, and returns the exit code. */
+    public final int terminate() {
+        shutDown();
+        return awaitEnd();
+    }
+
+    /** Waits up to a minute for the end, and returns the exit code. */
+    public final int awaitEnd() {
+        return awaitEnd(STOP_DEADLINE.toNanos(), "has ended")
+                .orElseThrow(() -> failure(id + " has not ended after " + STOP_DEADLINE));
+    }
+
+    /** Waits until it serves linearizable reads. */
+    public void awaitReady(Duration deadline) {
+        await(deadline, "is ready", () -> page("/readyz").isPresent());
+    }
+
+    /** Waits for a condition, while the node runs. Checks it every 20 ms. */
+    public void await(Duration deadline, String description, BooleanSupplier condition) {
+        await(deadline, PAUSE, description, condition);
+    }
+
+    /**
+     * Waits for a condition, while the node runs. It pauses longer after a costly check, up to
+     * {@code pauseMax}, so that the node gets on with its work.
+     */
+    public void await(
+            Duration deadline, Duration pauseMax, String description, BooleanSupplier condition) {
+        long end = System.nanoTime() + deadline.toNanos();
+        for (long asked = System.nanoTime(); !condition.getAsBoolean(); asked = System.nanoTime()) {
+            long backoff = Math.max(4 * (System.nanoTime() - asked), BACKOFF_NANOS_MIN);
+            OptionalInt code = awaitEnd(Math.min(backoff, pauseMax.toNanos()), description);
+            if (code.isPresent()) throw failure(id + " ended with " + code.getAsInt());
+            if (System.nanoTime() - end > 0) {
+                throw failure("not within " + deadline + ": " + id + " " + description);
+            }
+        }
+    }
+
+    private OptionalInt awaitEnd(long nanos, String awaited) {
+        try {
+            return exitCodeWithin(nanos);
+        } catch (InterruptedException stopped) {
+            throw new AssertionError("interrupted while waiting: " + id + " " + awaited, stopped);
+        }
+    }
+
+    private AssertionError failure(String message) {
+        List<String> lines = log().lines().toList();
+        List<String> tail = lines.subList(Math.max(0, lines.size() - TAIL_LINES), lines.size());
+        return new AssertionError(message + "\n" + String.join("\n", tail));
+    }
+
+    /** Its whole log file; empty before the first start. */
+    public String log() {
+        try {
+            return Files.exists(log) ? Files.readString(log) : "";
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
+    }
+
+    /** The body of a page, if the node responds within two seconds with the status 200. */
+    public Optional<String> page(String path) {
+        try {
+            return get(path, PROBE_TIMEOUT);
+        } catch (IOException notThere) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * The sum of a metric over all labels, if the node has it.
+     *
+     * @throws UncheckedIOException if the node does not respond
+     */
+    public OptionalDouble metric(String name) {
+        try {
+            return sum(name, get("/metrics", METRICS_TIMEOUT).orElse(""));
+        } catch (IOException noResponse) {
+            throw new UncheckedIOException(noResponse);
+        }
+    }
+
+    /** The sum of a metric over all labels, if this page of metrics has it. */
+    public static OptionalDouble sum(String name, String metrics) {
+        return metrics.lines()
+                .filter(line -> line.startsWith(name + " ") || line.startsWith(name + "{"))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                .reduce(Double::sum);
+    }
+
+    private Optional<String> get(String path, Duration timeout) throws IOException {
+        URI page = URI.create("http://" + httpAddress + path);
+        var connection = (HttpURLConnection) page.toURL().openConnection();
+        connection.setConnectTimeout((int) timeout.toMillis());
+        connection.setReadTimeout((int) timeout.toMillis());
+        // An idle connection would hold one of the node's file descriptors.
+        connection.setRequestProperty("Connection", "close");
+        try {
+            if (connection.getResponseCode() != 200) return Optional.empty();
+            try (InputStream body = connection.getInputStream()) {
+                return Optional.of(new String(body.readAllBytes(), UTF_8));
+            }
+        } finally {
+            connection.disconnect();
+        }
+    }
+}
