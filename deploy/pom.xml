@@ -75,9 +75,14 @@
               <executable>java</executable>
               <arguments>
                 <argument>-XX:TieredStopAtLevel=1</argument>
-                <!-- For Training. The kit is built first, since the server's tests depend on it. -->
+                <argument>-XX:+UseSerialGC</argument>
+                <argument>--enable-native-access=ALL-UNNAMED</argument>
+                <argument>--sun-misc-unsafe-memory-access=allow</argument>
+                <argument>-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider</argument>
+                <argument>-Dslf4j.internal.verbosity=ERROR</argument>
+                <!-- The kit is for Training. It is built first, since the server's tests depend on it. -->
                 <argument>--class-path</argument>
-                <argument>${project.basedir}/../client-cli/testkit/target/classes</argument>
+                <argument>${runtime.classpath}:${project.basedir}/../client-cli/testkit/target/classes</argument>
                 <argument>${project.basedir}/build/Assemble.java</argument>
                 <argument>${project.version}</argument>
                 <argument>${settings.localRepository}</argument>

@@ -229,33 +229,21 @@ final class Assemble {
     }
 
     /** The scripts with which shells complete kvctl's words, where shells look for them. */
-    private void completions() throws IOException, InterruptedException {
+    private void completions() throws IOException {
         completion("bash", "share/bash-completion/completions/kvctl");
         completion("zsh", "share/zsh/site-functions/_kvctl");
     }
 
-    /** {@code ManPages} needs the classes of both programs, so it runs in a process of its own. */
-    private void manPages() throws IOException, InterruptedException {
+    private void manPages() throws IOException {
         Path pages = home.resolve("share/man/man1");
         deleteTree(pages);
-        run(
-                List.of(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        home.resolve("lib/kvctl.jar") + ":" + home.resolve("lib/kvd.jar"),
-                        module.resolve("build/ManPages.java").toString(),
-                        pages.toString(),
-                        version),
-                "TZ",
-                "UTC");
+        ManPages.write(pages, version);
     }
 
-    private void completion(String shell, String file) throws IOException, InterruptedException {
+    private void completion(String shell, String file) throws IOException {
         Path path = home.resolve(file);
         Files.createDirectories(path.getParent());
-        String kvctl = home.resolve("bin/kvctl").toString();
-        Files.writeString(path, run(List.of(kvctl, "completion", shell), "LC_ALL", "C"));
+        Files.writeString(path, InProcessKvctl.run(List.of("completion", shell)));
     }
 
     /**
@@ -266,22 +254,25 @@ final class Assemble {
     private void classArchives() throws IOException, InterruptedException {
         Path training = module.resolve("target/training");
         new Training(home, training).run();
-        for (String program : List.of("kvd", "kvctl")) {
-            Path archive = home.resolve("lib/" + program + ".jsa");
-            // A JVM loads all linked classes at once. kvd needs them all, and kvctl only some.
-            String linking = program.equals("kvd") ? " -XX:+AOTClassLinking" : "";
-            // Without an argument the launcher of kvctl would add jars that only its shell needs.
-            run(
-                    List.of(home.resolve("bin").resolve(program).toString(), "--version"),
-                    program.toUpperCase(Locale.ROOT) + "_JAVA_OPTS",
-                    "-Xshare:dump"
-                            + linking
-                            + " -XX:SharedClassListFile="
-                            + training.resolve(program + ".classlist"));
-            if (Files.notExists(archive)) throw new IOException(archive + " was not written");
-            // kvd writes files for its owner alone, but the service runs as another user.
-            Files.setPosixFilePermissions(archive, PosixFilePermissions.fromString("rw-r--r--"));
-        }
+        Tasks.runAll(List.of("kvd", "kvctl"), program -> classArchive(program, training));
+    }
+
+    private void classArchive(String program, Path training)
+            throws IOException, InterruptedException {
+        Path archive = home.resolve("lib/" + program + ".jsa");
+        // A JVM loads all linked classes at once. kvd needs them all, and kvctl only some.
+        String linking = program.equals("kvd") ? " -XX:+AOTClassLinking" : "";
+        // Without an argument the launcher of kvctl would add jars that only its shell needs.
+        run(
+                List.of(home.resolve("bin").resolve(program).toString(), "--version"),
+                program.toUpperCase(Locale.ROOT) + "_JAVA_OPTS",
+                "-Xshare:dump"
+                        + linking
+                        + " -XX:SharedClassListFile="
+                        + training.resolve(program + ".classlist"));
+        if (Files.notExists(archive)) throw new IOException(archive + " was not written");
+        // kvd writes files for its owner alone, but the service runs as another user.
+        Files.setPosixFilePermissions(archive, PosixFilePermissions.fromString("rw-r--r--"));
     }
 
     private void tarball() throws IOException, InterruptedException {

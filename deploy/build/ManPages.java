@@ -30,9 +30,8 @@ final class ManPages {
         this.version = version;
     }
 
-    /** The arguments are the directory for the pages and the version. */
-    public static void main(String[] args) throws IOException {
-        var pages = new ManPages(Files.createDirectories(Path.of(args[0])), args[1]);
+    static void write(Path directory, String version) throws IOException {
+        var pages = new ManPages(Files.createDirectories(directory), version);
         var quiet = new PrintWriter(Writer.nullWriter());
         var streams = new Streams(System.in, System.out, quiet, false, false, false, Map.of());
         pages.command(Kvctl.whole(streams));

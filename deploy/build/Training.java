@@ -1,5 +1,3 @@
-import static java.util.stream.Collectors.joining;
-
 import io.quorate.testkit.process.NodeProcess;
 
 import java.io.IOException;
@@ -37,7 +35,11 @@ final class Training {
                     List.of("status"));
 
     /** A machine that runs a build may be busy. */
-    private static final String PATIENCE = "1m";
+    private static final String CALL_TIMEOUT = "1m";
+
+    /** At its usual low priority, the compiler would get no turn while three nodes start. */
+    private static final String QUICK_COMPILER =
+            "-XX:TieredStopAtLevel=1 -XX:CompilerThreadPriority=0 ";
 
     private final Path home;
     private final Path work;
@@ -65,9 +67,9 @@ final class Training {
         try {
             for (Node node : nodes) node.start();
             for (Node node : nodes) node.awaitReady();
-            for (List<String> command : COMMANDS) kvctl(nodes.getFirst(), command);
             // One of two nodes is a follower, which redirects the write.
             kvctl(nodes.getLast(), COMMANDS.getFirst());
+            Tasks.runAll(COMMANDS, command -> kvctl(nodes.getFirst(), command));
             for (Node node : nodes) commands(node);
             for (int i = 0; i < NODES; i++) {
                 nodes.get(i).stop();
@@ -85,25 +87,24 @@ final class Training {
     }
 
     /** Sends the commands to one node. A follower redirects those that only the leader serves. */
-    private void commands(Node node) throws IOException, InterruptedException {
-        String script =
-                COMMANDS.stream().map(words -> String.join(" ", words)).collect(joining("\n"));
-        String shell = "echo \"$1\" | KVCTL_TIMEOUT=$2 \"$0\" shell --exit-on-failure";
-        String kvctl = home.resolve("bin/kvctl").toString();
-        Assemble.run(
-                List.of("sh", "-c", shell, kvctl, script, PATIENCE),
-                "KVCTL_ENDPOINTS",
-                node.clients());
+    private void commands(Node node) throws IOException {
+        for (List<String> command : COMMANDS) InProcessKvctl.run(arguments(node, command));
         node.process.page("/metrics");
+    }
+
+    private static List<String> arguments(Node node, List<String> command) {
+        var arguments =
+                new ArrayList<>(List.of("--endpoints", node.clients(), "--timeout", CALL_TIMEOUT));
+        arguments.addAll(command);
+        return arguments;
     }
 
     /** Runs one command in a process of its own, and records its classes. */
     private void kvctl(Node node, List<String> command) throws IOException, InterruptedException {
-        Path list = work.resolve("one.classlist");
+        Path list = work.resolve(command.getFirst() + ".classlist");
         List<String> run = new ArrayList<>();
         run.add(home.resolve("bin/kvctl").toString());
-        run.addAll(List.of("--endpoints", node.clients(), "--timeout", PATIENCE));
-        run.addAll(command);
+        run.addAll(arguments(node, command));
         Assemble.run(run, "KVCTL_JAVA_OPTS", dumpTo(list));
         add(list, ofClient);
     }
@@ -156,7 +157,7 @@ final class Training {
                     command,
                     variables -> {
                         variables.keySet().removeIf(name -> name.startsWith("KV"));
-                        variables.put("KVD_JAVA_OPTS", "-XX:TieredStopAtLevel=1 " + dumpTo(list));
+                        variables.put("KVD_JAVA_OPTS", QUICK_COMPILER + dumpTo(list));
                     });
         }
 
@@ -171,7 +172,7 @@ final class Training {
         }
     }
 
-    private static void add(Path list, Set<String> union) throws IOException {
+    private static synchronized void add(Path list, Set<String> union) throws IOException {
         for (String line : Files.readAllLines(list)) {
             if (!linksAnOldClass(line)) union.add(withoutNumber(line));
         }

@@ -6,7 +6,7 @@ set -eu
 
 home=deploy/target/quorate
 # The build writes the class archives last.
-if [ -f $home/lib/kvctl.jsa ] && $home/bin/kvd --version &&
+if [ -f $home/lib/kvctl.jsa ] && [ -f $home/lib/kvd.jsa ] && $home/bin/kvd --version &&
     { [ -z "${QUORATE_COMMIT-}" ] || grep -qsx -- "$QUORATE_COMMIT" $home/lib/commit; }; then
     newer=$(find pom.xml proto server client-cli docs deploy/pom.xml deploy/bin deploy/build \
         deploy/archive deploy/playground.sh deploy/systemd \
