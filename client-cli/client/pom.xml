@@ -127,7 +127,7 @@
           </archive>
         </configuration>
         <executions>
-          <!-- The tests of kvctl use the same fake cluster. -->
+          <!-- The tests of other modules use the same fake cluster and TCP proxy. -->
           <execution>
             <id>fake-cluster</id>
             <goals>

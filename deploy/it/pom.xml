@@ -29,7 +29,14 @@
     </dependency>
     <dependency>
       <groupId>io.quorate</groupId>
-      <artifactId>quorate-testkit</artifactId>
+      <artifactId>quorate-embedded</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- For its TCP proxy. -->
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-client</artifactId>
+      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -161,17 +168,21 @@
             <exclude>**/ChaosIT.java</exclude>
             <exclude>**/BuilderImageIT.java</exclude>
             <exclude>**/TurnOnTlsIT.java</exclude>
-            <exclude>**/KubeApiServerIT.java</exclude>
+            <exclude>**/KubeApiServerLoadIT.java</exclude>
             <exclude>**/PatroniIT.java</exclude>
             <exclude>**/CurvesIT.java</exclude>
             <exclude>**/BenchIT.java</exclude>
-            <exclude>**/TxnChaosIT.java</exclude>
             <exclude>**/*$*</exclude>
           </excludes>
           <workingDirectory>${deploy.dir}</workingDirectory>
           <systemPropertyVariables>
             <quorate.distribution>${deploy.dir}/target/quorate</quorate.distribution>
+            <quorate.maven.home>${maven.home}</quorate.maven.home>
+            <quorate.maven.repository>${settings.localRepository}</quorate.maven.repository>
+            <!-- As the launcher sets it, for the nodes in the tests' JVMs. -->
+            <io.netty.leakDetection.level>disabled</io.netty.leakDetection.level>
           </systemPropertyVariables>
+          <excludedEnvironmentVariables>QUORATE_HOME,QUORATE_IMAGE</excludedEnvironmentVariables>
           <environmentVariables>
             <!-- At its usual low priority the compiler gets no turn beside other tests, and the nodes
                  would interpret their code for the whole test. -->
@@ -185,14 +196,25 @@
           </environmentVariables>
         </configuration>
         <executions>
-          <!-- These tests wait for elections and leases much of the time, so two run at once. -->
+          <!-- These tests wait for elections and leases much of the time, so three run at once. -->
+          <execution>
+            <id>embedded</id>
+            <goals>
+              <goal>integration-test</goal>
+            </goals>
+            <configuration>
+              <groups>(${process.tags}) &amp; embedded &amp; !alone</groups>
+              <forkCount>3</forkCount>
+            </configuration>
+          </execution>
+          <!-- Each start of a process takes a core for seconds, so only two of these run at once. -->
           <execution>
             <id>side-by-side</id>
             <goals>
               <goal>integration-test</goal>
             </goals>
             <configuration>
-              <groups>(${process.tags}) &amp; !alone</groups>
+              <groups>(${process.tags}) &amp; !embedded &amp; !alone</groups>
               <forkCount>2</forkCount>
             </configuration>
           </execution>
@@ -217,7 +239,7 @@
       <properties>
         <jit.level>4</jit.level>
         <!-- For the clients of the hour of overload. -->
-        <jit.options>-Xmx2g -XX:MaxDirectMemorySize=10g</jit.options>
+        <jit.options>-XX:MaxDirectMemorySize=10g</jit.options>
       </properties>
       <build>
         <plugins>
@@ -230,6 +252,7 @@
               </excludes>
               <systemPropertyVariables>
                 <quorate.seed>${quorate.seed}</quorate.seed>
+                <quorate.embedded>false</quorate.embedded>
                 <chaos.rounds>20</chaos.rounds>
                 <chaos.kills>15</chaos.kills>
                 <chaos.txn.faults>25</chaos.txn.faults>

@@ -3,9 +3,9 @@ package io.quorate.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorate.fake.Balancer;
 import io.quorate.fake.FakeCluster;
 import io.quorate.fake.FakeMember;
+import io.quorate.fake.TcpProxy;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -19,7 +19,7 @@ import java.util.List;
 final class OneAddressTest {
 
     private final FakeCluster cluster = new FakeCluster(3);
-    private final Balancer balancer = Balancer.hiding(cluster);
+    private final TcpProxy balancer = cluster.hideBehindBalancer();
 
     @AfterEach
     void stop() {
@@ -64,7 +64,7 @@ final class OneAddressTest {
             member.advertise(shared);
             cluster.announced.put(member.id(), shared);
         }
-        try (var second = new Balancer(cluster.addresses().reversed())) {
+        try (var second = TcpProxy.roundRobin(cluster.addresses().reversed())) {
             String health = run(shared + "," + second.address(), "health", "--all");
 
             assertTrue(health.startsWith("healthy"), health);

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.quorate.fake.Balancer;
 import io.quorate.fake.Behaviour;
+import io.quorate.fake.TcpProxy;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.OperationOutcome;
 
@@ -25,7 +25,7 @@ import java.util.concurrent.locks.LockSupport;
 @Tag("slow")
 final class BalancedAddressTest extends ClientCases {
 
-    private KvClient through(Balancer balancer) {
+    private KvClient through(TcpProxy balancer) {
         return client(Duration.ofSeconds(20), List.of(balancer.address()));
     }
 
@@ -35,7 +35,7 @@ final class BalancedAddressTest extends ClientCases {
 
     @Test
     void afterAnUnknownOutcomeTheNextCallReachesAnotherMember() {
-        try (var balancer = new Balancer(cluster.addresses().subList(0, 2))) {
+        try (var balancer = TcpProxy.roundRobin(cluster.addresses().subList(0, 2))) {
             KvClient client = through(balancer);
             String first = reader(client);
             cluster.member(Integer.parseInt(first.substring(1)))
@@ -53,7 +53,7 @@ final class BalancedAddressTest extends ClientCases {
     void aCallAndAPipelineLeaveAMemberThatIsNeverReady() {
         for (int i = 0; i < 10_000; i++)
             cluster.member(1).script(Behaviour.refuse(ErrorReason.NO_LEADER));
-        try (var balancer = new Balancer(cluster.addresses().subList(0, 2))) {
+        try (var balancer = TcpProxy.roundRobin(cluster.addresses().subList(0, 2))) {
             KvClient client = through(balancer);
             assertEquals("n2", reader(client));
             try (Pipeline pipeline = client.pipeline()) {
@@ -66,7 +66,7 @@ final class BalancedAddressTest extends ClientCases {
     void aConnectionToAFrozenMemberIsGivenUp() throws IOException {
         try (var frozen = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 var balancer =
-                        new Balancer(
+                        TcpProxy.roundRobin(
                                 List.of(
                                         "127.0.0.1:" + frozen.getLocalPort(),
                                         cluster.member(1).address()))) {

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.client.core.Reason;
-import io.quorate.fake.Balancer;
 import io.quorate.fake.FakeMember;
+import io.quorate.fake.TcpProxy;
 import io.quorate.wire.Address;
 
 import org.junit.jupiter.api.Test;
@@ -33,7 +33,7 @@ final class GivenMemberTest extends ClientCases {
 
     @Test
     void eachMemberIsReachedThroughABalancer() {
-        try (var balancer = Balancer.hiding(cluster)) {
+        try (var balancer = cluster.hideBehindBalancer()) {
             KvClient client = through(balancer.address());
             for (String id : List.of("n3", "n1", "n2", "n3")) {
                 MemberStatus status =
@@ -46,7 +46,7 @@ final class GivenMemberTest extends ClientCases {
     @Test
     void anAnnouncedAddressThatNeverAnswersDoesNotHideItsMember() throws IOException {
         try (var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                var balancer = Balancer.hiding(cluster)) {
+                var balancer = cluster.hideBehindBalancer()) {
             KvClient n3 = through(balancer.address()).atMember("n3");
             MemberStatus status = n3.statusAsync("127.0.0.1:" + silent.getLocalPort()).join();
             assertEquals("n3", status.header().node());
@@ -68,7 +68,7 @@ final class GivenMemberTest extends ClientCases {
 
     @Test
     void aSnapshotIsReleasedWhereItWasTakenAlsoOnANewConnection() {
-        try (var balancer = Balancer.hiding(cluster)) {
+        try (var balancer = cluster.hideBehindBalancer()) {
             MemberSnapshots snapshots = through(balancer.address()).snapshotsOf(balancer.address());
             String node = snapshots.takePart().join().header().node();
             FakeMember taker = cluster.member(Integer.parseInt(node.substring(1)));
@@ -86,7 +86,7 @@ final class GivenMemberTest extends ClientCases {
         cluster.member(1).kill();
         try (var frozen = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 var balancer =
-                        new Balancer(
+                        TcpProxy.roundRobin(
                                 List.of(
                                         cluster.member(1).address(),
                                         "127.0.0.1:" + frozen.getLocalPort(),

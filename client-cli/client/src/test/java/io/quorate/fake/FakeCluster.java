@@ -125,6 +125,16 @@ public final class FakeCluster implements AutoCloseable {
         return members.stream().map(FakeMember::address).toList();
     }
 
+    /** A balancer before the members, which from now on announce addresses where nobody listens. */
+    public TcpProxy hideBehindBalancer() {
+        for (FakeMember member : members()) {
+            String nowhere = "127.0.0.1:" + ReservedPorts.take();
+            member.advertise(nowhere);
+            announced.put(member.id(), nowhere);
+        }
+        return TcpProxy.roundRobin(addresses());
+    }
+
     public void elect(FakeMember member) {
         leader = Optional.of(member);
     }

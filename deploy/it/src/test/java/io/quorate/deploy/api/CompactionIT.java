@@ -18,7 +18,8 @@ import io.quorate.client.RangeQuery;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchQuery;
 import io.quorate.client.core.Reason;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.ProgramResult;
@@ -38,6 +39,7 @@ import java.util.function.BooleanSupplier;
 
 /** Compaction on real nodes: what is refused, what stays, and what is removed when. */
 @Timeout(300)
+@EmbeddedNodes
 class CompactionIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
@@ -68,7 +70,7 @@ class CompactionIT {
         assertEquals(
                 "the past before revision 30 is given up, and removed\n",
                 cluster.kvctl(0, "compact", "--physical", "30").text());
-        for (KvdProcess node : cluster.nodes()) {
+        for (KvdNode node : cluster.nodes()) {
             MemberStatus status = client.statusAsync(node.clientAddress()).join();
             assertEquals(30, status.compactedRevision());
             assertEquals(30, status.removedRevision());
@@ -149,10 +151,10 @@ class CompactionIT {
         for (int i = 0; i < 10; i++) client.delete(Keys.prefix(Bytes.utf8("k1" + i)));
         long newest = client.put(KEY, Bytes.utf8("last")).header().revision();
         client.history().compact(newest);
-        for (KvdProcess node : cluster.nodes()) node.kill();
-        for (KvdProcess node : cluster.nodes()) node.awaitEnd();
+        for (KvdNode node : cluster.nodes()) node.kill();
+        for (KvdNode node : cluster.nodes()) node.awaitEnd();
         cluster.startAll();
-        for (KvdProcess node : cluster.nodes()) {
+        for (KvdNode node : cluster.nodes()) {
             node.await(TIMEOUT, "or what is left is removed", () -> isRemoved(node));
             assertTrue(node.metric("quorate_server_compaction_removed_changes_total") > 0);
         }
@@ -169,20 +171,20 @@ class CompactionIT {
                     long now = System.nanoTime();
                     long revision = client.put(KEY, Bytes.utf8("v")).header().revision();
                     while (sentNanos.size() <= revision) sentNanos.add(now);
-                    for (KvdProcess node : cluster.nodes()) {
+                    for (KvdNode node : cluster.nodes()) {
                         if (!node.isAlive()) continue;
                         long floor = (long) node.metric("quorate_server_compacted_revision");
                         floors.putIfAbsent(floor, System.nanoTime());
                     }
                     return floors.size() > 3;
                 };
-        KvdProcess first = cluster.awaitLeader();
+        KvdNode first = cluster.awaitLeader();
         first.await(TIMEOUT, "or some of the past is given up", putAndLook);
-        KvdProcess old = cluster.awaitLeader();
+        KvdNode old = cluster.awaitLeader();
         old.kill();
         old.awaitEnd();
         long before = floors.lastKey();
-        KvdProcess other = cluster.awaitLeader();
+        KvdNode other = cluster.awaitLeader();
         other.await(
                 TIMEOUT,
                 "or another leader gives more up",
@@ -233,7 +235,7 @@ class CompactionIT {
     }
 
     private void awaitFloor(long revision) {
-        for (KvdProcess node : cluster.nodes()) {
+        for (KvdNode node : cluster.nodes()) {
             node.await(
                     TIMEOUT,
                     "or it gives up all before " + revision,
@@ -241,7 +243,7 @@ class CompactionIT {
         }
     }
 
-    private boolean isRemoved(KvdProcess node) {
+    private boolean isRemoved(KvdNode node) {
         double floor = node.metric("quorate_server_compacted_revision");
         return floor > 0 && node.metric("quorate_server_compaction_pending") == 0;
     }

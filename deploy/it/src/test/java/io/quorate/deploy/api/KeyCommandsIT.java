@@ -8,6 +8,7 @@ import io.quorate.client.Bytes;
 import io.quorate.client.Fence;
 import io.quorate.client.KeyValue;
 import io.quorate.client.KvClient;
+import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.InProcessKvctl;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
@@ -32,6 +33,7 @@ import java.util.stream.IntStream;
 /** kvctl's conditions, counters and many keys against a real node. kvctl runs in this process. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(180)
+@EmbeddedNodes
 class KeyCommandsIT {
 
     private LocalCluster cluster;

@@ -16,7 +16,8 @@ import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.RangeQuery;
 import io.quorate.client.WatchQuery;
 import io.quorate.client.core.Reason;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 
@@ -37,6 +38,7 @@ import java.util.concurrent.TimeUnit;
 /** Keyspaces of real nodes. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(240)
+@EmbeddedNodes
 class KeyspacesIT {
 
     /** A registered client has no more than 1,024 writes under way. */
@@ -71,7 +73,7 @@ class KeyspacesIT {
         KvClient b = made("apart-b");
         a.put(KEY, Bytes.utf8("a"));
         b.put(KEY, Bytes.utf8("b"));
-        KvdProcess leader = cluster.awaitLeader();
+        KvdNode leader = cluster.awaitLeader();
         leader.kill();
         leader.awaitEnd();
         cluster.awaitLeader();
@@ -93,7 +95,7 @@ class KeyspacesIT {
         for (int i = 0; i < 10; i++) {
             String name = "new-" + i;
             made(name);
-            for (KvdProcess node : cluster.nodes()) {
+            for (KvdNode node : cluster.nodes()) {
                 try (var near = near(node)) {
                     var there = near.keyspace(name);
                     assertEquals(Optional.empty(), value(there));
@@ -273,7 +275,7 @@ class KeyspacesIT {
         return client.keyspaces().describe(name).keyspace().createdRevision();
     }
 
-    private static KvClient near(KvdProcess node) {
+    private static KvClient near(KvdNode node) {
         return LongTimeoutClient.of(node.clientAddress(), Consistency.EVENTUAL);
     }
 

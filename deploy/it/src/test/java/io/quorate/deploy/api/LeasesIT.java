@@ -17,7 +17,8 @@ import io.quorate.client.LeaseResult;
 import io.quorate.client.Txn;
 import io.quorate.client.core.Reason;
 import io.quorate.deploy.harness.DataAssertions;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.v1.KeepLeaseRequest;
@@ -40,6 +41,7 @@ import java.util.concurrent.TimeUnit;
 /** Leases of real nodes: they end by themselves, and no change of leader ends or resets one. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(240)
+@EmbeddedNodes
 class LeasesIT {
 
     private static final Duration DEADLINE = Duration.ofSeconds(60);
@@ -64,7 +66,7 @@ class LeasesIT {
         long lease = shortLeaseOf("short/a", "short/b");
         long revision = client.put(Bytes.utf8("stays"), Bytes.EMPTY).header().revision();
 
-        for (KvdProcess node : cluster.nodes()) {
+        for (KvdNode node : cluster.nodes()) {
             DataAssertions.awaitRevision(node, revision);
             try (var near = LongTimeoutClient.of(node.clientAddress(), Consistency.EVENTUAL)) {
                 node.await(
@@ -95,7 +97,7 @@ class LeasesIT {
     void aChangeOfLeaderNeitherEndsNorResetsALease() {
         LeaseResult kept = client.leases().grant(Duration.ofSeconds(600));
         client.put(Bytes.utf8("kept"), Bytes.EMPTY, kept.lease());
-        KvdProcess leader = cluster.awaitLeader();
+        KvdNode leader = cluster.awaitLeader();
         leader.kill();
         leader.awaitEnd();
         cluster.awaitLeader();

@@ -18,7 +18,8 @@ import io.quorate.client.Txn;
 import io.quorate.client.core.Outcome;
 import io.quorate.client.core.Reason;
 import io.quorate.deploy.harness.Distribution;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LoadThrottle;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
@@ -44,11 +45,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/**
- * Locks and elections of real processes that are killed and paused, and what fences are good for.
- */
+/** Locks and elections of real nodes that are killed and paused, and what fences are good for. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(400)
+@EmbeddedNodes
 class LocksIT {
 
     private static final Duration DEADLINE = Duration.ofSeconds(60);
@@ -104,10 +104,10 @@ class LocksIT {
         }
         for (int kills = 0; kills < 2; kills++) {
             int before = counted.get();
-            KvdProcess leader = cluster.awaitLeader();
+            KvdNode leader = cluster.awaitLeader();
             leader.kill();
             leader.awaitEnd();
-            KvdProcess next = cluster.awaitLeader();
+            KvdNode next = cluster.awaitLeader();
             next.await(DEADLINE, "or counting goes on", () -> counted.get() > before);
             cluster.start(leader);
             leader.awaitReady();

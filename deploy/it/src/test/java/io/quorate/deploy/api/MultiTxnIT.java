@@ -30,6 +30,7 @@ import io.quorate.client.WatchQuery;
 import io.quorate.client.WatchUpdate;
 import io.quorate.client.core.Guarantee;
 import io.quorate.client.core.Reason;
+import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.GroupKeyspaces;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
@@ -60,6 +61,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(240)
+@EmbeddedNodes
 class MultiTxnIT {
 
     private static final Bytes ONE = Bytes.utf8("1");

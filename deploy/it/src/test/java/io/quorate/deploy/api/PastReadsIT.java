@@ -16,7 +16,8 @@ import io.quorate.client.GetResult;
 import io.quorate.client.KeyValue;
 import io.quorate.client.KvClient;
 import io.quorate.client.RangeQuery;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.ProgramResult;
@@ -38,6 +39,7 @@ import java.util.Optional;
 /** Reads of old revisions on every node: through the library, through kvctl, and invalid ones. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(300)
+@EmbeddedNodes
 class PastReadsIT {
 
     /** Revisions 1 to 40 put the numbers from 1, 41 removes the key, 42 puts the last. */
@@ -68,7 +70,7 @@ class PastReadsIT {
 
     @Test
     void everyNodeShowsEveryRevisionAsItWas() {
-        for (KvdProcess node : cluster.nodes()) {
+        for (KvdNode node : cluster.nodes()) {
             try (var near = LongTimeoutClient.of(node.clientAddress())) {
                 List<Optional<String>> found = new ArrayList<>();
                 List<Optional<String>> expected = new ArrayList<>();

@@ -3,13 +3,6 @@ package io.quorate.deploy.api;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.protobuf.ByteString;
-
-import io.grpc.CallOptions;
-import io.grpc.ClientCall;
-import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
-import io.grpc.netty.NettyChannelBuilder;
 import io.quorate.client.Bytes;
 import io.quorate.client.GetResult;
 import io.quorate.client.KeyValue;
@@ -17,15 +10,11 @@ import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.OutcomeUnknownException;
 import io.quorate.client.PutResult;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LoadThrottle;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
-import io.quorate.v1.GetRequest;
-import io.quorate.v1.KvGrpc;
-import io.quorate.v1.PipelineOperation;
-import io.quorate.v1.PipelineRequest;
-import io.quorate.v1.PipelineResponse;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -38,7 +27,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Streams of batches against real processes: their order, {@code kill -9}, and their bounds. */
+/** Streams of batches keep their order while each node is killed. */
+@EmbeddedNodes
 class PipelineIT {
 
     private static final Bytes KEY = Bytes.utf8("pipelined");
@@ -82,10 +72,10 @@ class PipelineIT {
         void runThroughKills(LocalCluster cluster) {
             CompletableFuture<Void> running = CompletableFuture.runAsync(this);
             try {
-                List<KvdProcess> spared = new ArrayList<>(cluster.nodes());
+                List<KvdNode> spared = new ArrayList<>(cluster.nodes());
                 while (!spared.isEmpty()) {
-                    KvdProcess leader = cluster.awaitLeader();
-                    KvdProcess victim = spared.contains(leader) ? leader : spared.getFirst();
+                    KvdNode leader = cluster.awaitLeader();
+                    KvdNode victim = spared.contains(leader) ? leader : spared.getFirst();
                     spared.remove(victim);
                     awaitProgress(leader);
                     victim.kill();
@@ -100,7 +90,7 @@ class PipelineIT {
             running.join();
         }
 
-        private void awaitProgress(KvdProcess node) {
+        private void awaitProgress(KvdNode node) {
             long before = answered.get();
             node.await(
                     Duration.ofSeconds(60),
@@ -159,44 +149,5 @@ class PipelineIT {
             int done = writer.puts.size() - unknown;
             assertTrue(version >= done && version <= writer.puts.size(), version + " of " + done);
         }
-    }
-
-    /** It asks for as much as it is let, takes none of it, and others do not notice. */
-    @Test
-    @Timeout(300)
-    void aClientThatNeverReadsHoldsUpNobodyAndFillsNoMemory() {
-        try (var cluster = LocalCluster.started("pipeline-deaf", 1);
-                var client = LongTimeoutClient.of(cluster.endpoints())) {
-            KvdProcess node = cluster.node("n1");
-            client.put(KEY, Bytes.wrap(new byte[1 << 20]));
-            long before = node.residentBytes();
-            ManagedChannel channel =
-                    NettyChannelBuilder.forTarget(node.clientAddress()).usePlaintext().build();
-            try {
-                for (int i = 0; i < 8; i++) fillDeaf(channel);
-                for (int i = 0; i < 1_000; i++) {
-                    Bytes other = Bytes.utf8("other/" + i);
-                    client.put(other, value(i));
-                    assertEquals(i, number(client.get(other)));
-                }
-                long grown = node.residentBytes() - before;
-                assertTrue(grown < 400L << 20, grown + " bytes more");
-            } finally {
-                channel.shutdownNow();
-            }
-        }
-    }
-
-    /** Sends batches of gets of a large value until the server reads no more. */
-    private static void fillDeaf(ManagedChannel channel) {
-        var get = GetRequest.newBuilder().setKey(ByteString.copyFromUtf8("pipelined"));
-        var batch = PipelineRequest.newBuilder();
-        for (int i = 0; i < 1_000; i++) {
-            batch.addOperations(PipelineOperation.newBuilder().setGet(get));
-        }
-        ClientCall<PipelineRequest, PipelineResponse> call =
-                channel.newCall(KvGrpc.getPipelineMethod(), CallOptions.DEFAULT);
-        call.start(new ClientCall.Listener<>() {}, new Metadata());
-        for (int i = 0; i < 20; i++) call.sendMessage(batch.build());
     }
 }

@@ -12,8 +12,9 @@ import io.quorate.client.Keyspace;
 import io.quorate.client.KeyspaceLimits;
 import io.quorate.client.KvClient;
 import io.quorate.client.QuorumSettings;
+import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.InProcessKvctl;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.PartitionableCluster;
@@ -39,9 +40,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Quorum keyspaces on real processes. The tests share one cluster, and the last one changes it. */
+/** Quorum keyspaces on real nodes. The tests share one cluster, and the last one changes it. */
 @Timeout(400)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@EmbeddedNodes
 class QuorumIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
@@ -89,7 +91,7 @@ class QuorumIT {
     /** All that a command prints, as the pages show it. */
     private String kvctl(String line) {
         String whole = line.replace("--session ", "--session " + directory + "/");
-        for (KvdProcess node : cluster.nodes()) {
+        for (KvdNode node : cluster.nodes()) {
             whole =
                     whole.replace(
                             "--context " + node.id(),
@@ -98,7 +100,7 @@ class QuorumIT {
         ProgramResult ended = InProcessKvctl.kvctl(cluster.endpoints(), whole.split(" "));
         int code = ended.exitCode();
         String err = ended.err();
-        for (KvdProcess node : cluster.nodes()) {
+        for (KvdNode node : cluster.nodes()) {
             err = err.replace("--endpoints " + node.clientAddress(), "--context " + node.id());
         }
         return ended.text() + err + (code == 0 ? "" : "# exit code " + code + "\n");
@@ -151,7 +153,7 @@ class QuorumIT {
     @Order(2)
     void oneReadRepairsAStaleReplica() {
         List<String> replicas = create("pair", QuorumSettings.of(2, 2, 1));
-        KvdProcess third =
+        KvdNode third =
                 cluster.nodes().stream()
                         .filter(node -> !replicas.contains(node.id()))
                         .findAny()
@@ -196,7 +198,7 @@ class QuorumIT {
     @Test
     @Order(4)
     void allPromisesHoldThroughAPartitionAndWhenAllNodesAreKilled() {
-        List<String> addresses = cluster.nodes().stream().map(KvdProcess::clientAddress).toList();
+        List<String> addresses = cluster.nodes().stream().map(KvdNode::clientAddress).toList();
         var settings =
                 new WorkloadRun.Settings(addresses, "", 8, 8, Duration.ofHours(1), Model.QUORUM, 1);
         var run = new QuorumWorkloadRun(client, "struck", settings);
@@ -208,8 +210,8 @@ class QuorumIT {
             network.heal();
             for (int round = 0; round < KILLS; round++) {
                 awaitMore(run, 100);
-                cluster.nodes().forEach(KvdProcess::kill);
-                cluster.nodes().forEach(KvdProcess::awaitEnd);
+                cluster.nodes().forEach(KvdNode::kill);
+                cluster.nodes().forEach(KvdNode::awaitEnd);
                 network.start();
             }
             cluster.awaitReplicas("struck");
@@ -264,12 +266,12 @@ class QuorumIT {
                 kvctl(line + " --keyspace " + name);
             }
         }
-        KvdProcess fresh = cluster.joining("n4");
+        KvdNode fresh = cluster.joining("n4");
         cluster.changeMembers("member", "replace", old, fresh.member());
         cluster.awaitVoters(
                 client,
                 cluster.nodes().stream()
-                        .map(KvdProcess::id)
+                        .map(KvdNode::id)
                         .filter(id -> !id.equals(old))
                         .toArray(String[]::new));
         cluster.node(old).close();
@@ -284,7 +286,7 @@ class QuorumIT {
         }
     }
 
-    private void assertHolds(KvdProcess node) {
+    private void assertHolds(KvdNode node) {
         for (String name : List.of("single", "triple")) {
             String there = " --keyspace " + name + " --endpoints " + node.clientAddress();
             assertEquals(List.of("k\ta", "k\tb"), same(kvctl("range a" + there)));

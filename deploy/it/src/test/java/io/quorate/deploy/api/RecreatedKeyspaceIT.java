@@ -13,11 +13,12 @@ import io.quorate.client.QuorumSettings;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchQuery;
 import io.quorate.client.core.Reason;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.PartitionableCluster;
-import io.quorate.deploy.harness.TcpProxy;
+import io.quorate.fake.TcpProxy;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -30,6 +31,7 @@ import java.util.function.Supplier;
 
 /** Keyspaces that are deleted and made again while a member, or a watch, is cut off. */
 @Timeout(300)
+@EmbeddedNodes
 class RecreatedKeyspaceIT {
 
     private static final Duration DEADLINE = Duration.ofMinutes(1);
@@ -65,8 +67,8 @@ class RecreatedKeyspaceIT {
             split.start();
             LocalCluster cluster = split.cluster();
             cluster.awaitNewestVersion();
-            KvdProcess n1 = cluster.node("n1");
-            KvdProcess n3 = cluster.node("n3");
+            KvdNode n1 = cluster.node("n1");
+            KvdNode n3 = cluster.node("n3");
             String majority = n1.clientAddress() + "," + cluster.node("n2").clientAddress();
             String cutOffFirst = n3.clientAddress() + "," + majority;
             try (KvClient admin = LongTimeoutClient.of(majority);
@@ -98,7 +100,7 @@ class RecreatedKeyspaceIT {
         }
     }
 
-    private static void aWatchEndsWithItsKeyspace(KvClient admin, KvdProcess node) {
+    private static void aWatchEndsWithItsKeyspace(KvClient admin, KvdNode node) {
         create(admin, node, Kind.FIRST, "watched");
         try (TcpProxy relay = TcpProxy.to(node.clientAddress());
                 KvClient watcher = LongTimeoutClient.of(relay.address());
@@ -119,11 +121,11 @@ class RecreatedKeyspaceIT {
         }
     }
 
-    private static void create(KvClient admin, KvdProcess node, Kind kind, String name) {
+    private static void create(KvClient admin, KvdNode node, Kind kind, String name) {
         repeat(node, () -> kind.create(admin.keyspaces(), name), Reason.KEYSPACE_EXISTS);
     }
 
-    private static void delete(KvClient admin, KvdProcess node, String name) {
+    private static void delete(KvClient admin, KvdNode node, String name) {
         repeat(node, () -> admin.keyspaces().delete(name), Reason.KEYSPACE_NOT_FOUND);
         node.await(
                 DEADLINE,
@@ -134,7 +136,7 @@ class RecreatedKeyspaceIT {
     }
 
     /** An election may leave the outcome of a change unknown. */
-    private static void repeat(KvdProcess node, Supplier<KeyspaceResult> change, Reason ifDone) {
+    private static void repeat(KvdNode node, Supplier<KeyspaceResult> change, Reason ifDone) {
         node.await(
                 DEADLINE,
                 "takes the change",

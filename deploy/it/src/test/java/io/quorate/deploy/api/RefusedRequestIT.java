@@ -13,7 +13,8 @@ import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.quorate.client.KvClient;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.ProgramResult;
@@ -43,13 +44,14 @@ import java.util.stream.Stream;
 /** What a running node refuses: the caller is told why, nothing of it is in the log, it runs on. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(240)
+@EmbeddedNodes
 class RefusedRequestIT {
 
     private static final int KEY_BYTES_MAX = 8 * 1024;
     private static final int VALUE_BYTES_MAX = 1536 * 1024;
 
     private LocalCluster cluster;
-    private KvdProcess node;
+    private KvdNode node;
     private KvClient client;
     private ManagedChannel channel;
 

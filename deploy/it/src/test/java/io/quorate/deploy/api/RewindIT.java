@@ -12,6 +12,7 @@ import io.quorate.client.KvClient;
 import io.quorate.client.Limits;
 import io.quorate.client.RangeQuery;
 import io.quorate.client.Txn;
+import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.InProcessKvctl;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
@@ -31,6 +32,7 @@ import java.util.stream.Collectors;
 
 /** {@code kvctl rewind} on a real node. */
 @Timeout(300)
+@EmbeddedNodes
 class RewindIT {
 
     private static LocalCluster cluster;

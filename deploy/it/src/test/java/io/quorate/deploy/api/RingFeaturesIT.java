@@ -11,8 +11,9 @@ import io.quorate.client.NotDoneException;
 import io.quorate.client.Ring;
 import io.quorate.client.core.Reason;
 import io.quorate.deploy.chaos.Polling;
+import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.InProcessKvctl;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.ProgramResult;
@@ -46,6 +47,7 @@ import java.util.stream.Stream;
 
 /** What users do with quorum keyspaces beyond puts and gets, on four members in two zones. */
 @Timeout(400)
+@EmbeddedNodes
 class RingFeaturesIT {
 
     /** For the way to a ring and back. */
@@ -59,9 +61,9 @@ class RingFeaturesIT {
     @BeforeAll
     static void start() {
         cluster = LocalCluster.of("ring-features", 4);
-        for (KvdProcess node : cluster.nodes())
+        for (KvdNode node : cluster.nodes())
             cluster.start(node, "--zone", node.id().equals("n4") ? "west" : "east");
-        cluster.nodes().forEach(KvdProcess::awaitReady);
+        cluster.nodes().forEach(KvdNode::awaitReady);
         cluster.awaitNewestVersion();
         client = LongTimeoutClient.of(cluster.endpoints());
     }
@@ -208,7 +210,7 @@ class RingFeaturesIT {
             isOver.set(true);
         }
         assertEquals(counted.join(), counts.counter(key));
-        for (KvdProcess node : cluster.nodes())
+        for (KvdNode node : cluster.nodes())
             assertHoldsKeys(node.id(), "counts", node.id().equals("n2") ? 1 : 0);
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.deploy.harness.Distribution;
+import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.InProcessKvctl;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.ProgramResult;
@@ -32,6 +33,7 @@ import java.util.regex.Pattern;
  * whatever values, and run this with {@code -Dkvctl.guide.write=true}.
  */
 @Timeout(300)
+@EmbeddedNodes
 class ServedJsonIT {
 
     private static final Path PAGE = Path.of("../docs/users/kvctl.md");

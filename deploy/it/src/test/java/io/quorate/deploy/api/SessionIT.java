@@ -17,8 +17,9 @@ import io.quorate.client.Token;
 import io.quorate.client.core.Floors;
 import io.quorate.client.core.Floors.Place;
 import io.quorate.client.core.Reason;
+import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.InProcessKvctl;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.deploy.harness.TestCertificates;
@@ -40,9 +41,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Sessions across real processes: a member that lags behind a session serves it no stale data. */
+/** Sessions across real nodes: a member that lags behind a session serves it no stale data. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(180)
+@EmbeddedNodes
 class SessionIT {
 
     private static final Bytes KEY = Bytes.utf8("k");
@@ -51,8 +53,8 @@ class SessionIT {
     private final List<KvClient> opened = new ArrayList<>();
     private LocalCluster cluster;
     private Path directory;
-    private KvdProcess leader;
-    private KvdProcess follower;
+    private KvdNode leader;
+    private KvdNode follower;
     private KvClient client;
     private KvClient near;
 
@@ -138,7 +140,7 @@ class SessionIT {
         near.session(token(file)).get(KEY);
         follower.terminate();
         cluster.kvctl(0, "put", "--session", file.toString(), "k", "new");
-        for (KvdProcess node : cluster.nodes()) {
+        for (KvdNode node : cluster.nodes()) {
             if (node == follower) continue;
             node.kill();
             node.awaitEnd();

@@ -20,6 +20,7 @@ import io.quorate.client.RangeQuery;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnResult;
 import io.quorate.client.core.Reason;
+import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.ProgramResult;
@@ -45,6 +46,7 @@ import java.util.concurrent.Phaser;
 /** Transactions against a real node: by the library, by kvctl, and wrong ones. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(240)
+@EmbeddedNodes
 class TransactionsIT {
 
     private static final int WORKERS = 8;

@@ -14,7 +14,8 @@ import io.quorate.client.WatchSubscription;
 import io.quorate.client.WatchUpdate;
 import io.quorate.client.core.Reason;
 import io.quorate.deploy.harness.Distribution;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.RecordingWriter;
@@ -35,7 +36,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Watchers of real processes. */
+/** Watchers of real nodes. */
+@EmbeddedNodes
 class WatchIT {
 
     private static final int LEADER_KILLS = 3;
@@ -84,7 +86,7 @@ class WatchIT {
             for (int i = 0; i < WATCHERS; i++) all.add(new Seen(client));
             writer.awaitAcknowledged(100);
             for (int kill = 1; kill <= LEADER_KILLS; kill++) {
-                KvdProcess leader = cluster.awaitLeader();
+                KvdNode leader = cluster.awaitLeader();
                 leader.kill();
                 leader.awaitEnd();
                 writer.awaitAcknowledged(100);

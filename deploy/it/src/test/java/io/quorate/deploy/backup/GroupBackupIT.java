@@ -7,9 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.client.Bytes;
 import io.quorate.client.KvClient;
 import io.quorate.deploy.harness.Distribution;
+import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.GroupKeyspaces;
 import io.quorate.deploy.harness.InProcessKvctl;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.ProgramResult;
@@ -22,7 +23,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Real processes: all groups outlive the loss of their cluster, and then of its majority. */
+/** Real nodes: all groups outlive the loss of their cluster, and then of its majority. */
+@EmbeddedNodes
 class GroupBackupIT {
     private static final List<String> KEYSPACES = List.of("default", "orders", "users");
     private static final Bytes KEY = Bytes.utf8("key");
@@ -46,12 +48,12 @@ class GroupBackupIT {
         }
         try (var cluster = LocalCluster.of("groups-restored", 2)) {
             cluster.nodes().forEach(node -> cluster.start(node, "--restore-from", backup));
-            cluster.nodes().forEach(KvdProcess::awaitReady);
+            cluster.nodes().forEach(KvdNode::awaitReady);
             replaceEverywhere(cluster.endpoints(), "saved ", "restored ");
-            cluster.nodes().forEach(KvdProcess::kill);
-            cluster.nodes().forEach(KvdProcess::awaitEnd);
+            cluster.nodes().forEach(KvdNode::kill);
+            cluster.nodes().forEach(KvdNode::awaitEnd);
 
-            KvdProcess survivor = cluster.node("n2");
+            KvdNode survivor = cluster.node("n2");
             List<String> flags = new ArrayList<>(survivor.flags(cluster.initialCluster()));
             flags.add("--sole-survivor");
             ProgramResult alone = ProgramResult.run("kvd", flags.toArray(String[]::new));

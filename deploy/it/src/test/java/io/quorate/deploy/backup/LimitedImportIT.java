@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static java.util.stream.Collectors.joining;
 
 import io.quorate.deploy.harness.Distribution;
+import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.LocalCluster;
 
 import org.junit.jupiter.api.Test;
@@ -17,6 +18,7 @@ import java.util.stream.IntStream;
 
 /** An import by a user whose request rate is far lower than the import's concurrency needs. */
 @Timeout(300)
+@EmbeddedNodes
 class LimitedImportIT {
     @Test
     void keysThatLoseTheRaceForTheRateAreStoredLater() throws IOException {

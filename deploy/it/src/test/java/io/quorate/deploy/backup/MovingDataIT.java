@@ -14,6 +14,7 @@ import io.quorate.client.KvClient;
 import io.quorate.client.Limits;
 import io.quorate.client.RangeQuery;
 import io.quorate.deploy.harness.Distribution;
+import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.EtcdProcess;
 import io.quorate.deploy.harness.InProcessKvctl;
 import io.quorate.deploy.harness.LocalCluster;
@@ -44,6 +45,7 @@ import java.util.stream.IntStream;
  * kvctl. The other tests run it in this process, which is faster, each in a keyspace of its own.
  */
 @Timeout(300)
+@EmbeddedNodes
 class MovingDataIT {
 
     private static final Duration HOUR = Duration.ofHours(1);

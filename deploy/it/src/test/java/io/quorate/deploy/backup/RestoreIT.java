@@ -9,8 +9,9 @@ import io.quorate.client.KvClient;
 import io.quorate.client.RangeQuery;
 import io.quorate.deploy.harness.DataAssertions;
 import io.quorate.deploy.harness.Distribution;
+import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.FileTree;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.ProgramResult;
@@ -23,7 +24,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Real processes: a cluster is saved and lost, and another begins with what was saved. */
+/** Real nodes: a cluster is saved and lost, and another begins with what was saved. */
+@EmbeddedNodes
 class RestoreIT {
 
     private static final Duration DEADLINE = Duration.ofMinutes(2);
@@ -49,7 +51,7 @@ class RestoreIT {
         assertEquals(180, saved.size());
 
         try (var cluster = LocalCluster.of("restore-to", 3)) {
-            KvdProcess forgetful = cluster.node("n3");
+            KvdNode forgetful = cluster.node("n3");
             // The third member is not there, so these two wait for it in vain.
             String[] restoring = {"--restore-from", backup.toString(), "--new-cluster-wait", "1s"};
             for (String id : List.of("n1", "n2")) {
@@ -72,7 +74,7 @@ class RestoreIT {
                 restored = client.get(key(0)).header().revision();
             }
             assertTrue(restored > revision + ABOVE_ALL_GIVEN, () -> "revision " + restored);
-            for (KvdProcess node : cluster.nodes()) {
+            for (KvdNode node : cluster.nodes()) {
                 try (var client = LongTimeoutClient.of(node.clientAddress())) {
                     assertEquals(saved, contents(client), node.id());
                     assertEquals(restored, client.get(key(0)).header().revision(), node.id());
@@ -84,12 +86,12 @@ class RestoreIT {
             }
 
             // The flag is for the first start, and the data is there at the next without it.
-            KvdProcess leader = cluster.awaitLeader();
+            KvdNode leader = cluster.awaitLeader();
             assertEquals(0, leader.terminate());
             refusesToRestoreAgain(cluster, leader, backup);
             cluster.start(leader);
             leader.awaitReady();
-            for (KvdProcess node : cluster.nodes()) {
+            for (KvdNode node : cluster.nodes()) {
                 DataAssertions.awaitRevision(node, restored + 1);
                 try (var client = LongTimeoutClient.of(node.clientAddress())) {
                     assertEquals(
@@ -99,7 +101,7 @@ class RestoreIT {
         }
     }
 
-    private static void refusesToRestoreAgain(LocalCluster cluster, KvdProcess node, Path backup) {
+    private static void refusesToRestoreAgain(LocalCluster cluster, KvdNode node, Path backup) {
         List<String> flags = new ArrayList<>(node.flags(cluster.initialCluster()));
         flags.addAll(List.of("--restore-from", backup.toString()));
         FileTree before = FileTree.of(node.dataDir());

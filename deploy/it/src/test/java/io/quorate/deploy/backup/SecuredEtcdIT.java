@@ -10,6 +10,7 @@ import io.quorate.client.Bytes;
 import io.quorate.client.HostPort;
 import io.quorate.client.Tls;
 import io.quorate.deploy.harness.Distribution;
+import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.EtcdProcess;
 import io.quorate.deploy.harness.InProcessKvctl;
 import io.quorate.deploy.harness.LocalCluster;
@@ -29,6 +30,7 @@ import java.util.Optional;
 
 /** Imports from a real etcd that demands TLS, a client certificate and a user. */
 @Timeout(300)
+@EmbeddedNodes
 class SecuredEtcdIT {
 
     private static final Path FILES = Distribution.freshDirectory("secured-etcd-files");

@@ -7,8 +7,9 @@ import io.quorate.client.Bytes;
 import io.quorate.client.MultiTxn;
 import io.quorate.client.Txn;
 import io.quorate.deploy.harness.Distribution;
+import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.GroupKeyspaces;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.ReleasedDistribution;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.util.SplittableRandom;
 
 /** A backup that has only one part of a transaction across groups. */
+@EmbeddedNodes
 class TornBackupIT {
 
     private static final String TORN = "only parts of some transactions";
@@ -31,7 +33,7 @@ class TornBackupIT {
         Path torn = Distribution.freshDirectory("torn-backup").resolve("torn.qs");
         saveAroundATransaction(torn);
         try (var cluster = LocalCluster.of("torn-restored", 1)) {
-            KvdProcess first = cluster.node("n1");
+            KvdNode first = cluster.node("n1");
             cluster.start(first, "--restore-from", torn.toString());
             first.awaitReady();
             assertTrue(first.log().contains(TORN) && first.log().contains("'orders'"), first::log);

@@ -1,6 +1,6 @@
 package io.quorate.deploy.chaos;
 
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.NodeEnvironment;
 import io.quorate.deploy.harness.NodeHttpClient;
@@ -104,11 +104,11 @@ final class ProcessTarget implements ChaosTarget {
 
     private final class ProcessMember implements ChaosMember {
 
-        private final KvdProcess process;
+        private final KvdNode process;
         private final MemberResources own;
         private final NetworkFaults networkFaults = new NetworkFaults(() -> socket().path());
 
-        ProcessMember(KvdProcess process, MemberResources own) {
+        ProcessMember(KvdNode process, MemberResources own) {
             this.process = process;
             this.own = own;
         }

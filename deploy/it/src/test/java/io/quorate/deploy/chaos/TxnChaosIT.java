@@ -12,7 +12,7 @@ import io.quorate.deploy.container.WithDocker;
 import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.GroupKeyspaces;
 import io.quorate.deploy.harness.InProcessKvctl;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LoadThrottle;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
@@ -158,7 +158,7 @@ class TxnChaosIT {
     private void assertSumAfterRestore(Path backup) {
         try (var cluster = LocalCluster.of("txn-chaos-" + backup.getFileName(), 1);
                 var client = LongTimeoutClient.of(cluster.endpoints())) {
-            KvdProcess node = cluster.node("n1");
+            KvdNode node = cluster.node("n1");
             cluster.start(node, "--restore-from", backup.toString());
             node.awaitReady();
             assertEquals(

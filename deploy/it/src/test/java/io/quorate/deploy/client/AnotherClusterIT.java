@@ -2,7 +2,8 @@ package io.quorate.deploy.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.ProgramResult;
 
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Members that tell clients an address at which another cluster listens. */
+@EmbeddedNodes
 class AnotherClusterIT {
 
     @Test
@@ -21,7 +23,7 @@ class AnotherClusterIT {
                     LocalCluster.startedWithStableLeader(
                             "another-cluster", 3, "--advertise-client", there)) {
                 String leader = here.awaitLeader().id();
-                KvdProcess follower =
+                KvdNode follower =
                         here.nodes().stream()
                                 .filter(node -> !node.id().equals(leader))
                                 .findFirst()

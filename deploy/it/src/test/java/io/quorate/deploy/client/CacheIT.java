@@ -20,11 +20,12 @@ import io.quorate.client.core.Floors;
 import io.quorate.client.core.Guarantee;
 import io.quorate.client.core.Reason;
 import io.quorate.deploy.chaos.Polling;
+import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.GroupKeyspaces;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
-import io.quorate.deploy.harness.TcpProxy;
 import io.quorate.deploy.operations.Eventually;
+import io.quorate.fake.TcpProxy;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -41,6 +42,7 @@ import java.util.function.Supplier;
 /** The cache of the Java client on a real node, which it reaches through a proxy. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(240)
+@EmbeddedNodes
 class CacheIT {
 
     private static final Duration BOUND = KvCache.STALENESS_MIN;

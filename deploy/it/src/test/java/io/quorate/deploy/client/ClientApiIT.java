@@ -21,6 +21,8 @@ import japicmp.model.JApiHasAccessModifier;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -95,9 +97,10 @@ class ClientApiIT {
         assertNoBreak(classes);
     }
 
-    @Test
-    void programsOfTheSecondReleaseStillCompileAndRun() {
-        assertNoBreak(compare(jars(ReleasedDistribution.home(ReleasedDistribution.SECOND), JARS)));
+    @ParameterizedTest
+    @ValueSource(strings = {ReleasedDistribution.SECOND, ReleasedDistribution.THIRD})
+    void programsOfALaterReleaseStillCompileAndRun(String release) {
+        assertNoBreak(compare(jars(ReleasedDistribution.home(release), JARS)));
     }
 
     private static void assertNoBreak(List<JApiClass> classes) {

@@ -22,8 +22,6 @@ import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.testkit.QuorateCluster;
 import io.quorate.testkit.QuorateExtension;
 
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -47,16 +45,6 @@ final class ClientManualIT {
 
     private static final Bytes PREFIX = Bytes.utf8("setting/");
     private static final Bytes COLOUR = Bytes.utf8("setting/colour");
-
-    @BeforeAll
-    static void nameTheDistribution() {
-        System.setProperty("quorate.home", Distribution.home().toString());
-    }
-
-    @AfterAll
-    static void forgetTheDistribution() {
-        System.clearProperty("quorate.home");
-    }
 
     private static String first(List<String> endpoints) {
         // begin

@@ -3,6 +3,7 @@ package io.quorate.deploy.client;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.deploy.harness.Distribution;
+import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.SystemCommands;
 
@@ -22,6 +23,7 @@ import java.util.stream.Collectors;
  * names.
  */
 @Timeout(240)
+@EmbeddedNodes
 final class ClientModuleIT {
 
     /** The libraries of kvctl that the client does not bring. */

@@ -25,7 +25,6 @@ import io.quorate.client.Watch;
 import io.quorate.client.WatchQuery;
 import io.quorate.client.WatchUpdate;
 import io.quorate.client.core.Reason;
-import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.InProcessKvctl;
 import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.testkit.QuorateCluster;
@@ -61,7 +60,6 @@ final class ClientWithUsersIT {
 
     @BeforeAll
     static void start() {
-        System.setProperty("quorate.home", Distribution.home().toString());
         cluster = QuorateCluster.ofOneWithUsers();
         root = cluster.client();
         root.keyspaces().createInNewGroup("orders", KeyspaceLimits.NONE);
@@ -69,7 +67,6 @@ final class ClientWithUsersIT {
 
     @AfterAll
     static void stop() {
-        System.clearProperty("quorate.home");
         cluster.close();
     }
 

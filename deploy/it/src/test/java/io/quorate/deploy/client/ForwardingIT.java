@@ -25,7 +25,7 @@ import io.quorate.client.Bytes;
 import io.quorate.client.KeyspaceLimits;
 import io.quorate.client.KvClient;
 import io.quorate.client.Pipeline;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.ServedMethods;
@@ -92,7 +92,7 @@ class ForwardingIT {
 
     @Test
     void aClientThatReachesAnyOneMemberCanDoEverything() {
-        for (KvdProcess node : cluster.nodes()) {
+        for (KvdNode node : cluster.nodes()) {
             try (KvClient client = clientOf(node)) {
                 Bytes key = Bytes.utf8("through/" + node.id());
                 client.put(key, key);
@@ -123,13 +123,13 @@ class ForwardingIT {
         }
     }
 
-    private static KvClient clientOf(KvdProcess node) {
+    private static KvClient clientOf(KvdNode node) {
         return LongTimeoutClient.of(node.clientAddress());
     }
 
     @Test
     void aCallerThatKnowsNothingOfLeadersIsNeverSentToOne() {
-        for (KvdProcess node : cluster.nodes()) {
+        for (KvdNode node : cluster.nodes()) {
             ManagedChannel channel = channelTo(node.clientAddress());
             try {
                 KvGrpc.newBlockingStub(channel)
@@ -178,7 +178,7 @@ class ForwardingIT {
 
     @Test
     void aClientDoesNotWaitForALeaderThatHasFallenSilent() {
-        KvdProcess leader = cluster.awaitLeader();
+        KvdNode leader = cluster.awaitLeader();
         ManagedChannel channel = channelTo(follower().clientAddress());
         try (KvClient client = clientOf(leader)) {
             ByteString name = ByteString.copyFromUtf8("silent");
@@ -205,7 +205,7 @@ class ForwardingIT {
     /** Other calls of its clients must get through beside those that stay open. */
     @Test
     void aFollowerForwardsAnyNumberOfCalls() throws InterruptedException {
-        KvdProcess follower = follower();
+        KvdNode follower = follower();
         List<ManagedChannel> channels =
                 Stream.generate(() -> channelTo(follower.clientAddress())).limit(3).toList();
         try (KvClient client = clientOf(follower)) {
@@ -248,7 +248,7 @@ class ForwardingIT {
     /** The test stands in for a follower that stands still with all its clients' responses. */
     @Test
     void respondsThatAFollowerDoesNotReadDoNotEndTheLeader() {
-        KvdProcess leader = cluster.awaitLeader();
+        KvdNode leader = cluster.awaitLeader();
         ManagedChannel channel =
                 NettyChannelBuilder.forTarget(leader.peerAddress())
                         .flowControlWindow(65_535)
@@ -277,8 +277,8 @@ class ForwardingIT {
         }
     }
 
-    private KvdProcess follower() {
-        KvdProcess leader = cluster.awaitLeader();
+    private KvdNode follower() {
+        KvdNode leader = cluster.awaitLeader();
         return cluster.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
     }
 

@@ -25,9 +25,10 @@ import io.quorate.client.WatchQuery;
 import io.quorate.client.WatchUpdate;
 import io.quorate.client.core.Reason;
 import io.quorate.deploy.harness.Distribution;
+import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.GroupKeyspaces;
 import io.quorate.deploy.harness.InProcessKvctl;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.ProgramResult;
@@ -59,6 +60,7 @@ import java.util.stream.Stream;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(240)
+@EmbeddedNodes
 class GroupClientIT {
 
     private static final Duration HOUR = Duration.ofHours(1);
@@ -203,7 +205,7 @@ class GroupClientIT {
     /** The answer to a deletion waits only a short time for group 1 to free the name. */
     private void delete(String keyspace) {
         admin.keyspaces().delete(keyspace);
-        KvdProcess leader = cluster.awaitLeader();
+        KvdNode leader = cluster.awaitLeader();
         leader.await(
                 DEADLINE,
                 "has no group for " + keyspace,
@@ -278,7 +280,7 @@ class GroupClientIT {
                         + second
                         + "$",
                 "session show " + token);
-        for (KvdProcess node : cluster.nodes()) {
+        for (KvdNode node : cluster.nodes()) {
             try (var near = LongTimeoutClient.of(node.clientAddress())) {
                 Session carried = near.keyspace("orders").session(Token.parse(token));
                 assertEquals(second, carried.get(KEY).kv().orElseThrow().modRevision());

@@ -10,7 +10,8 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 
 import io.quorate.deploy.harness.Distribution;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 
 import org.junit.jupiter.api.AfterAll;
@@ -43,10 +44,11 @@ import java.util.stream.Stream;
 
 /** Both HTTP APIs of the client port, at the followers of a cluster with each kind of keyspace. */
 @Timeout(300)
+@EmbeddedNodes
 class HttpApiIT {
 
     private static LocalCluster cluster;
-    private static List<KvdProcess> followers;
+    private static List<KvdNode> followers;
     private static HttpClient http;
 
     @BeforeAll
@@ -68,8 +70,7 @@ class HttpApiIT {
     /**
      * @param line a method and a path
      */
-    private static HttpRequest request(
-            KvdProcess node, String line, String body, String... headers) {
+    private static HttpRequest request(KvdNode node, String line, String body, String... headers) {
         String[] words = line.split(" ", 2);
         var request =
                 HttpRequest.newBuilder(URI.create("http://" + node.clientAddress() + words[1]))
@@ -78,7 +79,7 @@ class HttpApiIT {
     }
 
     private static HttpResponse<String> at(
-            KvdProcess node, int status, String line, String body, String... headers) {
+            KvdNode node, int status, String line, String body, String... headers) {
         List<HttpResponse<String>> responses = new ArrayList<>();
         // A group may be in an election, and 503 means that nothing was done.
         node.await(
@@ -116,7 +117,7 @@ class HttpApiIT {
         return connect(followers.getFirst(), sent);
     }
 
-    private static Socket connect(KvdProcess node, String sent) throws IOException {
+    private static Socket connect(KvdNode node, String sent) throws IOException {
         URI to = URI.create("//" + node.clientAddress());
         var socket = new Socket(to.getHost(), to.getPort());
         socket.getOutputStream().write(sent.getBytes(ISO_8859_1));
@@ -425,7 +426,7 @@ class HttpApiIT {
 
     @Test
     void uploadsTakeAtMostHalfOfTheBudget() throws IOException {
-        KvdProcess node = followers.getFirst();
+        KvdNode node = followers.getFirst();
         double refused = node.metric("quorate_server_requests_refused_total");
         List<Socket> uploads = new ArrayList<>();
         // The budget has 48 MiB.
@@ -444,7 +445,7 @@ class HttpApiIT {
     @Test
     void aStoppingMemberSaysThatAWriteIsNotDone() throws IOException {
         try (var single = LocalCluster.started("http-api-stop", 1)) {
-            KvdProcess node = single.nodes().getFirst();
+            KvdNode node = single.nodes().getFirst();
             Socket upload =
                     connect(
                             node,
@@ -462,8 +463,8 @@ class HttpApiIT {
     @Test
     void withoutAMajorityAWriteIsUnknownOrNotDone() {
         try (var small = LocalCluster.started("http-api-minority", 2)) {
-            KvdProcess leader = small.awaitLeader();
-            small.nodes().stream().filter(node -> !node.equals(leader)).forEach(KvdProcess::pause);
+            KvdNode leader = small.awaitLeader();
+            small.nodes().stream().filter(node -> !node.equals(leader)).forEach(KvdNode::pause);
             Set<String> outcomes = new TreeSet<>();
             leader.await(
                     Duration.ofMinutes(1),

@@ -3,6 +3,7 @@ package io.quorate.deploy.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorate.deploy.harness.Distribution;
+import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.SystemCommands;
 
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
  * -Dquorate.client.jdk=DIRECTORY} names another Java.
  */
 @Timeout(240)
+@EmbeddedNodes
 final class JavaSeventeenIT {
 
     private static final Path INSTALLED = Path.of("/usr/lib/jvm");

@@ -11,9 +11,10 @@ import io.quorate.client.Keyspace;
 import io.quorate.client.KvClient;
 import io.quorate.client.NotDoneException;
 import io.quorate.client.core.Reason;
+import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.GroupKeyspaces;
 import io.quorate.deploy.harness.InProcessKvctl;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.testkit.process.FreePorts;
@@ -28,6 +29,7 @@ import java.util.concurrent.CompletionException;
 
 /** kvctl behind a forwarded port: it reaches one member, which holds no copy of a ring. */
 @Timeout(240)
+@EmbeddedNodes
 class OneAddressIT {
 
     private static final Bytes KEY = Bytes.utf8("key");
@@ -46,7 +48,7 @@ class OneAddressIT {
                     0, "keyspace", "create", "carts", "--replication", "quorum", "--copies", "1");
             for (String name : KEYSPACES) all.keyspace(name).put(KEY, Bytes.utf8(name));
             Keyspace carts = all.keyspaces().describe("carts").keyspace();
-            KvdProcess replica = cluster.node(carts.ring().orElseThrow().replicas().getFirst());
+            KvdNode replica = cluster.node(carts.ring().orElseThrow().replicas().getFirst());
             String port =
                     cluster.nodes().stream()
                             .filter(node -> node != replica)

@@ -4,7 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.deploy.harness.Distribution;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.RequiredTools;
 import io.quorate.deploy.harness.SystemCommands;
@@ -24,21 +25,22 @@ import java.util.stream.Stream;
 
 /** Python, Node.js and grpcurl, with nothing of Quorate but the files of its distribution. */
 @Timeout(300)
+@EmbeddedNodes
 final class OtherLanguagesIT {
 
     private static final Path PROTOS = Distribution.home().resolve("proto/src/main/protobuf");
     private static final Path EXAMPLES = Distribution.home().resolve("docs/examples");
 
     @AutoClose private static LocalCluster cluster;
-    private static List<KvdProcess> followers;
+    private static List<KvdNode> followers;
 
     @BeforeAll
     static void start() {
         cluster = LocalCluster.startedWithStableLeader("other-languages", 3);
-        KvdProcess leader = cluster.awaitLeader();
+        KvdNode leader = cluster.awaitLeader();
         followers = cluster.nodes().stream().filter(node -> !node.equals(leader)).toList();
         // A follower's first connection to its leader may take too long, which grpcurl would show.
-        KvdProcess writer = followers.getFirst();
+        KvdNode writer = followers.getFirst();
         writer.await(
                 Duration.ofMinutes(1),
                 "forwards writes",
@@ -54,7 +56,7 @@ final class OtherLanguagesIT {
         return Path.of(directory);
     }
 
-    private static List<String> grpcurl(KvdProcess node, String method, String request) {
+    private static List<String> grpcurl(KvdNode node, String method, String request) {
         return List.of(
                 RequiredTools.findFromConda("grpcurl").toString(),
                 "-plaintext",

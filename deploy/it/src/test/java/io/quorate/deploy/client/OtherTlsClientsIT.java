@@ -13,8 +13,9 @@ import io.quorate.client.Right;
 import io.quorate.client.Tls;
 import io.quorate.deploy.chaos.TestUsers;
 import io.quorate.deploy.harness.Distribution;
+import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.InProcessKvctl;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.deploy.harness.Prometheus;
 import io.quorate.deploy.harness.RequiredTools;
@@ -39,6 +40,7 @@ import java.util.Optional;
  * certificates. The other has users on, and gives anonymous no right.
  */
 @Timeout(300)
+@EmbeddedNodes
 class OtherTlsClientsIT {
 
     private static final Path FILES = Distribution.freshDirectory("other-tls-clients");
@@ -48,8 +50,8 @@ class OtherTlsClientsIT {
     private static final Path CERTIFICATE = USER.resolve("tls.crt");
     private static final Path KEY = USER.resolve("tls.key");
 
-    @AutoClose private static KvdProcess node;
-    @AutoClose private static KvdProcess withUsers;
+    @AutoClose private static KvdNode node;
+    @AutoClose private static KvdNode withUsers;
 
     /** It may observe, and write the keys that begin with k. */
     private static String apiKey;
@@ -59,14 +61,14 @@ class OtherTlsClientsIT {
         ProgramResult.run("kvctl", "cert", "dev", CERTIFICATES.toString(), "n1=127.0.0.1")
                 .expect(0);
         node =
-                new KvdProcess(
+                new KvdNode(
                         "n1",
                         FILES,
                         "--tls-dir=" + CERTIFICATES.resolve("n1"),
                         "--client-certs=demand");
         node.start(node.member());
         withUsers =
-                new KvdProcess(
+                new KvdNode(
                         "n1",
                         Files.createDirectory(FILES.resolve("with-users")),
                         "--tls-dir=" + CERTIFICATES.resolve("n1"),
@@ -222,7 +224,7 @@ class OtherTlsClientsIT {
         }
     }
 
-    private static Prometheus prometheus(KvdProcess target, String job) throws IOException {
+    private static Prometheus prometheus(KvdNode target, String job) throws IOException {
         return new Prometheus(
                 RequiredTools.find("prometheus", "prometheus"),
                 Files.createTempDirectory(FILES, "prometheus"),

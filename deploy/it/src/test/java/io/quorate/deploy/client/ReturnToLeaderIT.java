@@ -12,9 +12,10 @@ import io.quorate.client.KvClient;
 import io.quorate.client.Pipeline;
 import io.quorate.client.PutResult;
 import io.quorate.client.RequestOptions;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
-import io.quorate.deploy.harness.TcpProxy;
+import io.quorate.fake.TcpProxy;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -28,6 +29,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A busy client whose connection to the leader was slow does not stay with a follower. */
 @Timeout(180)
+@EmbeddedNodes
 class ReturnToLeaderIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -45,8 +47,8 @@ class ReturnToLeaderIT {
                 LocalCluster cluster =
                         LocalCluster.startedWithStableLeader(
                                 "return", 3, "--advertise-client", advertised.address())) {
-            KvdProcess leader = cluster.awaitLeader();
-            KvdProcess follower =
+            KvdNode leader = cluster.awaitLeader();
+            KvdNode follower =
                     cluster.nodes().stream()
                             .filter(node -> node != leader)
                             .findFirst()
@@ -81,7 +83,7 @@ class ReturnToLeaderIT {
         }
     }
 
-    private KvClient clientOf(KvdProcess node) {
+    private KvClient clientOf(KvdNode node) {
         return KvClient.builder()
                 .endpoints(List.of(node.clientAddress()))
                 .options(RequestOptions.defaults().withTimeout(TIMEOUT))

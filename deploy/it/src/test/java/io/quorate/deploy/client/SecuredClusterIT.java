@@ -19,7 +19,7 @@ import io.quorate.client.core.Reason;
 import io.quorate.deploy.chaos.TestUsers;
 import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.InProcessKvctl;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.ProgramResult;
@@ -82,12 +82,12 @@ final class SecuredClusterIT {
         cluster = LocalCluster.of("secured-cluster", 3, "--client-certs=ask", "--log-level=trace");
         cluster.stabilizeLeader();
         // With its short election timeout, it gives the cluster a leader soon.
-        KvdProcess first = cluster.node("n1");
+        KvdNode first = cluster.node("n1");
         Path reset = file(newSecret("password of --reset-root"));
         first.start(cluster.initialCluster(), "--audit=" + audit(first), "--reset-root=" + reset);
-        for (KvdProcess node : cluster.nodes().subList(1, 3))
+        for (KvdNode node : cluster.nodes().subList(1, 3))
             cluster.start(node, "--audit=" + audit(node));
-        cluster.nodes().forEach(KvdProcess::awaitReady);
+        cluster.nodes().forEach(KvdNode::awaitReady);
         first.await(DEADLINE, "has read the file", () -> first.log().contains("remove the flag"));
         cluster.awaitNewestVersion();
         cluster.awaitLeader();
@@ -111,7 +111,7 @@ final class SecuredClusterIT {
         return Files.writeString(Files.createTempFile(FILES, "", ""), text);
     }
 
-    private static Path audit(KvdProcess node) {
+    private static Path audit(KvdNode node) {
         return FILES.resolve(node.id() + "-" + MARKER + ".audit");
     }
 
@@ -144,7 +144,7 @@ final class SecuredClusterIT {
                 .toList();
     }
 
-    private static String metrics(KvdProcess node) {
+    private static String metrics(KvdNode node) {
         return node.page("/metrics").orElseThrow();
     }
 
@@ -167,7 +167,7 @@ final class SecuredClusterIT {
     void aThousandClientsReconnectAtOnceWithoutAHashOrAnElection() {
         String password = addUser("crowd");
         List<String> members =
-                new ArrayList<>(cluster.nodes().stream().map(KvdProcess::clientAddress).toList());
+                new ArrayList<>(cluster.nodes().stream().map(KvdNode::clientAddress).toList());
         try (var crowd = new ClientCrowd(CLIENTS, ca, "crowd", password)) {
             crowd.dial(members);
             crowd.put("before/", CLIENTS).join();
@@ -207,7 +207,7 @@ final class SecuredClusterIT {
             SEARCH.add("Java client", made.toString());
         }
         SEARCH.privateKey(TestCertificates.get().ofClients().resolve("tls.key"));
-        for (KvdProcess node : cluster.nodes())
+        for (KvdNode node : cluster.nodes())
             SEARCH.privateKey(node.tlsDirectory().resolve("tls.key"));
 
         useJavaClient(password, key);
@@ -216,12 +216,12 @@ final class SecuredClusterIT {
         readCommandLines(password, key);
         useKvctl(password, key);
 
-        for (KvdProcess node : cluster.nodes()) {
+        for (KvdNode node : cluster.nodes()) {
             node.awaitIdle();
             SEARCH.add("metrics of " + node.id(), metrics(node));
             assertEquals(0, node.metric("quorate_audit_lines_lost_total"));
         }
-        for (KvdProcess node : cluster.nodes()) {
+        for (KvdNode node : cluster.nodes()) {
             node.terminate();
             SEARCH.add("log of " + node.id(), node.log());
             SEARCH.addFiles("audit of " + node.id(), audit(node));
@@ -235,7 +235,7 @@ final class SecuredClusterIT {
 
     /** At each member, with right secrets, wrong ones, and ones in the wrong place. */
     private static void useJavaClient(String password, String key) throws IOException {
-        for (KvdProcess node : cluster.nodes()) {
+        for (KvdNode node : cluster.nodes()) {
             for (Credentials right :
                     List.of(Credentials.password("app", password), Credentials.apiKey(key))) {
                 try (KvClient client = client(node.clientAddress(), right)) {
@@ -342,8 +342,7 @@ final class SecuredClusterIT {
             Files.move(file(key), directory.resolve("tls.key"));
             kvctl(2, "status --tls-dir " + directory);
             try (var node =
-                    new KvdProcess(
-                            "n1", directory, "--tls-dir=" + directory, "--log-level=trace")) {
+                    new KvdNode("n1", directory, "--tls-dir=" + directory, "--log-level=trace")) {
                 node.start(node.member());
                 assertTrue(node.awaitEnd() != 0 && node.log().contains("tls.key"), node::log);
                 SEARCH.add("refused start", node.log());

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.client.Bytes;
 import io.quorate.deploy.harness.IdleWatchExtension;
 import io.quorate.deploy.harness.LongTimeoutClient;
-import io.quorate.deploy.harness.TcpProxy;
+import io.quorate.fake.TcpProxy;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

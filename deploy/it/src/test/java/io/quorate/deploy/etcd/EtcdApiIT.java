@@ -12,7 +12,7 @@ import com.google.protobuf.ByteString;
 
 import io.grpc.StatusRuntimeException;
 import io.quorate.deploy.harness.InProcessKvctl;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.operations.Eventually;
 import io.quorate.etcd.ClusterGrpc;
@@ -319,8 +319,8 @@ class EtcdApiIT {
     @Test
     void renewalsAndWaitersOutlastAFrozenLeader() throws Exception {
         try (var own = LocalCluster.started("etcd-frozen", 3)) {
-            KvdProcess leader = own.awaitLeader();
-            KvdProcess other = own.nodes().get(leader.id().equals("n1") ? 1 : 0);
+            KvdNode leader = own.awaitLeader();
+            KvdNode other = own.nodes().get(leader.id().equals("n1") ? 1 : 0);
             try (var client = new EtcdClient(other.clientAddress())) {
                 var lock = EtcdLock.LockRequest.newBuilder().setName(bytes("job"));
                 var grant = Etcd.LeaseGrantRequest.newBuilder().setTTL(600);
@@ -348,9 +348,9 @@ class EtcdApiIT {
     @Test
     void theHigherLimitsWaitForTheClustersVersion() {
         try (var young = LocalCluster.of("etcd-version", 3)) {
-            List<KvdProcess> nodes = young.nodes();
+            List<KvdNode> nodes = young.nodes();
             nodes.subList(0, 2).forEach(young::start);
-            nodes.subList(0, 2).forEach(KvdProcess::awaitReady);
+            nodes.subList(0, 2).forEach(KvdNode::awaitReady);
             String large = "x".repeat(1_200_000);
             for (var call : List.of(List.of("put", "k", large), List.of("lease", "grant", "31d"))) {
                 var words =

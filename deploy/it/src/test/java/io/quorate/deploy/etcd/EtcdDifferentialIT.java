@@ -10,6 +10,7 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.quorate.deploy.harness.Distribution;
+import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.EtcdProcess;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.etcd.Etcd;
@@ -32,6 +33,7 @@ import java.util.stream.Stream;
  * Sends the same random calls to a real etcd and to any of three members, and compares the answers.
  */
 @Timeout(1_200)
+@EmbeddedNodes
 class EtcdDifferentialIT {
 
     private static final long SEED = Long.getLong("quorate.seed", 1);

@@ -7,8 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.deploy.harness.Distribution;
+import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.EtcdProcess;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.deploy.harness.RequiredTools;
@@ -24,6 +25,7 @@ import java.util.Map;
 
 /** Debian's etcdctl, against a real etcd and against a follower. */
 @Timeout(300)
+@EmbeddedNodes
 class EtcdctlIT {
 
     /** A bar separates the command from its input, in which a semicolon ends a line. */
@@ -166,7 +168,7 @@ class EtcdctlIT {
             source.putMany(prefix, 50, 10);
             RunningProgram mirror = start(from, "make-mirror --prefix %s %s".formatted(prefix, to));
             try {
-                KvdProcess any = cluster.nodes().getFirst();
+                KvdNode any = cluster.nodes().getFirst();
                 any.await(
                         Duration.ofMinutes(1),
                         "has the copy",

@@ -9,6 +9,7 @@ import io.etcd.jetcd.Client;
 import io.etcd.jetcd.Watch;
 import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.watch.WatchResponse;
+import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.LocalCluster;
 
 import org.junit.jupiter.api.Test;
@@ -30,6 +31,7 @@ import java.util.stream.LongStream;
 
 /** etcd's Java client over three members, while their leaders are killed. */
 @Timeout(600)
+@EmbeddedNodes
 class JetcdIT {
 
     private static final Duration DEADLINE = Duration.ofMinutes(2);

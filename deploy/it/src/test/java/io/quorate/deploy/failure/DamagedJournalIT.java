@@ -4,7 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.client.Consistency;
 import io.quorate.deploy.harness.DataAssertions;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.RecordingWriter;
 
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** A journal is corrupted on the disk of a real node. */
+@EmbeddedNodes
 class DamagedJournalIT {
 
     private static final Duration REPAIRED_DEADLINE = Duration.ofSeconds(120);
@@ -30,10 +32,10 @@ class DamagedJournalIT {
         try (var cluster = LocalCluster.started("damaged-journal", 3);
                 var writer = new RecordingWriter(cluster.endpoints())) {
             writer.awaitAcknowledged(300);
-            KvdProcess leader = cluster.awaitLeader();
-            List<KvdProcess> followers =
+            KvdNode leader = cluster.awaitLeader();
+            List<KvdNode> followers =
                     cluster.nodes().stream().filter(node -> node != leader).toList();
-            KvdProcess damaged = followers.getFirst();
+            KvdNode damaged = followers.getFirst();
             damaged.kill();
             damaged.awaitEnd();
             flipBytesInTheMiddle(damaged);
@@ -50,14 +52,14 @@ class DamagedJournalIT {
             writer.awaitAcknowledged(100);
 
             // Of three, two are left, and the repaired one is one of them.
-            KvdProcess other = followers.getLast();
+            KvdNode other = followers.getLast();
             other.kill();
             other.awaitEnd();
             writer.awaitAcknowledged(100);
             cluster.start(other);
             other.awaitReady();
             writer.stop();
-            for (KvdProcess node : cluster.nodes()) {
+            for (KvdNode node : cluster.nodes()) {
                 DataAssertions.awaitRevision(node, writer.highestRevision());
                 DataAssertions.assertHolds(writer, node, Consistency.EVENTUAL);
             }
@@ -65,7 +67,7 @@ class DamagedJournalIT {
     }
 
     /** Half way through what is written of the first segment. */
-    private static void flipBytesInTheMiddle(KvdProcess node) throws IOException {
+    private static void flipBytesInTheMiddle(KvdNode node) throws IOException {
         Path segment;
         try (Stream<Path> files = Files.list(node.dataDir().resolve("journal"))) {
             segment =

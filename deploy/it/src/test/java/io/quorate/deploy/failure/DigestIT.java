@@ -5,8 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.client.Consistency;
 import io.quorate.deploy.harness.DataAssertions;
+import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.InProcessKvctl;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LargeValues;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.ProgramResult;
@@ -25,6 +26,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /** A row in the store of one real node is corrupt. */
+@EmbeddedNodes
 class DigestIT {
 
     private static final Duration DEADLINE = Duration.ofSeconds(120);
@@ -51,7 +53,7 @@ class DigestIT {
             LargeValues.write(cluster.endpoints(), "large/", WRITTEN_MIB);
             assertAlike(cluster);
 
-            KvdProcess corrupt = follower(cluster);
+            KvdNode corrupt = follower(cluster);
             corrupt.kill();
             corrupt.awaitEnd();
             RowCorruptor.flip(corrupt, "large/");
@@ -71,7 +73,7 @@ class DigestIT {
             assertAlike(cluster);
 
             writer.stop();
-            for (KvdProcess node : cluster.nodes()) {
+            for (KvdNode node : cluster.nodes()) {
                 DataAssertions.awaitRevision(node, writer.highestRevision());
                 DataAssertions.assertHolds(writer, node, Consistency.EVENTUAL);
             }
@@ -89,18 +91,18 @@ class DigestIT {
                 LocalCluster.started(
                         "divided", 2, "--store-memtable-size", "4MiB", "--scrub-rate", "64KiB")) {
             LargeValues.write(cluster.endpoints(), "large/", WRITTEN_MIB);
-            KvdProcess wrong = follower(cluster);
+            KvdNode wrong = follower(cluster);
             wrong.kill();
             wrong.awaitEnd();
             RowCorruptor.flipDigest(wrong);
             cluster.start(wrong);
             wrong.awaitReady();
-            KvdProcess kept = other(cluster, wrong);
+            KvdNode kept = other(cluster, wrong);
             kept.await(DEADLINE, "differs", () -> kept.metric("quorate_states_divided") == 1);
             cluster.makeLeader(kept);
             kept.await(DEADLINE, "refuses writes", () -> putIsRefused(cluster));
 
-            KvdProcess third = cluster.joining("n3");
+            KvdNode third = cluster.joining("n3");
             third.awaitLive();
             cluster.changeMembers("member", "add", "--wait", third.member());
             third.await(DEADLINE, "sees a state replaced", () -> isOneReplaced(cluster));
@@ -127,17 +129,17 @@ class DigestIT {
                 .anyMatch(node -> node.log().contains("this node has received sound data"));
     }
 
-    private static KvdProcess follower(LocalCluster cluster) {
+    private static KvdNode follower(LocalCluster cluster) {
         return other(cluster, cluster.awaitLeader());
     }
 
-    private static KvdProcess other(LocalCluster cluster, KvdProcess than) {
+    private static KvdNode other(LocalCluster cluster, KvdNode than) {
         return cluster.nodes().stream().filter(node -> node != than).findFirst().get();
     }
 
     /** All three report the same digest, in a table, and in JSON. */
     private static void assertAlike(LocalCluster cluster) {
-        KvdProcess any = cluster.awaitLeader();
+        KvdNode any = cluster.awaitLeader();
         for (var format : List.of("text", "json")) {
             any.await(DEADLINE, "hears from all three", () -> digests(cluster, format) == 3);
         }

@@ -7,7 +7,8 @@ import io.quorate.client.Compare;
 import io.quorate.client.KeyValue;
 import io.quorate.client.KvClient;
 import io.quorate.client.Txn;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LoadThrottle;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
@@ -24,9 +25,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Counters under {@code kill -9} of leaders. An increment is a compare-and-set: one that was done,
- * whose answer was lost, and that was sent again would not hold the second time, and be done anew.
+ * Counters under kills of leaders. An increment is a compare-and-set: one that was done, whose
+ * answer was lost, and that was sent again would not hold the second time, and be done anew.
  */
+@EmbeddedNodes
 class ExactlyOnceIT {
 
     private static final int KILLS = Integer.getInteger("quorate.kills", 3);
@@ -56,7 +58,7 @@ class ExactlyOnceIT {
                 long counted = 0;
                 for (Worker worker : workers)
                     if (worker.counter == counter) counted += worker.done();
-                for (KvdProcess node : cluster.nodes()) {
+                for (KvdNode node : cluster.nodes()) {
                     try (var near = LongTimeoutClient.of(node.clientAddress())) {
                         KeyValue found = near.get(key(counter)).kv().orElseThrow();
                         assertEquals(counted, number(Optional.of(found)), "counter " + counter);
@@ -70,11 +72,11 @@ class ExactlyOnceIT {
     }
 
     private static void killLeader(LocalCluster cluster, List<Worker> workers) {
-        KvdProcess leader = cluster.awaitLeader();
+        KvdNode leader = cluster.awaitLeader();
         long before = sum(workers);
         leader.kill();
         leader.awaitEnd();
-        KvdProcess other = cluster.awaitLeader();
+        KvdNode other = cluster.awaitLeader();
         other.await(
                 Duration.ofSeconds(60),
                 "or the increments stand still",

@@ -8,7 +8,7 @@ import io.quorate.client.Consistency;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.deploy.harness.DataAssertions;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.LoopDisk;
@@ -47,7 +47,7 @@ class FailedDiskIT {
                                         NodeEnvironment.onLoopback(),
                                         NodeEnvironment.onLoopback()));
                 var writer = new RecordingWriter(cluster.endpoints())) {
-            KvdProcess victim = cluster.node("n1");
+            KvdNode victim = cluster.node("n1");
             cluster.makeLeader(victim);
             writer.awaitAcknowledged(WRITES);
 
@@ -58,7 +58,7 @@ class FailedDiskIT {
             disk.remount();
             cluster.startAll();
             writer.stop();
-            for (KvdProcess node : cluster.nodes()) {
+            for (KvdNode node : cluster.nodes()) {
                 DataAssertions.assertHolds(writer, node, Consistency.LINEARIZABLE);
             }
         }
@@ -74,7 +74,7 @@ class FailedDiskIT {
         String name = "failed-sync-" + thread.replace(':', '-');
         try (var cluster = LocalCluster.started(name, 1, "--store-memtable-size", "4MiB");
                 var patient = LongTimeoutClient.of(cluster.endpoints())) {
-            KvdProcess node = cluster.node("n1");
+            KvdNode node = cluster.node("n1");
             KvClient hasty = patient.with(patient.options().withTimeout(Duration.ofSeconds(1)));
             List<Bytes> acknowledged = new ArrayList<>();
             while (acknowledged.isEmpty()) write(patient, acknowledged);
@@ -102,7 +102,7 @@ class FailedDiskIT {
     @Test
     void aFailedSyncOfAnUnusedFileIsLoggedAndTheNodeGoesOn() throws IOException {
         try (var cluster = LocalCluster.started("failed-sync-ahead", 1)) {
-            KvdProcess node = cluster.node("n1");
+            KvdNode node = cluster.node("n1");
             Process tracer = failNextSync(threadId(node, "journal-ahead"));
             try (var client = LongTimeoutClient.of(cluster.endpoints())) {
                 List<Bytes> acknowledged = new ArrayList<>();
@@ -142,7 +142,7 @@ class FailedDiskIT {
         return tracer;
     }
 
-    private static String threadId(KvdProcess node, String name) {
+    private static String threadId(KvdNode node, String name) {
         return SystemCommands.run("ps", "-L", "-o", "tid,comm", "-p", Long.toString(node.pid()))
                 .lines()
                 .filter(line -> line.endsWith(" " + name))

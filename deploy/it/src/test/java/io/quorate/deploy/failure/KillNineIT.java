@@ -2,7 +2,7 @@ package io.quorate.deploy.failure;
 
 import io.quorate.client.Consistency;
 import io.quorate.deploy.harness.DataAssertions;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.RecordingWriter;
 
@@ -23,7 +23,7 @@ class KillNineIT {
                 var writer = new RecordingWriter(cluster.endpoints())) {
             writer.awaitAcknowledged(300);
             for (int kill = 1; kill <= LEADER_KILLS; kill++) {
-                KvdProcess leader = cluster.awaitLeader();
+                KvdNode leader = cluster.awaitLeader();
                 leader.kill();
                 leader.awaitEnd();
                 writer.awaitAcknowledged(100); // the two others go on
@@ -31,17 +31,17 @@ class KillNineIT {
                 leader.awaitReady();
                 writer.awaitAcknowledged(100);
             }
-            cluster.nodes().forEach(KvdProcess::kill);
-            cluster.nodes().forEach(KvdProcess::awaitEnd);
+            cluster.nodes().forEach(KvdNode::kill);
+            cluster.nodes().forEach(KvdNode::awaitEnd);
             cluster.startAll();
             writer.awaitAcknowledged(100);
             writer.stop();
 
-            for (KvdProcess node : cluster.nodes()) {
+            for (KvdNode node : cluster.nodes()) {
                 DataAssertions.awaitRevision(node, writer.highestRevision());
                 DataAssertions.assertHolds(writer, node, Consistency.EVENTUAL);
             }
-            for (KvdProcess node : cluster.nodes()) {
+            for (KvdNode node : cluster.nodes()) {
                 DataAssertions.assertHolds(writer, node, Consistency.LINEARIZABLE);
             }
         }

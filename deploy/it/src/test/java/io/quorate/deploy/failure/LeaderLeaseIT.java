@@ -8,10 +8,10 @@ import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.quorate.client.Bytes;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
-import io.quorate.deploy.harness.TcpProxy;
+import io.quorate.fake.TcpProxy;
 import io.quorate.v1.ConsistencyLevel;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.GetResponse;
@@ -51,7 +51,7 @@ class LeaderLeaseIT {
      * A node, the proxy through which its peers reach it, and a connection that never goes to
      * another node.
      */
-    private record Member(KvdProcess node, TcpProxy fromPeers, ManagedChannel channel) {
+    private record Member(KvdNode node, TcpProxy fromPeers, ManagedChannel channel) {
 
         Future<GetResponse> read() {
             var request = GetRequest.newBuilder().setKey(ByteString.copyFromUtf8(KEY));
@@ -67,7 +67,7 @@ class LeaderLeaseIT {
 
     @BeforeEach
     void start() {
-        for (KvdProcess node : cluster.nodes()) {
+        for (KvdNode node : cluster.nodes()) {
             var channel =
                     NettyChannelBuilder.forTarget(node.clientAddress()).usePlaintext().build();
             members.add(new Member(node, TcpProxy.to(node.peerAddress()), channel));
@@ -96,7 +96,7 @@ class LeaderLeaseIT {
         int pauses = 0;
         for (int attempt = 1; pauses < PAUSES; attempt++) {
             assertTrue(attempt <= ATTEMPTS_MAX, "leaders serve no reads from their leases");
-            cluster.nodes().forEach(KvdProcess::awaitReady);
+            cluster.nodes().forEach(KvdNode::awaitReady);
             Member leader = members.get(cluster.nodes().indexOf(cluster.awaitLeader()));
             if (!leader.serves(leader.read())) continue;
             leader.fromPeers.hold();
@@ -113,10 +113,9 @@ class LeaderLeaseIT {
         }
     }
 
-    private void writeAtTheSuccessorOf(KvdProcess paused) {
-        List<KvdProcess> others = cluster.nodes().stream().filter(node -> node != paused).toList();
-        paused.await(
-                DEADLINE, "has a successor", () -> others.stream().anyMatch(KvdProcess::leads));
+    private void writeAtTheSuccessorOf(KvdNode paused) {
+        List<KvdNode> others = cluster.nodes().stream().filter(node -> node != paused).toList();
+        paused.await(DEADLINE, "has a successor", () -> others.stream().anyMatch(KvdNode::leads));
         try (var client = LongTimeoutClient.of(others.getFirst().clientAddress())) {
             client.exactlyOnce().put(Bytes.utf8(KEY), Bytes.utf8("no longer " + paused.id()));
         }

@@ -6,8 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.client.Consistency;
 import io.quorate.deploy.harness.DataAssertions;
+import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.InProcessKvctl;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LargeValues;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
@@ -23,10 +24,11 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * Real processes, and a member whose disk is wiped: it forgot its votes and what it acknowledged,
- * so it counts for nothing under its old id. Under a new one it is filled by a snapshot, since the
+ * Real nodes, and a member whose disk is wiped: it forgot its votes and what it acknowledged, so it
+ * counts for nothing under its old id. Under a new one it is filled by a snapshot, since the
  * others' journals do not reach back far enough.
  */
+@EmbeddedNodes
 class LostDiskIT {
 
     private static final Duration DEADLINE = Duration.ofSeconds(120);
@@ -53,11 +55,11 @@ class LostDiskIT {
                 var writer = new RecordingWriter(cluster.endpoints());
                 var client = LongTimeoutClient.of(cluster.endpoints())) {
             writer.awaitAcknowledged(100);
-            KvdProcess leader = cluster.awaitLeader();
-            List<KvdProcess> followers =
+            KvdNode leader = cluster.awaitLeader();
+            List<KvdNode> followers =
                     cluster.nodes().stream().filter(node -> node != leader).toList();
-            KvdProcess wiped = followers.getFirst();
-            KvdProcess other = followers.getLast();
+            KvdNode wiped = followers.getFirst();
+            KvdNode other = followers.getLast();
             awaitRecord(other, wiped);
             wiped.kill();
             wiped.awaitEnd();
@@ -81,7 +83,7 @@ class LostDiskIT {
             writer.takeP99();
             writer.awaitAcknowledged(100);
             Duration before = writer.takeP99();
-            KvdProcess fresh = cluster.joiningOnTheDiskOf(wiped, "n4");
+            KvdNode fresh = cluster.joiningOnTheDiskOf(wiped, "n4");
             cluster.changeMembers("member", "replace", wiped.id(), fresh.member());
             fresh.await(
                     DEADLINE,
@@ -103,7 +105,7 @@ class LostDiskIT {
             cluster.start(other);
             other.awaitReady();
             writer.stop();
-            for (KvdProcess node : List.of(leader, other, fresh)) {
+            for (KvdNode node : List.of(leader, other, fresh)) {
                 DataAssertions.awaitRevision(node, writer.highestRevision());
                 DataAssertions.assertHolds(writer, node, Consistency.EVENTUAL);
             }
@@ -111,16 +113,16 @@ class LostDiskIT {
     }
 
     /** Waits until a node's log says by which data directory a member is known. */
-    private static void awaitRecord(KvdProcess node, KvdProcess member) {
+    private static void awaitRecord(KvdNode node, KvdNode member) {
         var record = Pattern.compile("members .*\\b" + member.id() + "=\\S+ VOTER [0-9a-f]{16}");
         node.await(DEADLINE, "knows its peers", () -> record.matcher(node.log()).find());
     }
 
     /** Both sides say why, each in its own log. */
-    private static void awaitRefusal(KvdProcess wiped, KvdProcess... others) {
+    private static void awaitRefusal(KvdNode wiped, KvdNode... others) {
         wiped.awaitLive();
         wiped.await(DEADLINE, "is told why", () -> wiped.log().contains(REFUSAL));
-        for (KvdProcess other : others) {
+        for (KvdNode other : others) {
             String line = "hello from '" + wiped.id() + "' refused: ";
             other.await(
                     DEADLINE,
@@ -135,8 +137,7 @@ class LostDiskIT {
     }
 
     /** With the leader gone, a second vote would elect, and a second disk would commit. */
-    private static void assertDoesNotCountInAQuorum(
-            KvdProcess wiped, KvdProcess leader, KvdProcess other) {
+    private static void assertDoesNotCountInAQuorum(KvdNode wiped, KvdNode leader, KvdNode other) {
         leader.kill();
         leader.awaitEnd();
         ProgramResult put =

@@ -14,8 +14,9 @@ import io.quorate.client.QuorumSettings;
 import io.quorate.client.Ring;
 import io.quorate.deploy.harness.DataAssertions;
 import io.quorate.deploy.harness.Distribution;
+import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.InProcessKvctl;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.NodeHttpClient;
@@ -37,10 +38,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Real processes, of which two of three come back without their disks: they are no cluster, however
+ * Real nodes, of which two of three come back without their disks: they are no cluster, however
  * well they understand each other. The commands of {@code docs/operating.md} recover the one that
  * was.
  */
+@EmbeddedNodes
 class LostMajorityIT {
 
     private static final Duration DEADLINE = Duration.ofSeconds(120);
@@ -51,16 +53,16 @@ class LostMajorityIT {
     void twoThatLostTheirDisksAreNoClusterAndTheThirdRecoversItsOwn() throws Exception {
         try (var cluster = LocalCluster.started("lost-majority", 3)) {
             cluster.kvctl(0, "put", "kept", "by all");
-            KvdProcess survivor = cluster.node("n3");
+            KvdNode survivor = cluster.node("n3");
             DataAssertions.awaitRevision(survivor, 1);
-            List<KvdProcess> lost = List.of(cluster.node("n1"), cluster.node("n2"));
-            for (KvdProcess node : lost) {
+            List<KvdNode> lost = List.of(cluster.node("n1"), cluster.node("n2"));
+            for (KvdNode node : lost) {
                 node.kill();
                 node.awaitEnd();
                 node.wipe();
             }
-            for (KvdProcess node : lost) cluster.start(node);
-            for (KvdProcess node : lost) {
+            for (KvdNode node : lost) cluster.start(node);
+            for (KvdNode node : lost) {
                 node.await(DEADLINE, "is refused", () -> node.log().contains("takes no part"));
                 assertFalse(node.isReady());
                 assertTrue(node.page("/livez").isPresent());
@@ -68,8 +70,8 @@ class LostMajorityIT {
             }
             awaitRefusal(lost.getFirst(), "put new cluster");
 
-            for (KvdProcess node : cluster.nodes()) assertEquals(0, node.terminate());
-            lost.forEach(KvdProcess::wipe);
+            for (KvdNode node : cluster.nodes()) assertEquals(0, node.terminate());
+            lost.forEach(KvdNode::wipe);
             recover(survivor, lost);
         }
     }
@@ -80,7 +82,7 @@ class LostMajorityIT {
         try (var cluster = LocalCluster.started("survivor-cache", 3);
                 var client = LongTimeoutClient.of(cluster.endpoints());
                 KvCache cache = client.cache(KEPT, Duration.ofSeconds(30), 1 << 20)) {
-            KvdProcess survivor = cluster.node("n3");
+            KvdNode survivor = cluster.node("n3");
             long kept = client.put(KEPT, KEPT).header().revision();
             DataAssertions.awaitRevision(survivor, kept);
             survivor.kill();
@@ -88,8 +90,8 @@ class LostMajorityIT {
             Bytes lost = Bytes.utf8("lost");
             Eventually.holds(() -> assertDoesNotThrow(() -> client.put(KEPT, lost)));
             awaitHit(cache, lost);
-            cluster.nodes().forEach(KvdProcess::kill);
-            cluster.nodes().forEach(KvdProcess::awaitEnd);
+            cluster.nodes().forEach(KvdNode::kill);
+            cluster.nodes().forEach(KvdNode::awaitEnd);
             cluster.start(survivor, "--sole-survivor");
             assertEquals(0, survivor.awaitEnd());
             cluster.start(survivor);
@@ -118,7 +120,7 @@ class LostMajorityIT {
             links.start();
             LocalCluster cluster = links.cluster();
             cluster.awaitNewestVersion();
-            KvdProcess survivor = cluster.node("n3");
+            KvdNode survivor = cluster.node("n3");
             try (var client = LongTimeoutClient.of(cluster.endpoints())) {
                 client.keyspaces()
                         .createQuorum("carts", KeyspaceLimits.NONE, QuorumSettings.of(3, 1, 1));
@@ -136,8 +138,8 @@ class LostMajorityIT {
                     DEADLINE,
                     "hears of the new ring",
                     () -> survivor.log().contains("the ring is at edition 4"));
-            cluster.nodes().forEach(KvdProcess::kill);
-            cluster.nodes().forEach(KvdProcess::awaitEnd);
+            cluster.nodes().forEach(KvdNode::kill);
+            cluster.nodes().forEach(KvdNode::awaitEnd);
 
             links.start(survivor, "--sole-survivor");
             assertEquals(0, survivor.awaitEnd());
@@ -163,7 +165,7 @@ class LostMajorityIT {
     }
 
     /** A refusal takes all the time that a command has, and a node that stalls gives none in it. */
-    private static void awaitRefusal(KvdProcess node, String command) {
+    private static void awaitRefusal(KvdNode node, String command) {
         String[] words = (command + " --timeout 2s").split(" ");
         node.await(
                 DEADLINE,
@@ -177,9 +179,9 @@ class LostMajorityIT {
     }
 
     /** Does what the page says, at these nodes' addresses. */
-    private static void recover(KvdProcess survivor, List<KvdProcess> lost)
+    private static void recover(KvdNode survivor, List<KvdNode> lost)
             throws IOException, InterruptedException {
-        List<KvdProcess> machines = List.of(lost.getFirst(), lost.getLast(), survivor);
+        List<KvdNode> machines = List.of(lost.getFirst(), lost.getLast(), survivor);
         List<Process> started = new ArrayList<>();
         try {
             for (String line : commands()) {
@@ -198,7 +200,7 @@ class LostMajorityIT {
                     assertEquals(0, ended.exitCode(), ended::toString);
                 }
             }
-            for (KvdProcess machine : machines) {
+            for (KvdNode machine : machines) {
                 awaitReady(machine.http(), started);
                 ProgramResult read = InProcessKvctl.kvctl(machine.clientAddress(), "get", "kept");
                 assertEquals("by all", read.text().strip(), read::toString);
@@ -218,7 +220,7 @@ class LostMajorityIT {
         }
     }
 
-    private static Path dataDirOf(String id, List<KvdProcess> machines) {
+    private static Path dataDirOf(String id, List<KvdNode> machines) {
         return switch (id) {
             case "n3" -> machines.getLast().dataDir();
             case "n4" -> machines.get(0).dataDir();
@@ -226,10 +228,10 @@ class LostMajorityIT {
         };
     }
 
-    private static String here(String word, List<KvdProcess> machines) {
+    private static String here(String word, List<KvdNode> machines) {
         String result = word;
         for (int i = 0; i < machines.size(); i++) {
-            KvdProcess machine = machines.get(i);
+            KvdNode machine = machines.get(i);
             String there = "10.0.0." + (i + 1);
             result =
                     result.replace(there + ":7101", machine.clientAddress())

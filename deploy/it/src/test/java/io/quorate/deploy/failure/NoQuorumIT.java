@@ -5,7 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.deploy.harness.DataAssertions;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.deploy.harness.RunsAlone;
@@ -27,22 +28,23 @@ import java.util.List;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(90)
 @RunsAlone
+@EmbeddedNodes
 class NoQuorumIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Duration SLACK = Duration.ofSeconds(3);
 
     private LocalCluster cluster;
-    private KvdProcess last;
+    private KvdNode last;
 
     @BeforeAll
     void killTwoOfThree() {
         cluster = LocalCluster.started("no-quorum", 3);
-        KvdProcess leader = cluster.awaitLeader();
+        KvdNode leader = cluster.awaitLeader();
         cluster.kvctl(0, "put", "before", "here");
         last = cluster.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
         DataAssertions.awaitRevision(last, 1);
-        for (KvdProcess node : cluster.nodes()) {
+        for (KvdNode node : cluster.nodes()) {
             if (node == last) continue;
             node.kill();
             node.awaitEnd();
@@ -85,7 +87,7 @@ class NoQuorumIT {
         assertTrue(call.took().compareTo(TIMEOUT.plus(SLACK)) < 0, call::toString);
     }
 
-    private static ProgramResult kvctl(KvdProcess node, String... arguments) {
+    private static ProgramResult kvctl(KvdNode node, String... arguments) {
         List<String> all = new ArrayList<>();
         all.addAll(List.of("--endpoints", node.clientAddress()));
         all.addAll(List.of("--timeout", TIMEOUT.toSeconds() + "s"));

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.client.Consistency;
 import io.quorate.deploy.harness.DataAssertions;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LargeValues;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.RecordingWriter;
@@ -34,16 +34,15 @@ class PausedFollowerIT {
     void aPausedFollowerCostsNobodyMoreThanABoundedPartOfItsHeap() {
         try (var cluster = LocalCluster.started("paused-follower", 3);
                 var writer = new RecordingWriter(cluster.endpoints())) {
-            KvdProcess leader = cluster.awaitLeader();
-            KvdProcess paused =
+            KvdNode leader = cluster.awaitLeader();
+            KvdNode paused =
                     cluster.nodes().stream().filter(node -> node != leader).findFirst().get();
-            List<KvdProcess> others =
-                    cluster.nodes().stream().filter(node -> node != paused).toList();
+            List<KvdNode> others = cluster.nodes().stream().filter(node -> node != paused).toList();
             LargeValues.write(cluster.endpoints(), "before/", 64);
-            List<Long> before = others.stream().map(KvdProcess::liveHeapBytes).toList();
+            List<Long> before = others.stream().map(KvdNode::liveHeapBytes).toList();
             paused.pause();
             LargeValues.write(cluster.endpoints(), "during/", SLEPT_THROUGH_MIB);
-            List<Long> during = others.stream().map(KvdProcess::liveHeapBytes).toList();
+            List<Long> during = others.stream().map(KvdNode::liveHeapBytes).toList();
             for (int i = 0; i < others.size(); i++) {
                 long cost = during.get(i) - before.get(i);
                 System.out.printf(

@@ -7,7 +7,7 @@ import io.quorate.client.Bytes;
 import io.quorate.client.Consistency;
 import io.quorate.client.RangeQuery;
 import io.quorate.deploy.harness.DataAssertions;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LargeValues;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
@@ -58,7 +58,7 @@ class PowerCutIT {
             assertTrue(hasLostUnforcedBytes, "the cuts lose nothing");
             writer.awaitAcknowledged(WRITES);
             writer.stop();
-            for (KvdProcess node : cluster.nodes()) {
+            for (KvdNode node : cluster.nodes()) {
                 DataAssertions.assertHolds(writer, node, Consistency.LINEARIZABLE);
             }
         }
@@ -72,7 +72,7 @@ class PowerCutIT {
                         LocalCluster.startedAt("power-cut-alone", List.of(disk.environment()));
                 var writer = new RecordingWriter(cluster.endpoints());
                 var client = LongTimeoutClient.of(cluster.endpoints())) {
-            KvdProcess node = cluster.node("n1");
+            KvdNode node = cluster.node("n1");
             writer.awaitAcknowledged(WRITES);
             Path oldest =
                     node.dataDir().resolve("journal/segment-0000000000000001.journal").toRealPath();
@@ -92,8 +92,8 @@ class PowerCutIT {
     }
 
     private void cutPowerAndRestart(LocalCluster cluster, LoopDisk... disks) throws IOException {
-        cluster.nodes().forEach(KvdProcess::kill);
-        cluster.nodes().forEach(KvdProcess::awaitEnd);
+        cluster.nodes().forEach(KvdNode::kill);
+        cluster.nodes().forEach(KvdNode::awaitEnd);
         for (LoopDisk disk : disks) {
             Path unforced = disk.root().resolve("unforced-" + UUID.randomUUID());
             Files.writeString(unforced, "in the cache");

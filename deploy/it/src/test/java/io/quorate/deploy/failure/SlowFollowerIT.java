@@ -4,7 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorate.client.Consistency;
 import io.quorate.deploy.harness.DataAssertions;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LargeValues;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.RecordingWriter;
@@ -14,9 +15,8 @@ import org.junit.jupiter.api.Timeout;
 
 import java.time.Duration;
 
-/**
- * Real processes, and a member that comes back when the others' journals do not reach back to it.
- */
+/** Real nodes, and a member that comes back when the others' journals do not reach back to it. */
+@EmbeddedNodes
 class SlowFollowerIT {
 
     private static final String INSTALLS = "quorate_snapshot_install_duration_seconds_count";
@@ -40,8 +40,8 @@ class SlowFollowerIT {
                                 "16MiB");
                 var writer = new RecordingWriter(cluster.endpoints())) {
             writer.awaitAcknowledged(200);
-            KvdProcess leader = cluster.awaitLeader();
-            KvdProcess late =
+            KvdNode leader = cluster.awaitLeader();
+            KvdNode late =
                     cluster.nodes().stream().filter(node -> node != leader).findFirst().get();
             late.kill();
             late.awaitEnd();
@@ -80,7 +80,7 @@ class SlowFollowerIT {
             late.awaitEnd();
             cluster.start(late);
             late.awaitReady();
-            KvdProcess other =
+            KvdNode other =
                     cluster.nodes().stream()
                             .filter(node -> node != late && !node.leads())
                             .findFirst()
@@ -90,7 +90,7 @@ class SlowFollowerIT {
             writer.awaitAcknowledged(200);
             cluster.start(other);
             writer.stop();
-            for (KvdProcess node : cluster.nodes()) {
+            for (KvdNode node : cluster.nodes()) {
                 DataAssertions.awaitRevision(node, writer.highestRevision());
                 DataAssertions.assertHolds(writer, node, Consistency.EVENTUAL);
             }

@@ -21,8 +21,9 @@ import io.quorate.client.Txn;
 import io.quorate.client.core.Outcome;
 import io.quorate.client.core.Reason;
 import io.quorate.deploy.harness.Distribution;
+import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.InProcessKvctl;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.ProgramResult;
@@ -45,6 +46,7 @@ import java.util.concurrent.CompletionException;
  * One group has no leader while the others work: with a write quorum of 2 among 5, it needs 4
  * members for an election. A transaction with it holds its other locks until it is aborted.
  */
+@EmbeddedNodes
 class StuckTxnIT {
 
     private static final Bytes KEY = Bytes.utf8("key");
@@ -65,7 +67,7 @@ class StuckTxnIT {
                         .toString();
         try (var cluster = LocalCluster.started("stuck-txn", 5);
                 var client = LongTimeoutClient.of(cluster.endpoints())) {
-            KvdProcess up = takeLeaderFromStuckGroup(cluster, client);
+            KvdNode up = takeLeaderFromStuckGroup(cluster, client);
             client.put(KEY, OLD);
 
             whileLocked(
@@ -107,7 +109,7 @@ class StuckTxnIT {
             assertEquals(
                     4,
                     cluster.nodes().stream()
-                            .filter(KvdProcess::isAlive)
+                            .filter(KvdNode::isAlive)
                             .mapToDouble(node -> node.metric("quorate_transactions_aborted_total"))
                             .sum());
 
@@ -118,7 +120,7 @@ class StuckTxnIT {
     }
 
     /** Returns a member that is still up. */
-    private static KvdProcess takeLeaderFromStuckGroup(LocalCluster cluster, KvClient client) {
+    private static KvdNode takeLeaderFromStuckGroup(LocalCluster cluster, KvClient client) {
         cluster.awaitNewestVersion();
         cluster.kvctl(0, "keyspace", "create", "stuck", "--group", "new", "--engine", "paxos");
         Eventually.changesMembers(
@@ -161,7 +163,7 @@ class StuckTxnIT {
         assertTrue(why.getMessage().contains("group 2"), why::toString);
     }
 
-    private static void putAsEtcdClient(KvdProcess node) {
+    private static void putAsEtcdClient(KvdNode node) {
         ManagedChannel channel =
                 Grpc.newChannelBuilder(node.clientAddress(), InsecureChannelCredentials.create())
                         .build();

@@ -7,7 +7,8 @@ import io.quorate.client.Bytes;
 import io.quorate.client.KeyValue;
 import io.quorate.client.KvClient;
 import io.quorate.client.RangeQuery;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.ProgramResult;
@@ -29,6 +30,7 @@ import java.util.function.Predicate;
  * stale read.
  */
 @Timeout(300)
+@EmbeddedNodes
 class VerifyIT {
 
     private static final Duration DEADLINE = Duration.ofMinutes(2);
@@ -43,7 +45,7 @@ class VerifyIT {
             Path history = cluster.node("n1").dataDir().resolveSibling("history");
             RunningProgram verify = verify(cluster.endpoints(), "--history", history.toString());
             for (int kills = 0; kills < KILLS; kills++) {
-                KvdProcess leader = cluster.awaitLeader();
+                KvdNode leader = cluster.awaitLeader();
                 awaitWork(leader, client);
                 leader.kill();
                 leader.awaitEnd();
@@ -55,7 +57,7 @@ class VerifyIT {
             verify.interrupt();
             ProgramResult ended = verify.awaitEnd();
             assertEquals(0, ended.exitCode(), ended.toString());
-            for (KvdProcess node : cluster.nodes()) {
+            for (KvdNode node : cluster.nodes()) {
                 assertTrue(ended.text().contains(node.id() + ": "), "all answer reads: " + ended);
             }
             for (String checker : List.of("order of pipelines", "fences of locks")) {
@@ -72,7 +74,7 @@ class VerifyIT {
     void anOverloadedClusterKeepsItsWord() {
         try (var cluster = LocalCluster.started("verify-overload", 1);
                 var client = LongTimeoutClient.of(cluster.endpoints())) {
-            KvdProcess node = cluster.awaitLeader();
+            KvdNode node = cluster.awaitLeader();
             RunningProgram verify = verify(cluster.endpoints(), "--overload");
             try {
                 node.await(DEADLINE, "refuses writes", () -> refusals(node) > 0);
@@ -85,7 +87,7 @@ class VerifyIT {
         }
     }
 
-    private static double refusals(KvdProcess node) {
+    private static double refusals(KvdNode node) {
         return node.metric("quorate_server_requests_refused_total")
                 + node.metric("quorate_server_proposals_failed_total");
     }
@@ -95,7 +97,7 @@ class VerifyIT {
     void aClusterThatLosesItsDisksDoesNotPass() {
         try (var cluster = LocalCluster.started("verify-wiped", 1);
                 var client = LongTimeoutClient.of(cluster.endpoints())) {
-            KvdProcess node = cluster.awaitLeader();
+            KvdNode node = cluster.awaitLeader();
             RunningProgram verify = verify(cluster.endpoints());
             try {
                 awaitKeys(node, client, "/once/");
@@ -113,7 +115,7 @@ class VerifyIT {
     }
 
     /** Waits until the clients have written keys of these kinds. */
-    private static void awaitKeys(KvdProcess node, KvClient client, String... kinds) {
+    private static void awaitKeys(KvdNode node, KvClient client, String... kinds) {
         for (String kind : kinds) {
             Predicate<KeyValue> isOfKind = kv -> kv.key().text().orElseThrow().contains(kind);
             node.await(
@@ -124,7 +126,7 @@ class VerifyIT {
     }
 
     /** Waits until something was changed by whoever works there. */
-    private static void awaitWork(KvdProcess node, KvClient client) {
+    private static void awaitWork(KvdNode node, KvClient client) {
         long before = client.count(KEYS).header().revision();
         node.await(
                 DEADLINE,

@@ -25,7 +25,7 @@ public final class DataAssertions {
     private DataAssertions() {}
 
     /** Waits until a node has applied a revision, according to the node itself. */
-    public static void awaitRevision(KvdProcess node, long revision) {
+    public static void awaitRevision(KvdNode node, long revision) {
         try (var client = client(node, Consistency.EVENTUAL)) {
             node.await(
                     CATCH_UP_DEADLINE,
@@ -35,7 +35,7 @@ public final class DataAssertions {
     }
 
     /** What was acknowledged is there, once, and nothing that was refused. */
-    public static void assertHolds(RecordingWriter writer, KvdProcess node, Consistency level) {
+    public static void assertHolds(RecordingWriter writer, KvdNode node, Consistency level) {
         assertHolds("lane-", writer.acknowledged(), writer.unknown(), node, level);
     }
 
@@ -47,14 +47,14 @@ public final class DataAssertions {
             String prefix,
             NavigableMap<String, String> acknowledged,
             Set<String> unknown,
-            KvdProcess node,
+            KvdNode node,
             Consistency level) {
         var found = contents(prefix, node, level, client -> client);
         assertFound(acknowledged, unknown, found, level + " at " + node.id());
     }
 
     /** The same for the writers of several keyspaces, by name, with linearizable reads. */
-    public static void assertHolds(Map<String, RecordingWriter> writers, KvdProcess node) {
+    public static void assertHolds(Map<String, RecordingWriter> writers, KvdNode node) {
         writers.forEach(
                 (name, writer) -> {
                     var found =
@@ -91,7 +91,7 @@ public final class DataAssertions {
      * leader, so a new one asks again.
      */
     private static NavigableMap<String, KeyValue> contents(
-            String prefix, KvdProcess node, Consistency level, UnaryOperator<KvClient> inKeyspace) {
+            String prefix, KvdNode node, Consistency level, UnaryOperator<KvClient> inKeyspace) {
         NavigableMap<String, KeyValue> contents = new TreeMap<>();
         var query = RangeQuery.prefix(Bytes.utf8(prefix));
         node.await(
@@ -113,7 +113,7 @@ public final class DataAssertions {
         return contents;
     }
 
-    private static KvClient client(KvdProcess node, Consistency level) {
+    private static KvClient client(KvdNode node, Consistency level) {
         return LongTimeoutClient.of(node.clientAddress(), level);
     }
 }

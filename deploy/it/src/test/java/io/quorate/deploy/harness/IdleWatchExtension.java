@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.client.Bytes;
 import io.quorate.client.WatchQuery;
+import io.quorate.fake.TcpProxy;
 
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -35,7 +36,7 @@ public final class IdleWatchExtension implements BeforeAllCallback, AfterAllCall
     private static void aSilentWatchKeepsItsConnection() {
         try (var cluster = LocalCluster.of("idle-minute", 1);
                 var nat = TcpProxy.withIdleTimeout(cluster.endpoints(), NAT_IDLE_TIMEOUT)) {
-            KvdProcess node = cluster.node("n1");
+            KvdNode node = cluster.node("n1");
             cluster.start(node, "--advertise-client", nat.address());
             node.awaitReady();
             var query = WatchQuery.key(KEY).withProgress(WatchQuery.PROGRESS_MAX);

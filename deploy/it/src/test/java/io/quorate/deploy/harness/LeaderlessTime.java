@@ -19,18 +19,18 @@ public final class LeaderlessTime {
     private static final Pattern LEADER =
             Pattern.compile("(?m)^(\\S+Z) INFO .*NodeEvents leader=(\\S+) term=\\d+$");
 
-    private record Change(Instant at, KvdProcess node, boolean knowsLeader) {}
+    private record Change(Instant at, KvdNode node, boolean knowsLeader) {}
 
     private LeaderlessTime() {}
 
     /** The longest such time since the first election, up to now. */
-    public static Duration longest(List<KvdProcess> nodes) {
+    public static Duration longest(List<KvdNode> nodes) {
         List<Change> changes =
                 nodes.stream()
                         .flatMap(LeaderlessTime::changes)
                         .sorted(Comparator.comparing(Change::at))
                         .toList();
-        Set<KvdProcess> knowing = new HashSet<>();
+        Set<KvdNode> knowing = new HashSet<>();
         Optional<Instant> lost = Optional.empty();
         Duration longest = Duration.ZERO;
         for (Change change : changes) {
@@ -51,7 +51,7 @@ public final class LeaderlessTime {
                 .orElse(longest);
     }
 
-    private static Stream<Change> changes(KvdProcess node) {
+    private static Stream<Change> changes(KvdNode node) {
         return LEADER.matcher(node.log())
                 .results()
                 .map(

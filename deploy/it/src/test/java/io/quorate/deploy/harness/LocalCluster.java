@@ -17,9 +17,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A cluster of real {@code kvd} processes, with data of its own. Close its clients first: closing
- * the cluster checks that no node still holds anything for them, and kills the nodes. The logs stay
- * in {@code target/it}. Used by one thread.
+ * A cluster of real {@linkplain KvdNode nodes}, with data of its own. Close its clients first:
+ * closing the cluster checks that no node still holds anything for them, and kills the nodes. The
+ * logs stay in {@code target/it}. Used by one thread.
  */
 public final class LocalCluster implements AutoCloseable {
 
@@ -31,7 +31,7 @@ public final class LocalCluster implements AutoCloseable {
     public static final int NEWEST_VERSION = 8;
 
     private final Path directory;
-    private final List<KvdProcess> nodes = new ArrayList<>();
+    private final List<KvdNode> nodes = new ArrayList<>();
     private final String initialCluster;
     private final String[] moreFlags;
     private boolean hasStableLeader;
@@ -44,9 +44,9 @@ public final class LocalCluster implements AutoCloseable {
         this.moreFlags = moreFlags;
         directory = Distribution.freshDirectory(test);
         for (NodeEnvironment environment : environments) {
-            nodes.add(new KvdProcess("n" + (nodes.size() + 1), directory, environment, moreFlags));
+            nodes.add(new KvdNode("n" + (nodes.size() + 1), directory, environment, moreFlags));
         }
-        initialCluster = nodes.stream().map(KvdProcess::member).collect(Collectors.joining(","));
+        initialCluster = nodes.stream().map(KvdNode::member).collect(Collectors.joining(","));
     }
 
     /** Members n1 to n-size, none of them started. */
@@ -99,20 +99,20 @@ public final class LocalCluster implements AutoCloseable {
     /** Starts all that do not run, and waits until each is ready. */
     public void startAll() {
         boolean nextHasLongTimeout = hasStableLeader && leader().isPresent();
-        for (KvdProcess node : nodes) {
+        for (KvdNode node : nodes) {
             if (node.isAlive()) continue;
             node.setLongElectionTimeout(nextHasLongTimeout);
             node.start(initialCluster);
             nextHasLongTimeout = hasStableLeader;
         }
-        for (KvdProcess node : nodes) node.awaitReady();
+        for (KvdNode node : nodes) node.awaitReady();
         if (hasStableLeader) awaitLeader();
     }
 
     /** A new cluster refuses what older releases lack, until its leader has met all members. */
     public void awaitNewestVersion() {
         try (var client = LongTimeoutClient.of(endpoints())) {
-            for (KvdProcess node : nodes) {
+            for (KvdNode node : nodes) {
                 node.await(
                         CHANGE_DEADLINE,
                         "has cluster version " + NEWEST_VERSION,
@@ -127,7 +127,7 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Waits until each member reaches all replicas of a quorum keyspace. */
     public void awaitReplicas(String keyspace) {
-        for (KvdProcess node : nodes) {
+        for (KvdNode node : nodes) {
             try (KvClient one = LongTimeoutClient.of(node.clientAddress())) {
                 int all =
                         one.keyspaces().describe(keyspace).keyspace().ring().orElseThrow().copies();
@@ -139,34 +139,34 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /** Starts one node, with flags that are for this start alone; does not wait for it. */
-    public void start(KvdProcess node, String... extraFlags) {
+    public void start(KvdNode node, String... extraFlags) {
         node.setLongElectionTimeout(hasStableLeader);
         node.start(initialCluster, extraFlags);
     }
 
     /** A new node that waits to be added; does not wait for it. */
-    public KvdProcess joining(String id) {
-        return joining(new KvdProcess(id, directory, moreFlags));
+    public KvdNode joining(String id) {
+        return joining(new KvdNode(id, directory, moreFlags));
     }
 
     /** The same in an environment of its own. */
-    public KvdProcess joining(String id, NodeEnvironment environment) {
-        return joining(new KvdProcess(id, directory, environment, moreFlags));
+    public KvdNode joining(String id, NodeEnvironment environment) {
+        return joining(new KvdNode(id, directory, environment, moreFlags));
     }
 
     /** A node on the disk of one that is gone, which waits to be added; does not wait for it. */
-    public KvdProcess joiningOnTheDiskOf(KvdProcess gone, String id) {
+    public KvdNode joiningOnTheDiskOf(KvdNode gone, String id) {
         return joining(gone.onSameDisk(id));
     }
 
     /** A node on its disk at other addresses. Its process has ended, and none is started. */
-    public KvdProcess moved(KvdProcess node) {
-        KvdProcess moved = node.onSameDisk(node.id());
+    public KvdNode moved(KvdNode node) {
+        KvdNode moved = node.onSameDisk(node.id());
         nodes.set(nodes.indexOf(node), moved);
         return moved;
     }
 
-    private KvdProcess joining(KvdProcess node) {
+    private KvdNode joining(KvdNode node) {
         String members = endpoints();
         nodes.add(node);
         node.setLongElectionTimeout(hasStableLeader);
@@ -175,16 +175,16 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /** Starts a node again that was {@link #joining}; does not wait for it. */
-    public void rejoin(KvdProcess node, String... extraFlags) {
+    public void rejoin(KvdNode node, String... extraFlags) {
         node.join(endpoints(), extraFlags);
     }
 
-    public List<KvdProcess> nodes() {
+    public List<KvdNode> nodes() {
         return List.copyOf(nodes);
     }
 
     /** The node of an id such as n1. */
-    public KvdProcess node(String id) {
+    public KvdNode node(String id) {
         return nodes.stream().filter(node -> node.id().equals(id)).findFirst().orElseThrow();
     }
 
@@ -195,7 +195,7 @@ public final class LocalCluster implements AutoCloseable {
 
     /** The clients' addresses of all members, with commas between. */
     public String endpoints() {
-        return nodes.stream().map(KvdProcess::clientAddress).collect(Collectors.joining(","));
+        return nodes.stream().map(KvdNode::clientAddress).collect(Collectors.joining(","));
     }
 
     /** Runs kvctl against all members, in this process; it must end with this exit code. */
@@ -224,8 +224,8 @@ public final class LocalCluster implements AutoCloseable {
      * Waits until a living node leads, and returns it. After {@link #stabilizeLeader}, that is a
      * node with the long timeout.
      */
-    public KvdProcess awaitLeader() {
-        List<KvdProcess> found = new ArrayList<>();
+    public KvdNode awaitLeader() {
+        List<KvdNode> found = new ArrayList<>();
         running()
                 .getFirst()
                 .await(
@@ -237,14 +237,14 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Kills the leader, and starts it again once another leads. Returns when it is ready. */
     public void killAndRestartLeader() {
-        KvdProcess leader = awaitLeader();
+        KvdNode leader = awaitLeader();
         leader.kill();
         leader.awaitEnd();
         awaitLeader();
         startAll();
     }
 
-    private boolean keepsLeading(KvdProcess leader) {
+    private boolean keepsLeading(KvdNode leader) {
         if (!hasStableLeader || leader.hasLongElectionTimeout()) return true;
         requestTransfer(leader.clientAddress(), "");
         return false;
@@ -254,7 +254,7 @@ public final class LocalCluster implements AutoCloseable {
      * Requests leadership transfers until this node leads. One fails if it takes an election
      * timeout.
      */
-    public void makeLeader(KvdProcess node) {
+    public void makeLeader(KvdNode node) {
         node.await(
                 ELECTION_DEADLINE,
                 "leads",
@@ -280,33 +280,33 @@ public final class LocalCluster implements AutoCloseable {
                         () -> leader().filter(node -> leads(node, client, voters)).isPresent());
     }
 
-    private static boolean leads(KvdProcess leader, KvClient client, String... voters) {
+    private static boolean leads(KvdNode leader, KvClient client, String... voters) {
         MemberStatus status = client.statusAsync(leader.clientAddress()).join();
         List<String> now = status.members().stream().map(Peer::id).toList();
         return status.phase() == Phase.SETTLED && now.equals(List.of(voters));
     }
 
-    private Optional<KvdProcess> leader() {
-        return running().stream().filter(KvdProcess::leads).findFirst();
+    private Optional<KvdNode> leader() {
+        return running().stream().filter(KvdNode::leads).findFirst();
     }
 
-    private List<KvdProcess> running() {
-        return nodes.stream().filter(KvdProcess::isAliveAndNotKilled).toList();
+    private List<KvdNode> running() {
+        return nodes.stream().filter(KvdNode::isAliveAndNotKilled).toList();
     }
 
     @Override
     public void close() {
         try {
-            List<KvdProcess> alive = running();
-            alive.forEach(KvdProcess::resume); // A test that fails may leave a node paused.
-            alive.forEach(KvdProcess::awaitIdle);
+            List<KvdNode> alive = running();
+            alive.forEach(KvdNode::resume); // A test that fails may leave a node paused.
+            alive.forEach(KvdNode::awaitIdle);
         } finally {
             killAll();
         }
     }
 
     private void killAll() {
-        for (KvdProcess node : nodes) if (node.isAlive()) node.kill();
-        for (KvdProcess node : nodes) node.close();
+        for (KvdNode node : nodes) if (node.isAlive()) node.kill();
+        for (KvdNode node : nodes) node.close();
     }
 }

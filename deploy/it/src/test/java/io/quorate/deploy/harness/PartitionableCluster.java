@@ -1,5 +1,7 @@
 package io.quorate.deploy.harness;
 
+import io.quorate.fake.TcpProxy;
+
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +19,7 @@ public final class PartitionableCluster implements AutoCloseable {
     /** Nothing runs yet. */
     public PartitionableCluster(String test) {
         cluster = LocalCluster.of(test, 3);
-        for (KvdProcess node : cluster.nodes()) {
+        for (KvdNode node : cluster.nodes()) {
             proxies.put(node.id(), TcpProxy.to(node.peerAddress()));
             members.add(node.id() + "=" + proxies.get(node.id()).address());
         }
@@ -30,11 +32,11 @@ public final class PartitionableCluster implements AutoCloseable {
     /** Starts all nodes, and waits until each is ready. */
     public void start() {
         cluster.nodes().forEach(this::start);
-        cluster.nodes().forEach(KvdProcess::awaitReady);
+        cluster.nodes().forEach(KvdNode::awaitReady);
     }
 
     /** Starts one node, with flags that are for this start alone; does not wait for it. */
-    public void start(KvdProcess node, String... extraFlags) {
+    public void start(KvdNode node, String... extraFlags) {
         Stream<String> behindProxy =
                 Stream.of("--advertise-peer", proxies.get(node.id()).address());
         node.start(

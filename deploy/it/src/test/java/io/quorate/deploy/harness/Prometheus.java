@@ -29,13 +29,12 @@ public final class Prometheus implements AutoCloseable {
     private final Process process;
 
     /** Starts it; does not wait until it is ready. */
-    public Prometheus(Path program, Path directory, List<KvdProcess> nodes, Path rules) {
+    public Prometheus(Path program, Path directory, List<KvdNode> nodes, Path rules) {
         this(program, directory, nodes, rules, "");
     }
 
     /** The same with more lines for its job. */
-    public Prometheus(
-            Path program, Path directory, List<KvdProcess> nodes, Path rules, String job) {
+    public Prometheus(Path program, Path directory, List<KvdNode> nodes, Path rules, String job) {
         String targets =
                 nodes.stream()
                         .map(node -> "\"" + node.httpAddress() + "\"")

@@ -3,6 +3,7 @@ package io.quorate.deploy.harness;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
@@ -17,6 +18,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.jar.Attributes;
 import java.util.jar.JarFile;
 import java.util.jar.Manifest;
@@ -26,8 +30,9 @@ import java.util.stream.Stream;
 
 /**
  * The distribution of a released version: its own programs and messages, compiled from the
- * repository's history, with the libraries and the runtime of the distribution under test. It is
- * kept under {@code target/released}, so it is built once, by the first process that asks.
+ * repository's history, with the libraries and the runtime of the distribution under test. The
+ * first process that asks compiles it. The result stays in the user's cache, {@code
+ * ~/.cache/quorate/released}, and serves all builds with the same libraries.
  */
 public final class ReleasedDistribution {
 
@@ -36,6 +41,27 @@ public final class ReleasedDistribution {
 
     /** The release that brought groups and quorum keyspaces: format 2, cluster version 3. */
     public static final String SECOND = "84d3e00";
+
+    /** The release that brought users, sites and etcd's API: format 2, cluster version 8. */
+    public static final String THIRD = "e4791e5";
+
+    /**
+     * The modules in the order of their dependencies, each with the beginning of its jar's name.
+     */
+    private static final List<Map.Entry<String, String>> MODULES =
+            List.of(
+                    Map.entry("proto", "quorate-proto-"),
+                    Map.entry("proto/etcd", "quorate-etcd-proto-"),
+                    Map.entry("client-cli/client", "quorate-client-"),
+                    Map.entry("client-cli/checkers", "quorate-checkers-"),
+                    Map.entry("client-cli", "kvctl."),
+                    Map.entry("server", "kvd."));
+
+    private static final Path CACHE =
+            Optional.ofNullable(System.getenv("XDG_CACHE_HOME"))
+                    .map(Path::of)
+                    .orElse(Path.of(System.getProperty("user.home"), ".cache"))
+                    .resolve("quorate/released");
 
     private static final Path RELEASED = Distribution.home().resolveSibling("released");
 
@@ -47,31 +73,62 @@ public final class ReleasedDistribution {
     /** Where the distribution of a commit is, unpacked. */
     public static Path home(String commit) {
         Path home = RELEASED.resolve(commit);
-        try (var file =
-                        FileChannel.open(
-                                Files.createDirectories(RELEASED).resolve("lock"), CREATE, WRITE);
-                var _ = file.lock()) {
-            if (!Files.isDirectory(home)) build(commit, home);
-            return home;
+        Path lock = CACHE.resolve(commit + ".lock");
+        try {
+            Files.createDirectories(CACHE);
+            try (var file = FileChannel.open(lock, CREATE, WRITE);
+                    var _ = file.lock()) {
+                if (!Files.isDirectory(home)) assemble(commit, home);
+                return home;
+            }
         } catch (IOException cannotBuild) {
             throw new UncheckedIOException(cannotBuild);
         }
     }
 
-    private static void build(String commit, Path home) throws IOException {
-        Path sources = sources(commit);
-        Path partial = sources.resolve("distribution");
+    private static void assemble(String commit, Path home) throws IOException {
+        Path partial = Files.createDirectories(RELEASED).resolve(commit + ".partial");
+        Distribution.deleteTree(partial);
         FileTree.copy(Distribution.home(), partial);
-        generate(sources.resolve("proto/src/main"));
-        compile(sources, "proto", partial, jar(partial, "quorate-proto"));
-        if (Files.isDirectory(sources.resolve("client-cli/client"))) {
-            compile(sources, "client-cli/client", partial, jar(partial, "quorate-client"));
-        }
-        compile(sources, "client-cli", partial, "kvctl");
-        compile(sources, "server", partial, "kvd");
+        Path own = CACHE.resolve(commit + "-" + fingerprint(partial.resolve("lib")));
+        if (!Files.isDirectory(own)) build(commit, partial, own);
         Distribution.deleteTree(partial.resolve("bin"));
-        FileTree.copy(sources.resolve("deploy/bin"), partial.resolve("bin"));
+        FileTree.copy(own.resolve("bin"), partial.resolve("bin"));
+        try (Stream<Path> jars = Files.list(own.resolve("lib"))) {
+            for (Path jar : jars.toList()) install(jar, partial);
+        }
+        Files.delete(partial.resolve("lib/kvd.jsa"));
+        Files.delete(partial.resolve("lib/kvctl.jsa"));
         Files.move(partial, home, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** The names of the libraries have their versions, and the jars' manifests list them. */
+    private static String fingerprint(Path lib) throws IOException {
+        String jars = classPath(lib).replace(lib.toString(), "") + Runtime.version().feature();
+        return UUID.nameUUIDFromBytes(jars.getBytes(UTF_8)).toString();
+    }
+
+    private static void install(Path jar, Path distribution) throws IOException {
+        Path to = distribution.resolve("lib").resolve(jar.getFileName());
+        Files.copy(jar, to, StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    /** Writes the launchers and jars of a release to a new directory. */
+    private static void build(String commit, Path distribution, Path own) throws IOException {
+        Path sources = sources(commit);
+        Path partial = own.resolveSibling(own.getFileName() + ".partial");
+        Distribution.deleteTree(partial);
+        Path lib = Files.createDirectories(partial.resolve("lib"));
+        FileTree.copy(sources.resolve("deploy/bin"), partial.resolve("bin"));
+        for (Map.Entry<String, String> module : MODULES) {
+            Path main = sources.resolve(module.getKey()).resolve("src/main");
+            if (!Files.isDirectory(main)) continue;
+            if (Files.isDirectory(main.resolve("protobuf"))) generate(main, sources);
+            Path jar = jar(distribution, module.getValue());
+            compile(main, jar);
+            Files.copy(jar, lib.resolve(jar.getFileName()));
+        }
+        Files.move(partial, own, StandardCopyOption.ATOMIC_MOVE);
         Distribution.deleteTree(sources);
     }
 
@@ -89,26 +146,37 @@ public final class ReleasedDistribution {
         return sources;
     }
 
-    /** The name of a module's jar. */
-    private static String jar(Path distribution, String module) throws IOException {
-        try (var jars = Files.newDirectoryStream(distribution.resolve("lib"), module + "*")) {
-            return jars.iterator().next().getFileName().toString().replace(".jar", "");
+    private static Path jar(Path distribution, String prefix) throws IOException {
+        try (var jars = Files.newDirectoryStream(distribution.resolve("lib"), prefix + "*jar")) {
+            return jars.iterator().next();
         }
     }
 
     /** Writes the classes of the messages and services as sources. */
-    private static void generate(Path main) throws IOException {
+    private static void generate(Path main, Path sources) throws IOException {
         Path java = Files.createDirectories(main.resolve("java"));
         List<String> protoc = new ArrayList<>();
         protoc.add(tool("protoc"));
         protoc.add("--plugin=protoc-gen-grpc-java=" + tool("protoc-gen-grpc-java"));
         protoc.add("--proto_path=" + main.resolve("protobuf"));
+        protoc.add("--proto_path=" + importedFiles(sources));
         protoc.add("--java_out=" + java);
         protoc.add("--grpc-java_out=@generated=omit:" + java);
         try (Stream<Path> files = Files.walk(main.resolve("protobuf"))) {
             files.map(Path::toString).filter(file -> file.endsWith(".proto")).forEach(protoc::add);
         }
         SystemCommands.run(protoc);
+    }
+
+    /** The one file of protobuf's own that the protocol imports. */
+    private static Path importedFiles(Path sources) throws IOException {
+        String name = "google/protobuf/descriptor.proto";
+        Path file = sources.resolve("imported").resolve(name);
+        Files.createDirectories(file.getParent());
+        try (var jar = new JarFile(jar(Distribution.home(), "protobuf-java-[0-9]").toFile())) {
+            Files.write(file, jar.getInputStream(jar.getEntry(name)).readAllBytes());
+        }
+        return sources.resolve("imported");
     }
 
     private static String tool(String name) {
@@ -130,20 +198,17 @@ public final class ReleasedDistribution {
         return String.join(" ", both);
     }
 
-    /** Makes a jar anew, of a module's sources; its manifest names the libraries. */
-    private static void compile(Path sources, String module, Path distribution, String name)
-            throws IOException {
-        Path main = sources.resolve(module).resolve("src/main");
-        Path classes = sources.resolve(module).resolve("classes");
+    /** Replaces a jar with one of a module's sources; its manifest names the libraries. */
+    private static void compile(Path main, Path jar) throws IOException {
+        Path classes = main.resolveSibling("classes");
         Path resources = main.resolve("resources");
         if (Files.isDirectory(resources)) FileTree.copy(resources, classes);
-        Path lib = distribution.resolve("lib");
-        Path jar = lib.resolve(name + ".jar");
-        Path manifest = sources.resolve(module).resolve("MANIFEST.MF");
+        Path lib = jar.getParent();
+        Path manifest = main.resolveSibling("MANIFEST.MF");
         try (var file = new JarFile(jar.toFile());
                 var to = Files.newOutputStream(manifest)) {
             Manifest its = file.getManifest();
-            if (name.equals("kvctl"))
+            if (jar.endsWith("kvctl.jar"))
                 its.getMainAttributes().put(Attributes.Name.CLASS_PATH, libraries(lib));
             its.write(to);
         }
@@ -156,7 +221,6 @@ public final class ReleasedDistribution {
         Files.delete(jar);
         runJdkTool(
                 "jar", "cfm0", jar.toString(), manifest.toString(), "-C", classes.toString(), ".");
-        Files.deleteIfExists(lib.resolve(name + ".jsa"));
     }
 
     private static String classPath(Path lib) throws IOException {

@@ -31,17 +31,17 @@ public final class RowCorruptor {
      *
      * @param prefix what the value's key begins with
      */
-    public static void flip(KvdProcess node, String prefix) throws IOException, RocksDBException {
+    public static void flip(KvdNode node, String prefix) throws IOException, RocksDBException {
         flip(node.dataDir().resolve("store"), "latest", row -> row.contains(prefix));
     }
 
     /** Flips the last bit of the digest that the node has stored. */
-    public static void flipDigest(KvdProcess node) throws IOException, RocksDBException {
+    public static void flipDigest(KvdNode node) throws IOException, RocksDBException {
         flip(node.dataDir().resolve("store"), "default", "d"::equals);
     }
 
     /** The same in a further group. */
-    public static void flipDigest(KvdProcess node, int group) throws IOException, RocksDBException {
+    public static void flipDigest(KvdNode node, int group) throws IOException, RocksDBException {
         flip(node.dataDir().resolve("groups/" + group), "default", "d"::equals);
     }
 

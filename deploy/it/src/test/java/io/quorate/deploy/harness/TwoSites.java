@@ -11,15 +11,15 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * A cluster of real processes with the voters n1 and so on in site east, and learners in site west.
+ * A cluster of real nodes with the voters n1 and so on in site east, and learners in site west.
  * Used by one thread.
  */
 public final class TwoSites implements AutoCloseable {
     private static final Duration DEADLINE = Duration.ofMinutes(2);
 
     private final LocalCluster cluster;
-    private final List<KvdProcess> east;
-    private final List<KvdProcess> west = new ArrayList<>();
+    private final List<KvdNode> east;
+    private final List<KvdNode> west = new ArrayList<>();
 
     /** Starts site east, with a node in each environment. */
     public TwoSites(String test, List<NodeEnvironment> environments, String... flags) {
@@ -40,14 +40,14 @@ public final class TwoSites implements AutoCloseable {
             west.add(cluster.joining("w" + (west.size() + 1), in("west", environment)));
             command.add(west.getLast().member());
         }
-        west.forEach(KvdProcess::awaitLive);
+        west.forEach(KvdNode::awaitLive);
         cluster.changeMembers(command.toArray(String[]::new));
-        west.forEach(KvdProcess::awaitReady);
+        west.forEach(KvdNode::awaitReady);
         awaitLag(east.getFirst(), "west", west.size());
     }
 
     /** Waits until a node shows a site with so many members, and its lag. */
-    public static void awaitLag(KvdProcess node, String name, int members) {
+    public static void awaitLag(KvdNode node, String name, int members) {
         awaitStatus(
                 node,
                 "shows site " + name,
@@ -69,26 +69,26 @@ public final class TwoSites implements AutoCloseable {
 
     /** Waits until the sites are in some state, as one node sees them. */
     public static void awaitStatus(
-            KvdProcess node, String description, Predicate<Standby.Status> condition) {
+            KvdNode node, String description, Predicate<Standby.Status> condition) {
         try (var client = LongTimeoutClient.of(node.clientAddress())) {
             node.await(DEADLINE, description, () -> condition.test(client.standby().status()));
         }
     }
 
     /** The client addresses of some nodes, with commas between. */
-    public static String endpoints(List<KvdProcess> nodes) {
-        return nodes.stream().map(KvdProcess::clientAddress).collect(Collectors.joining(","));
+    public static String endpoints(List<KvdNode> nodes) {
+        return nodes.stream().map(KvdNode::clientAddress).collect(Collectors.joining(","));
     }
 
     public LocalCluster cluster() {
         return cluster;
     }
 
-    public List<KvdProcess> east() {
+    public List<KvdNode> east() {
         return east;
     }
 
-    public List<KvdProcess> west() {
+    public List<KvdNode> west() {
         return List.copyOf(west);
     }
 

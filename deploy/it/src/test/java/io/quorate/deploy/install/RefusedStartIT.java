@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.client.Bytes;
 import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.FileTree;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.ProgramResult;
@@ -47,7 +47,7 @@ class RefusedStartIT {
     private final Path directory = Distribution.freshDirectory("refused-start");
 
     /** A node that ran alone and holds 200 keys; stopped. Its data is copied, never used. */
-    private final KvdProcess used = new KvdProcess("n1", directory.resolve("used"));
+    private final KvdNode used = new KvdNode("n1", directory.resolve("used"));
 
     @BeforeAll
     void runANode() throws IOException {
@@ -105,7 +105,7 @@ class RefusedStartIT {
     @Test
     void aPortThatIsTakenIsNamed() throws IOException {
         for (String listener : List.of("--client-listen", "--peer-listen", "--http-listen")) {
-            var node = new KvdProcess("n1", directory.resolve("port" + listener));
+            var node = new KvdNode("n1", directory.resolve("port" + listener));
             List<String> flags = node.flags(node.member());
             String address = flags.get(flags.indexOf(listener) + 1);
             int port = Integer.parseInt(address.substring(address.indexOf(':') + 1));
@@ -123,8 +123,8 @@ class RefusedStartIT {
     @Test
     void aDirectoryThatAnotherProcessHasIsLeftAlone() {
         try (var cluster = LocalCluster.started("refused-start-locked", 1)) {
-            KvdProcess owner = cluster.node("n1");
-            var second = new KvdProcess("n1", owner.dataDir().getParent());
+            KvdNode owner = cluster.node("n1");
+            var second = new KvdNode("n1", owner.dataDir().getParent());
             List<String> flags = second.flags(second.member());
             ProgramResult kvd = ProgramResult.run("kvd", flags.toArray(String[]::new));
             assertEquals(CANNOT_START, kvd.exitCode(), kvd::toString);

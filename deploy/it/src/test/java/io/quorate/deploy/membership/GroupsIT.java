@@ -2,8 +2,9 @@ package io.quorate.deploy.membership;
 
 import io.quorate.client.KvClient;
 import io.quorate.deploy.harness.DataAssertions;
+import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.GroupKeyspaces;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.RecordingWriter;
@@ -17,7 +18,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/** Twenty groups on real processes, under load, while nodes are killed, replaced and removed. */
+/** Twenty groups on real nodes, under load, while nodes are killed, replaced and removed. */
+@EmbeddedNodes
 class GroupsIT {
 
     private static final int GROUPS = 20;
@@ -35,7 +37,7 @@ class GroupsIT {
                 var client = LongTimeoutClient.of(cluster.endpoints())) {
             try {
                 create(client);
-                for (KvdProcess node : cluster.nodes()) {
+                for (KvdNode node : cluster.nodes()) {
                     node.kill();
                     node.awaitEnd();
                     awaitWritesInAll();
@@ -43,7 +45,7 @@ class GroupsIT {
                     node.awaitReady();
                     awaitLeads(node, client);
                 }
-                KvdProcess last = moveToOneNewNode(cluster, client);
+                KvdNode last = moveToOneNewNode(cluster, client);
                 writers.values().forEach(RecordingWriter::stop);
                 DataAssertions.assertHolds(writers, last);
             } finally {
@@ -63,7 +65,7 @@ class GroupsIT {
     }
 
     /** A node that has come back leads nothing until the others hand groups over. */
-    private static void awaitLeads(KvdProcess node, KvClient client) {
+    private static void awaitLeads(KvdNode node, KvClient client) {
         node.await(
                 DEADLINE,
                 "leads several groups",
@@ -75,16 +77,16 @@ class GroupsIT {
     }
 
     /** Each group needs the votes of the old nodes after group 1 has removed them. */
-    private KvdProcess moveToOneNewNode(LocalCluster cluster, KvClient client) {
-        List<KvdProcess> old = cluster.nodes();
-        KvdProcess fresh = cluster.joining("n4");
+    private KvdNode moveToOneNewNode(LocalCluster cluster, KvClient client) {
+        List<KvdNode> old = cluster.nodes();
+        KvdNode fresh = cluster.joining("n4");
         cluster.changeMembers("member", "remove", "n2", "n3");
         cluster.awaitVoters(client, "n1");
         cluster.changeMembers("member", "replace", "n1", fresh.member());
         cluster.awaitVoters(client, "n4");
         awaitWritesInAll();
-        old.forEach(KvdProcess::kill);
-        old.forEach(KvdProcess::awaitEnd);
+        old.forEach(KvdNode::kill);
+        old.forEach(KvdNode::awaitEnd);
         return fresh;
     }
 

@@ -7,7 +7,7 @@ import io.quorate.client.Bytes;
 import io.quorate.deploy.harness.DataAssertions;
 import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.InProcessKvctl;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.NodeEnvironment;
 import io.quorate.deploy.harness.ProgramResult;
@@ -28,7 +28,7 @@ import java.util.List;
 class InterruptedPromotionIT {
 
     private TwoSites sites;
-    private KvdProcess frozen;
+    private KvdNode frozen;
     private Path obstacle;
 
     @BeforeEach

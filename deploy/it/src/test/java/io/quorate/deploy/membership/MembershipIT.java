@@ -7,7 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.client.Bytes;
 import io.quorate.client.Consistency;
 import io.quorate.deploy.harness.DataAssertions;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.RecordingWriter;
@@ -21,7 +22,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Real processes whose members and leaders change while clients write. */
+/** Real nodes whose members and leaders change while clients write. */
+@EmbeddedNodes
 class MembershipIT {
 
     private static final Duration CHANGE_DEADLINE = Duration.ofSeconds(120);
@@ -34,8 +36,8 @@ class MembershipIT {
                 var client = LongTimeoutClient.of(cluster.endpoints())) {
             writer.awaitAcknowledged(100);
 
-            KvdProcess n4 = cluster.joining("n4");
-            KvdProcess n5 = cluster.joining("n5");
+            KvdNode n4 = cluster.joining("n4");
+            KvdNode n5 = cluster.joining("n5");
             var added = new TreeMap<String, String>();
             added.put("n4", n4.peerAddress());
             added.put("n5", n5.peerAddress());
@@ -45,13 +47,13 @@ class MembershipIT {
             n5.awaitReady();
             writer.awaitAcknowledged(100);
 
-            KvdProcess transferee = cluster.awaitLeader() == n4 ? n5 : n4;
+            KvdNode transferee = cluster.awaitLeader() == n4 ? n5 : n4;
             assertEquals(
                     transferee.id(),
                     client.cluster().transferLeadership(transferee.id()).join().leader());
             writer.awaitAcknowledged(100);
 
-            KvdProcess removed = cluster.awaitLeader();
+            KvdNode removed = cluster.awaitLeader();
             client.cluster().remove(List.of(removed.id())).join();
             var left = new TreeSet<>(List.of("n1", "n2", "n3", "n4", "n5"));
             left.remove(removed.id());
@@ -59,13 +61,13 @@ class MembershipIT {
             writer.awaitAcknowledged(100);
             assertEquals(0, removed.terminate());
 
-            KvdProcess stopped = cluster.awaitLeader();
+            KvdNode stopped = cluster.awaitLeader();
             assertEquals(0, stopped.terminate());
             assertTrue(stopped.log().contains("transferred leadership to"), stopped.log());
             writer.awaitAcknowledged(100);
             writer.stop();
 
-            for (KvdProcess node : cluster.nodes()) {
+            for (KvdNode node : cluster.nodes()) {
                 if (node.isAlive())
                     DataAssertions.assertHolds(writer, node, Consistency.LINEARIZABLE);
             }
@@ -80,8 +82,8 @@ class MembershipIT {
                 var writer = new RecordingWriter(cluster.endpoints());
                 var client = LongTimeoutClient.of(cluster.endpoints())) {
             writer.awaitAcknowledged(100);
-            KvdProcess replaced = cluster.awaitLeader();
-            KvdProcess n4 = cluster.joining("n4");
+            KvdNode replaced = cluster.awaitLeader();
+            KvdNode n4 = cluster.joining("n4");
             client.cluster().replace(replaced.id(), n4.id(), n4.peerAddress()).join();
             var left = new TreeSet<>(List.of("n1", "n2", "n3", "n4"));
             left.remove(replaced.id());
@@ -91,7 +93,7 @@ class MembershipIT {
             assertEquals(0, replaced.terminate());
 
             // One of the three may go now, so the new one is one of them.
-            KvdProcess other = cluster.node(left.first());
+            KvdNode other = cluster.node(left.first());
             other.kill();
             other.awaitEnd();
             writer.awaitAcknowledged(100);
@@ -113,7 +115,7 @@ class MembershipIT {
         try (var cluster = LocalCluster.startedWithStableLeader("removed-member", 3);
                 var client = LongTimeoutClient.of(cluster.endpoints())) {
             client.put(Bytes.utf8("a"), Bytes.utf8("1"));
-            KvdProcess gone = cluster.awaitLeader();
+            KvdNode gone = cluster.awaitLeader();
             assertEquals(0, gone.terminate());
             client.cluster().remove(List.of(gone.id())).join();
             cluster.start(gone);

@@ -7,7 +7,8 @@ import io.quorate.client.KvClient;
 import io.quorate.client.MemberStatus.Peer;
 import io.quorate.deploy.harness.DataAssertions;
 import io.quorate.deploy.harness.Distribution;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.RecordingWriter;
@@ -23,6 +24,7 @@ import java.util.List;
 /**
  * The commands of {@code docs/operating.md} move members, one by one under load and all at once.
  */
+@EmbeddedNodes
 class MovedMembersIT {
 
     private static final int STOPPED_WELL = 0;
@@ -34,7 +36,7 @@ class MovedMembersIT {
     void clientsGoOnWhileEachMemberMovesAndNothingIsLostWhenAllMoveAtOnce() throws IOException {
         try (var cluster = LocalCluster.started("moved-members", 3);
                 var writer = new RecordingWriter(cluster.endpoints())) {
-            List<KvdProcess> first = cluster.nodes();
+            List<KvdNode> first = cluster.nodes();
             writer.awaitAcknowledged(WRITES);
             updateAnAddressInTheLog(cluster);
             String one = command("### Move one member after the other");
@@ -49,12 +51,12 @@ class MovedMembersIT {
             }
             writer.stop();
 
-            for (KvdProcess node : cluster.nodes()) assertEquals(STOPPED_WELL, node.terminate());
+            for (KvdNode node : cluster.nodes()) assertEquals(STOPPED_WELL, node.terminate());
             cluster.nodes().forEach(cluster::moved);
             String all = command("### Move all members at once");
             for (int i = 0; i < first.size(); i++) start(i, all, first, cluster.nodes());
             awaitRecorded(cluster);
-            for (KvdProcess node : cluster.nodes()) {
+            for (KvdNode node : cluster.nodes()) {
                 DataAssertions.awaitRevision(node, writer.highestRevision());
                 DataAssertions.assertHolds(writer, node, Consistency.EVENTUAL);
             }
@@ -63,7 +65,7 @@ class MovedMembersIT {
 
     /** Gives the same listener another name, and then its own again. */
     private static void updateAnAddressInTheLog(LocalCluster cluster) {
-        KvdProcess node = cluster.nodes().getFirst();
+        KvdNode node = cluster.nodes().getFirst();
         String named = node.peerAddress().replace("127.0.0.1", "localhost");
         try (KvClient client = LongTimeoutClient.of(cluster.endpoints())) {
             for (String address : List.of(named, node.peerAddress())) {
@@ -84,9 +86,8 @@ class MovedMembersIT {
     }
 
     /** Runs a command for n1 as that of another node, with the addresses of this machine. */
-    private static void start(
-            int index, String command, List<KvdProcess> first, List<KvdProcess> now) {
-        KvdProcess node = now.get(index);
+    private static void start(int index, String command, List<KvdNode> first, List<KvdNode> now) {
+        KvdNode node = now.get(index);
         String here =
                 command.replace("--id n1", "--id " + node.id())
                         .replace("/var/lib/quorate", node.dataDir().toString())
@@ -103,10 +104,10 @@ class MovedMembersIT {
 
     /** Waits until every node is ready, and the log has its current address. */
     private static void awaitRecorded(LocalCluster cluster) {
-        List<String> current = cluster.nodes().stream().map(KvdProcess::peerAddress).toList();
-        cluster.nodes().forEach(KvdProcess::awaitReady);
+        List<String> current = cluster.nodes().stream().map(KvdNode::peerAddress).toList();
+        cluster.nodes().forEach(KvdNode::awaitReady);
         try (KvClient client = LongTimeoutClient.of(cluster.endpoints())) {
-            for (KvdProcess node : cluster.nodes()) {
+            for (KvdNode node : cluster.nodes()) {
                 node.await(
                         RECORD_DEADLINE,
                         "knows " + current,

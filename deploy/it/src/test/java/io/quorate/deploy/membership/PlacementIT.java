@@ -6,9 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.quorate.client.KeyspaceLimits;
 import io.quorate.client.KvClient;
 import io.quorate.client.QuorumSettings;
+import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.GroupKeyspaces;
 import io.quorate.deploy.harness.InProcessKvctl;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 
@@ -23,9 +24,10 @@ import org.junit.jupiter.api.Timeout;
 import java.time.Duration;
 import java.util.List;
 
-/** Where new keyspaces go on real processes, and what a user reads when they can go nowhere. */
+/** Where new keyspaces go on real nodes, and what a user reads when they can go nowhere. */
 @Timeout(300)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@EmbeddedNodes
 class PlacementIT {
 
     private static final Duration DEADLINE = Duration.ofMinutes(1);
@@ -37,7 +39,7 @@ class PlacementIT {
     static void start() {
         cluster = LocalCluster.of("placement", 3);
         client = LongTimeoutClient.of(cluster.endpoints());
-        for (KvdProcess node : cluster.nodes()) {
+        for (KvdNode node : cluster.nodes()) {
             cluster.start(node, "--zone", node.id().equals("n3") ? "west" : "east");
         }
         cluster.awaitNewestVersion();
@@ -68,7 +70,7 @@ class PlacementIT {
     @Test
     @Order(2)
     void aGroupCannotBePlacedWhileTheMembersChange() {
-        KvdProcess absent = cluster.joining("n4");
+        KvdNode absent = cluster.joining("n4");
         absent.kill();
         absent.awaitEnd();
         cluster.changeMembers("member", "add", absent.member());
@@ -82,20 +84,20 @@ class PlacementIT {
     @Order(3)
     void aMemberThatStopsTransfersEachGroupThatItLeads() {
         for (int i = 0; i < 6; i++) GroupKeyspaces.create(client, "space-" + i);
-        KvdProcess leaver = cluster.node("n2");
+        KvdNode leaver = cluster.node("n2");
         leaver.await(DEADLINE, "leads two groups", () -> groupsLedBy(leaver) >= 2);
         long before = handOversFrom(leaver);
         assertEquals(0, leaver.terminate());
         assertTrue(handOversFrom(leaver) >= before + 2);
     }
 
-    private static long groupsLedBy(KvdProcess node) {
+    private static long groupsLedBy(KvdNode node) {
         return client.groups().listAsync(node.clientAddress()).join().groups().stream()
                 .filter(group -> group.leader().equals(node.id()))
                 .count();
     }
 
-    private static long handOversFrom(KvdProcess node) {
+    private static long handOversFrom(KvdNode node) {
         return cluster.nodes().stream()
                 .flatMap(other -> other.log().lines())
                 .filter(line -> line.contains("why=" + node.id() + " hands over"))
@@ -106,7 +108,7 @@ class PlacementIT {
     @Order(4)
     void aWriteToAGroupWithoutAMajorityIsToldTheGroup() {
         int group = client.keyspaces().describe("late").keyspace().group();
-        KvdProcess last = cluster.node("n1");
+        KvdNode last = cluster.node("n1");
         cluster.node("n3").kill();
         last.await(DEADLINE, "leads nothing", () -> groupsLedBy(last) == 0);
         awaitRefusal("put k v --keyspace late", "no leader of group " + group);
@@ -115,7 +117,7 @@ class PlacementIT {
     /** kvctl tries again until its timeout, and then tells the last refusal. */
     private static void awaitRefusal(String command, String words) {
         String[] arguments = (command + " --timeout 1s").split(" ", -1);
-        KvdProcess asked = cluster.node("n1");
+        KvdNode asked = cluster.node("n1");
         asked.await(
                 DEADLINE,
                 "says " + words,

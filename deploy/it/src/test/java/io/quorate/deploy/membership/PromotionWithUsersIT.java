@@ -8,8 +8,9 @@ import io.quorate.client.Credentials;
 import io.quorate.client.RequestOptions;
 import io.quorate.deploy.chaos.TestUsers;
 import io.quorate.deploy.harness.DataAssertions;
+import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.InProcessKvctl;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.NodeEnvironment;
 import io.quorate.deploy.harness.ProgramResult;
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
 /** The primary site has been gone for so long that the standbys no longer trust their rights. */
 @WithTls
 @Timeout(300)
+@EmbeddedNodes
 class PromotionWithUsersIT {
 
     private static final Duration DEADLINE = Duration.ofMinutes(1);
@@ -39,7 +41,7 @@ class PromotionWithUsersIT {
         try (var sites =
                 new TwoSites("promotion-with-users", List.of(NodeEnvironment.onLoopback()))) {
             sites.addStandbys(Stream.generate(PromotionWithUsersIT::standby).limit(3).toList());
-            KvdProcess primary = sites.east().getFirst();
+            KvdNode primary = sites.east().getFirst();
             try (var root = LongTimeoutClient.of(primary.clientAddress())) {
                 TestUsers.turnOn(root);
                 TestUsers.ensure(() -> root.users().add("app", PASSWORD, List.of("unrestricted")));

@@ -5,8 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.quorate.client.Bytes;
 import io.quorate.client.KeyspaceLimits;
 import io.quorate.client.QuorumSettings;
+import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.InProcessKvctl;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.ProgramResult;
@@ -19,8 +20,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Real processes: a node that was removed while it was down comes back with its disk. */
+/** Real nodes: a node that was removed while it was down comes back with its disk. */
 @Timeout(400)
+@EmbeddedNodes
 class RemovedNodeIT {
 
     private static final Bytes KEY = Bytes.utf8("key");
@@ -32,7 +34,7 @@ class RemovedNodeIT {
     @Test
     void itHandsItsKeysToAMemberThatItNeverKnewAndServesNoClient() {
         try (var cluster = LocalCluster.started("removed-node", 1)) {
-            KvdProcess removed = cluster.node("n1");
+            KvdNode removed = cluster.node("n1");
             try (var client = LongTimeoutClient.of(removed.clientAddress())) {
                 for (String name : KEYSPACES) {
                     client.keyspaces()
@@ -47,7 +49,7 @@ class RemovedNodeIT {
                 cluster.awaitVoters(client, "n1", "n2", "n3");
             }
             assertEquals(0, removed.terminate());
-            KvdProcess newest = cluster.joining("n4");
+            KvdNode newest = cluster.joining("n4");
             cluster.changeMembers("member", "replace", "--force", "n1", newest.member());
             newest.await(
                     Duration.ofMinutes(2),

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.client.Consistency;
 import io.quorate.deploy.harness.DataAssertions;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.RunsAlone;
 import io.quorate.deploy.harness.SteadyClients;
@@ -35,7 +35,7 @@ class RollingRestartIT {
                 var clients = new SteadyClients(List.of(cluster.endpoints().split(",", -1)))) {
             clients.awaitWarmUp();
             for (int round = 0; round < ROUNDS; round++) {
-                for (KvdProcess node : cluster.nodes()) {
+                for (KvdNode node : cluster.nodes()) {
                     clients.gaps().take();
                     assertEquals(STOPPED_WELL, node.terminate(), node::id);
                     cluster.start(node, "--advertise-client", advertised(node, round));
@@ -47,7 +47,7 @@ class RollingRestartIT {
             clients.stop();
             assertEquals(List.of(), clients.failures(), clients.failed() + " calls failed");
             assertTrue(clients.reads() >= WRITES_MIN, "reads: " + clients.reads());
-            for (KvdProcess node : cluster.nodes()) {
+            for (KvdNode node : cluster.nodes()) {
                 DataAssertions.awaitRevision(node, clients.highestRevision());
                 DataAssertions.assertHolds(
                         SteadyClients.PREFIX,
@@ -60,7 +60,7 @@ class RollingRestartIT {
     }
 
     /** After every second round, hints lead nowhere, so the members have to forward writes. */
-    private static String advertised(KvdProcess node, int round) {
+    private static String advertised(KvdNode node, int round) {
         return round % 2 == 0 ? node.clientAddress() : "127.0.0.1:" + FreePorts.take();
     }
 }

@@ -23,9 +23,10 @@ import io.quorate.client.WatchQuery;
 import io.quorate.client.core.Reason;
 import io.quorate.deploy.harness.DataAssertions;
 import io.quorate.deploy.harness.Distribution;
+import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.GroupKeyspaces;
 import io.quorate.deploy.harness.InProcessKvctl;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LargeValues;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
@@ -54,9 +55,10 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** A standby site of real processes, from its first snapshot to its promotion. */
+/** A standby site of real nodes, from its first snapshot to its promotion. */
 @Timeout(400)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@EmbeddedNodes
 class StandbyIT {
     private static final Duration DEADLINE = Duration.ofMinutes(2);
     private static final Bytes KEY = Bytes.utf8("key");
@@ -121,7 +123,7 @@ class StandbyIT {
         client.keyspaces().createQuorum("carts", KeyspaceLimits.NONE, QuorumSettings.of(3, 2, 2));
         Session session = client.session();
         session.keyspace("orders").put(KEY, Bytes.utf8("placed"));
-        KvdProcess standby = sites.west().getLast();
+        KvdNode standby = sites.west().getLast();
 
         var bounded = Consistency.bounded(Duration.ofMinutes(1));
         try (var local = LongTimeoutClient.of(standby.clientAddress());
@@ -156,7 +158,7 @@ class StandbyIT {
     @Test
     @Order(4)
     void aDeadRelayIsBypassedAndHoldsUpASwitchover() {
-        KvdProcess relay = sites.west().getFirst();
+        KvdNode relay = sites.west().getFirst();
         relay.pause();
 
         long revision = client.put(KEY, Bytes.utf8("past the relay")).header().revision();
@@ -164,7 +166,7 @@ class StandbyIT {
         sites.west().stream().skip(1).forEach(node -> DataAssertions.awaitRevision(node, revision));
         TwoSites.awaitStatus(
                 sites.east().stream()
-                        .filter(KvdProcess::leads)
+                        .filter(KvdNode::leads)
                         .findAny()
                         .orElse(sites.east().getFirst()),
                 "shows w1 as down",
@@ -214,8 +216,8 @@ class StandbyIT {
     }
 
     /** It is refused while the site lags. */
-    private static void switchOver(String site, List<KvdProcess> members) {
-        KvdProcess any = members.getFirst();
+    private static void switchOver(String site, List<KvdNode> members) {
+        KvdNode any = members.getFirst();
         any.await(
                 DEADLINE,
                 "is in the primary site",
@@ -243,15 +245,15 @@ class StandbyIT {
     void aPromotionKeepsWhatTheStandbyHadAndEndsWhatCouldShowTheRest() {
         long lease = client.leases().grant(Duration.ofHours(1)).lease();
         long kept = client.put(KEY, Bytes.utf8("kept"), lease).header().revision();
-        for (KvdProcess node : sites.west()) DataAssertions.awaitRevision(node, kept);
-        sites.west().forEach(KvdProcess::terminate);
+        for (KvdNode node : sites.west()) DataAssertions.awaitRevision(node, kept);
+        sites.west().forEach(KvdNode::terminate);
         Session session = client.session();
         long lost = session.put(KEY, Bytes.utf8("lost")).header().revision();
-        for (KvdProcess node : sites.east()) DataAssertions.awaitRevision(node, lost);
-        sites.east().forEach(KvdProcess::terminate);
-        List<KvdProcess> majority = sites.west().subList(0, 2);
+        for (KvdNode node : sites.east()) DataAssertions.awaitRevision(node, lost);
+        sites.east().forEach(KvdNode::terminate);
+        List<KvdNode> majority = sites.west().subList(0, 2);
         majority.forEach(cluster::rejoin);
-        majority.forEach(KvdProcess::awaitLive);
+        majority.forEach(KvdNode::awaitLive);
         String warning = kvctl(majority, "standby promote west --dry-run").expect(0).text();
         assertTrue(warning.contains("will be empty: carts"), warning);
         assertTrue(warning.contains("without disk space: w3"), warning);
@@ -278,7 +280,7 @@ class StandbyIT {
     @Order(7)
     void theOldSiteIsFencedAndShowsWhatWasLost() {
         sites.east().forEach(cluster::start);
-        for (KvdProcess node : sites.east()) {
+        for (KvdNode node : sites.east()) {
             node.await(DEADLINE, "is fenced", () -> node.metric("quorate_standby_fenced") == 1);
             assertFalse(node.isReady());
         }
@@ -296,7 +298,7 @@ class StandbyIT {
     }
 
     /** Repeats a command until it prints what docs/users/kvctl.md shows. */
-    private static void awaitJsonOfThePage(List<KvdProcess> at, String command) {
+    private static void awaitJsonOfThePage(List<KvdNode> at, String command) {
         String shown = page.get(page.indexOf("$ kvctl " + command) + 1).replaceAll(VARYING, "");
         Eventually.holds(
                 () ->
@@ -318,7 +320,7 @@ class StandbyIT {
         client.put(Bytes.utf8("still"), Bytes.utf8("writable"));
     }
 
-    private static ProgramResult kvctl(List<KvdProcess> at, String command) {
+    private static ProgramResult kvctl(List<KvdNode> at, String command) {
         return InProcessKvctl.kvctl(TwoSites.endpoints(at), command.split(" ", -1));
     }
 
@@ -326,8 +328,8 @@ class StandbyIT {
         return keyspace.get(key).kv().orElseThrow().value().text().orElseThrow();
     }
 
-    private static List<String> ids(List<KvdProcess> nodes) {
-        return nodes.stream().map(KvdProcess::id).toList();
+    private static List<String> ids(List<KvdNode> nodes) {
+        return nodes.stream().map(KvdNode::id).toList();
     }
 
     private static List<String> replicasOfCarts() {

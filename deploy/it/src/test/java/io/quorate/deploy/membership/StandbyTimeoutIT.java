@@ -14,8 +14,9 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.health.v1.HealthGrpc;
+import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.InProcessKvctl;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.NodeEnvironment;
 import io.quorate.deploy.harness.RequiredTools;
@@ -38,12 +39,13 @@ import java.util.Map;
 
 /** The primary site stops with its standby, and each way out that the manual names works. */
 @Timeout(300)
+@EmbeddedNodes
 class StandbyTimeoutIT {
     private static final Duration DEADLINE = Duration.ofMinutes(1);
 
     private TwoSites sites;
     private LocalCluster cluster;
-    private KvdProcess primary;
+    private KvdNode primary;
     private ManagedChannel channel;
 
     @BeforeEach
@@ -136,7 +138,7 @@ class StandbyTimeoutIT {
     @Test
     void aStandbyGoesOnAsTheSoleSurvivor() {
         primary.kill();
-        KvdProcess standby = sites.west().getFirst();
+        KvdNode standby = sites.west().getFirst();
         standby.awaitEnd();
         cluster.rejoin(standby, "--sole-survivor");
         assertEquals(0, standby.awaitEnd(), standby::log);
@@ -145,7 +147,7 @@ class StandbyTimeoutIT {
         assertServes(standby);
     }
 
-    private void assertServes(KvdProcess node) {
+    private void assertServes(KvdNode node) {
         node.awaitReady();
         for (String keyspace : List.of("default", "orders"))
             cluster.kvctl(0, "put", "key", "value", "--keyspace", keyspace);

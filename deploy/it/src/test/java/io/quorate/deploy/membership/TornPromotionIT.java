@@ -9,16 +9,17 @@ import io.quorate.client.KvClient;
 import io.quorate.client.MultiTxn;
 import io.quorate.client.Txn;
 import io.quorate.deploy.harness.DataAssertions;
+import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.GroupKeyspaces;
 import io.quorate.deploy.harness.InProcessKvctl;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.NodeEnvironment;
 import io.quorate.deploy.harness.PartitionableCluster;
 import io.quorate.deploy.harness.ProgramResult;
-import io.quorate.deploy.harness.TcpProxy;
 import io.quorate.deploy.harness.TwoSites;
+import io.quorate.fake.TcpProxy;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -31,6 +32,7 @@ import java.util.Set;
 
 /** A standby gets the log of one group of a transaction, and not that of the other. */
 @Timeout(300)
+@EmbeddedNodes
 class TornPromotionIT {
     private static final Duration DEADLINE = Duration.ofMinutes(2);
     private static final Bytes KEY = Bytes.utf8("key");
@@ -42,7 +44,7 @@ class TornPromotionIT {
             GroupKeyspaces.create(client, "orders");
             NodeEnvironment far = NodeEnvironment.onLoopback();
             try (var link = TcpProxy.to(far.host() + ":" + far.peerPort())) {
-                KvdProcess standby =
+                KvdNode standby =
                         cluster.joining(
                                 "w1",
                                 far.with(
@@ -64,7 +66,7 @@ class TornPromotionIT {
                 client.txn(MultiTxn.in("default", put).and("orders", put));
 
                 DataAssertions.awaitRevision(standby, client.get(KEY).header().revision());
-                cluster.nodes().stream().filter(node -> node != standby).forEach(KvdProcess::kill);
+                cluster.nodes().stream().filter(node -> node != standby).forEach(KvdNode::kill);
                 String endpoint = standby.clientAddress();
                 assertRefused(endpoint);
                 InProcessKvctl.kvctl(endpoint, "standby", "promote", "west", "--allow-torn")

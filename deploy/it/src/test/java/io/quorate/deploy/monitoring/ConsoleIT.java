@@ -8,7 +8,8 @@ import io.quorate.client.Bytes;
 import io.quorate.client.Consistency;
 import io.quorate.client.KvClient;
 import io.quorate.deploy.harness.Distribution;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.RecordingWriter;
@@ -27,6 +28,7 @@ import java.util.concurrent.locks.LockSupport;
  * of it in {@code target/console}: those of docs/operators/console.md are made with {@code
  * -Dquorate.moments=110}.
  */
+@EmbeddedNodes
 class ConsoleIT {
 
     /** For how many seconds the healthy cluster is watched before its picture is taken. */
@@ -46,7 +48,7 @@ class ConsoleIT {
     void itShowsTheClusterHealthyWithOneDownAndWithoutALeader() {
         try (var cluster = LocalCluster.startedWithStableLeader("console", 3)) {
             fill(cluster);
-            KvdProcess shown = cluster.awaitLeader();
+            KvdNode shown = cluster.awaitLeader();
             try (var browser = new Chromium(program, directory, page(shown))) {
                 try (var _ = new RecordingWriter(cluster.endpoints());
                         var _ = new Reader(shown)) {
@@ -91,9 +93,9 @@ class ConsoleIT {
 
     /** No fault hits n1, whose page is shown. Only n1 has the short election timeout. */
     private void showsItsTrouble(LocalCluster cluster, Chromium browser) {
-        KvdProcess shown = cluster.node("n1");
-        KvdProcess paused = cluster.awaitLeader();
-        KvdProcess killed = cluster.node(paused.id().equals("n2") ? "n3" : "n2");
+        KvdNode shown = cluster.node("n1");
+        KvdNode paused = cluster.awaitLeader();
+        KvdNode killed = cluster.node(paused.id().equals("n2") ? "n3" : "n2");
         browser.go(page(shown));
         browser.await(text("state", "healthy"));
         killed.kill();
@@ -124,7 +126,7 @@ class ConsoleIT {
         browser.await(text("state", "states differ"));
     }
 
-    private static String page(KvdProcess node) {
+    private static String page(KvdNode node) {
         return "http://" + node.httpAddress() + "/console";
     }
 
@@ -163,7 +165,7 @@ class ConsoleIT {
         private final Thread thread;
         private volatile boolean isStopped;
 
-        Reader(KvdProcess node) {
+        Reader(KvdNode node) {
             client = LongTimeoutClient.of(node.clientAddress(), Consistency.EVENTUAL);
             thread = Thread.ofVirtual().start(this::read);
         }

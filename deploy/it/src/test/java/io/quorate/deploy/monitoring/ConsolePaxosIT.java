@@ -5,6 +5,7 @@ import static io.quorate.deploy.monitoring.ConsoleIT.textOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorate.deploy.harness.Distribution;
+import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.RequiredTools;
 
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Timeout;
 import java.nio.file.Path;
 
 /** The console of a node under Paxos, in a real browser. */
+@EmbeddedNodes
 class ConsolePaxosIT {
 
     private final Path program = RequiredTools.find("chromium", "chromium");

@@ -12,7 +12,8 @@ import io.grpc.StatusException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.quorate.deploy.harness.Distribution;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.RequiredTools;
 import io.quorate.v1.AddUserRequest;
@@ -36,6 +37,7 @@ import java.nio.file.Path;
 import java.util.Set;
 
 /** People sign in to the console of a real node, and see what their rights allow. */
+@EmbeddedNodes
 class ConsoleSignInIT {
 
     private static final String MARKUP = "<img src=x onerror=document.title='owned'>";
@@ -64,8 +66,8 @@ class ConsoleSignInIT {
             cluster.awaitNewestVersion();
             cluster.kvctl(0, "put", "app/" + MARKUP, "v");
             cluster.kvctl(0, "put", "other", "v");
-            KvdProcess leader = cluster.awaitLeader();
-            KvdProcess follower =
+            KvdNode leader = cluster.awaitLeader();
+            KvdNode follower =
                     cluster.nodes().stream()
                             .filter(node -> !node.equals(leader))
                             .findFirst()

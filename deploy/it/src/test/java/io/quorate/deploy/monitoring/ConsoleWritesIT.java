@@ -4,7 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.deploy.harness.Distribution;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.RequiredTools;
 
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /** Keys are put and deleted on the console of a real node, and by nobody else. */
+@EmbeddedNodes
 class ConsoleWritesIT {
 
     private static final String KEY = "<b onclick=alert(1)>&amp;";
@@ -37,8 +39,8 @@ class ConsoleWritesIT {
         try (var cluster =
                 LocalCluster.startedWithStableLeader(
                         "console-writes", 3, "--console-writes", "on")) {
-            KvdProcess leader = cluster.awaitLeader();
-            List<KvdProcess> followers =
+            KvdNode leader = cluster.awaitLeader();
+            List<KvdNode> followers =
                     cluster.nodes().stream().filter(Predicate.not(leader::equals)).toList();
             String atFollower = "http://" + followers.getLast().httpAddress() + "/console";
             try (var browser = new Chromium(program, directory, atFollower)) {
@@ -55,10 +57,10 @@ class ConsoleWritesIT {
                 browser.prefer("dark");
                 browser.go("http://" + leader.httpAddress() + "/console");
                 browser.await("!document.getElementById('new').hidden");
-                for (KvdProcess follower : followers) follower.pause();
+                for (KvdNode follower : followers) follower.pause();
                 create(browser, "never", "known");
                 browser.await(outcome("Outcome unknown: ") + " || " + outcome("Not done: "));
-                for (KvdProcess follower : followers) follower.resume();
+                for (KvdNode follower : followers) follower.resume();
             }
         }
     }
@@ -160,7 +162,7 @@ class ConsoleWritesIT {
         return "document.getElementById('outcome').textContent.startsWith('" + begins + "')";
     }
 
-    private static void refusesOthers(KvdProcess node) throws IOException {
+    private static void refusesOthers(KvdNode node) throws IOException {
         String host = "host: " + node.httpAddress();
         String own = "origin: http://" + node.httpAddress();
         String bytes = "content-type: application/octet-stream";
@@ -173,7 +175,7 @@ class ConsoleWritesIT {
     }
 
     /** The code that a put of v under k is answered with. */
-    private static String post(KvdProcess node, String... headers) throws IOException {
+    private static String post(KvdNode node, String... headers) throws IOException {
         String[] address = node.httpAddress().split(":");
         try (var socket = new Socket(address[0], Integer.parseInt(address[1]))) {
             String request =

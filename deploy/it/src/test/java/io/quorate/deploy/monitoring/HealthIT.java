@@ -3,8 +3,9 @@ package io.quorate.deploy.monitoring;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.InProcessKvctl;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.deploy.harness.RowCorruptor;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.time.Duration;
 
 /** What the probes and {@code kvctl health} say of keyspaces outside group 1. */
+@EmbeddedNodes
 class HealthIT {
 
     private static final Duration DEADLINE = Duration.ofMinutes(1);
@@ -27,7 +29,7 @@ class HealthIT {
         return cluster.kvctl(code, words.split(" "));
     }
 
-    private static void awaitProblem(LocalCluster cluster, KvdProcess node, String words) {
+    private static void awaitProblem(LocalCluster cluster, KvdNode node, String words) {
         node.await(
                 DEADLINE,
                 words,
@@ -46,7 +48,7 @@ class HealthIT {
             kvctl(cluster, 0, "keyspace create orders --group new");
             kvctl(cluster, 0, "keyspace create carts --replication quorum --r 1 --w 1");
             cluster.awaitReplicas("carts");
-            KvdProcess restarted = cluster.node("n1");
+            KvdNode restarted = cluster.node("n1");
             restarted.terminate();
             kvctl(cluster, 0, "bench load --keyspace orders --keys 240 --value-size 100000");
             kvctl(cluster, 0, "put --keyspace orders last written");
@@ -72,14 +74,14 @@ class HealthIT {
             kvctl(cluster, 0, "keyspace create carts --replication quorum --copies 2");
             // More than a scrub reads during the test, or it would tell which member is wrong.
             kvctl(cluster, 0, "bench load --keyspace orders --keys 100 --value-size 100000");
-            KvdProcess wrong = cluster.node("n2");
+            KvdNode wrong = cluster.node("n2");
             kvctl(cluster, 0, "digest");
             wrong.terminate();
             RowCorruptor.flipDigest(wrong, 2);
             cluster.start(wrong);
             awaitProblem(cluster, wrong, "has found that the members' data differs in group 2");
 
-            cluster.nodes().forEach(KvdProcess::awaitReady);
+            cluster.nodes().forEach(KvdNode::awaitReady);
             for (String keyspace : new String[] {"default", "users", "carts"}) {
                 kvctl(cluster, 0, "put --keyspace " + keyspace + " k v");
             }

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.deploy.harness.Distribution;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.Prometheus;
 import io.quorate.deploy.harness.RecordingWriter;
@@ -58,7 +58,7 @@ class ObserveIT {
     @BeforeAll
     static void start() {
         cluster = LocalCluster.startedWithStableLeader("observe", 3);
-        for (KvdProcess node : cluster.nodes()) node.liveHeapBytes();
+        for (KvdNode node : cluster.nodes()) node.liveHeapBytes();
     }
 
     @Test
@@ -66,7 +66,7 @@ class ObserveIT {
     @Timeout(300)
     void thePageOfMetricsSaysWhatIsExportedAndNothingElse() {
         cluster.kvctl(0, "keyspace", "create", "carts", "--replication", "quorum");
-        KvdProcess leader;
+        KvdNode leader;
         String scrape;
         do { // Only a leader has all series.
             leader = cluster.awaitLeader();
@@ -79,7 +79,7 @@ class ObserveIT {
         assertTrue(series < 1_500, series + " series");
     }
 
-    private static String scrapeWithTheQuorumKeyspace(KvdProcess node) {
+    private static String scrapeWithTheQuorumKeyspace(KvdNode node) {
         node.await(
                 DEADLINE,
                 "holds the quorum keyspace",
@@ -124,7 +124,7 @@ class ObserveIT {
             writer.awaitAcknowledged(100);
             cluster.kvctl(0, "range", "--prefix", "lane-00/0000000");
             callAndBeRefused();
-            KvdProcess leader = cluster.awaitLeader();
+            KvdNode leader = cluster.awaitLeader();
             leader.await(DEADLINE, "is scraped", prometheus::isReady);
             for (String expression : expressions) {
                 leader.await(
@@ -137,7 +137,7 @@ class ObserveIT {
             assertTrue(rules.contains("\"name\":\"QuorateNoLeader\""), rules);
             assertFalse(prometheus.hasResponse("ALERTS{alertname=~\"" + DAMAGE + "\"}"), rules);
 
-            KvdProcess follower =
+            KvdNode follower =
                     cluster.nodes().stream()
                             .filter(Predicate.not(leader::equals))
                             .findFirst()

@@ -1,6 +1,6 @@
 package io.quorate.deploy.operations;
 
-import io.quorate.deploy.harness.TcpProxy;
+import io.quorate.fake.TcpProxy;
 
 import java.util.ArrayList;
 import java.util.Collections;

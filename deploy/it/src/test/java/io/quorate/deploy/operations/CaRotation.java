@@ -2,7 +2,7 @@ package io.quorate.deploy.operations;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.TestCertificates;
 
 import java.io.IOException;
@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 final class CaRotation {
 
     private final TestCertificates certificates = TestCertificates.get();
-    private final List<KvdProcess> nodes;
+    private final List<KvdNode> nodes;
 
     CaRotation(BalancedCluster cluster) {
         nodes = cluster.members().stream().map(OperatedMember::process).toList();
@@ -27,12 +27,12 @@ final class CaRotation {
         Path oldClient = snapshot(certificates.ofClients());
 
         certificates.issueToClients();
-        changeAll(KvdProcess::renewCertificate);
+        changeAll(KvdNode::renewCertificate);
 
         certificates.dropOldAuthorities();
         updateTrust();
 
-        for (KvdProcess node : nodes) {
+        for (KvdNode node : nodes) {
             BalancedCluster.kvctlAt(node.clientAddress(), "member list").expect(0);
         }
         Eventually.holds(() -> assertRefused(oldClient));
@@ -44,14 +44,14 @@ final class CaRotation {
     }
 
     /** Waits until each node has taken its new files. */
-    private void changeAll(Consumer<KvdProcess> change) {
+    private void changeAll(Consumer<KvdNode> change) {
         List<Long> expected = nodes.stream().map(node -> reloads(node) + 1).toList();
         nodes.forEach(change);
         Eventually.holds(
                 () -> assertEquals(expected, nodes.stream().map(CaRotation::reloads).toList()));
     }
 
-    private static long reloads(KvdProcess node) {
+    private static long reloads(KvdNode node) {
         return node.log().lines().filter(line -> line.contains("certificates reloaded")).count();
     }
 

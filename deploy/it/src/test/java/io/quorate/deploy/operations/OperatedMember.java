@@ -3,7 +3,7 @@ package io.quorate.deploy.operations;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorate.deploy.harness.Distribution;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.NodeEnvironment;
 
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ final class OperatedMember implements AutoCloseable {
     private final List<String> clusterFlags = new ArrayList<>();
     private Optional<String> movedTo = Optional.empty();
     private List<String> addressFlags;
-    private KvdProcess process;
+    private KvdNode process;
 
     /**
      * @param advertised the address that it tells clients, by the address of its listener
@@ -42,7 +42,7 @@ final class OperatedMember implements AutoCloseable {
     }
 
     private void takeNewAddresses() {
-        process = new KvdProcess(id, logs, NodeEnvironment.onLoopback());
+        process = new KvdNode(id, logs, NodeEnvironment.onLoopback());
         process.install(SERVER);
         addressFlags =
                 List.of(
@@ -52,7 +52,7 @@ final class OperatedMember implements AutoCloseable {
                         "--http-listen=" + process.http().address());
     }
 
-    KvdProcess process() {
+    KvdNode process() {
         return process;
     }
 

@@ -7,7 +7,7 @@ import io.quorate.client.KvClient;
 import io.quorate.client.Tls;
 import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.InProcessKvctl;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.ReleasedDistribution;
 import io.quorate.deploy.harness.RunsAlone;
@@ -105,12 +105,12 @@ class TurnOnTlsIT {
         return clientsHaveTls ? builder.tls(Tls.fromDirectory(certificates.ofClients())) : builder;
     }
 
-    private void issue(KvdProcess node) {
+    private void issue(KvdNode node) {
         certificates.issueToNode(node.tlsDirectory(), "quorate", node.id(), "127.0.0.1");
     }
 
     private void restartAll(ClientLoad load, String... flags) {
-        for (KvdProcess node : cluster.nodes()) {
+        for (KvdNode node : cluster.nodes()) {
             List<String> all = new ArrayList<>(List.of(flags));
             all.addAll(List.of("--tls-dir=" + node.tlsDirectory(), "--http-tls=both"));
             Runnable restart =
@@ -124,7 +124,7 @@ class TurnOnTlsIT {
     }
 
     /** Waits until each node has taken its new files. */
-    private void changeFiles(ClientLoad load, Consumer<KvdProcess> change) {
+    private void changeFiles(ClientLoad load, Consumer<KvdNode> change) {
         List<Long> expected =
                 cluster.nodes().stream().map(node -> count(node, RELOADED) + 1).toList();
         Runnable reload =
@@ -143,10 +143,10 @@ class TurnOnTlsIT {
 
     /** Runs a step until all serve again. Only the members that it stops may count as dead. */
     private void step(ClientLoad load, List<String> stopped, Runnable step) {
-        Map<KvdProcess, Integer> logged = new LinkedHashMap<>();
+        Map<KvdNode, Integer> logged = new LinkedHashMap<>();
         cluster.nodes().forEach(node -> logged.put(node, node.log().length()));
         step.run();
-        for (KvdProcess node : cluster.nodes()) {
+        for (KvdNode node : cluster.nodes()) {
             Eventually.holds(
                     () -> assertEquals(2, node.metric("quorate_peer_answers_udp"), node::id));
             Eventually.holds(() -> assertEquals(2, node.metric("quorate_peer_alive"), node::id));
@@ -164,7 +164,7 @@ class TurnOnTlsIT {
                                 "dead in the log of " + node.id()));
     }
 
-    private static long count(KvdProcess node, String words) {
+    private static long count(KvdNode node, String words) {
         return node.log().lines().filter(line -> line.contains(words)).count();
     }
 }

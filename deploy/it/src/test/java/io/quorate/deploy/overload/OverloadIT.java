@@ -3,7 +3,7 @@ package io.quorate.deploy.overload;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LeaderlessTime;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.RunsAlone;
@@ -54,7 +54,7 @@ class OverloadIT {
                         callers.surge(cluster.nodes().get(turn++ % 3).clientAddress(), SURGE);
                     }
                     assertEquals(List.of(), callers.untyped(), replay);
-                    for (KvdProcess node : cluster.nodes()) {
+                    for (KvdNode node : cluster.nodes()) {
                         assertTrue(node.isAlive(), () -> node.id() + " ended: " + node.log());
                     }
                 }
@@ -66,7 +66,7 @@ class OverloadIT {
                         LeaderlessTime.longest(cluster.nodes()).compareTo(LEADERLESS_MAX) < 0,
                         replay);
             }
-            cluster.nodes().forEach(KvdProcess::awaitIdle);
+            cluster.nodes().forEach(KvdNode::awaitIdle);
             // Some of the calls have set limits of the default keyspace.
             cluster.kvctl(0, "keyspace", "alter", "default", "--max-keys", "0", "--max-bytes", "0");
             cluster.kvctl(0, "put", "k", "v");

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.client.Bytes;
 import io.quorate.client.KvClient;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 
 import org.junit.jupiter.api.Test;
@@ -44,7 +44,7 @@ class RandomRequestsIT {
             }
             System.out.println(callers.done() + " of " + callers.made() + " calls were answered");
             assertTrue(callers.done() > 0, "some are done");
-            for (KvdProcess node : cluster.nodes()) {
+            for (KvdNode node : cluster.nodes()) {
                 node.kill();
                 node.awaitEnd();
             }
@@ -61,7 +61,7 @@ class RandomRequestsIT {
         } catch (RuntimeException failed) {
             throw new AssertionError(replay + ", after " + callers.last(), failed);
         }
-        for (KvdProcess node : cluster.nodes()) {
+        for (KvdNode node : cluster.nodes()) {
             assertTrue(node.isAlive(), () -> node.id() + " ended: " + replay + callers.last());
         }
     }

@@ -85,6 +85,13 @@ final class ControlPlane implements AutoCloseable {
                 "--disable-admission-plugins=ServiceAccount,StorageObjectInUseProtection");
     }
 
+    /** Waits until the API server serves, and has made its first objects. */
+    void awaitReady() {
+        start("until kubectl get --raw /readyz && kubectl get namespace default; do sleep 1; done")
+                .awaitEnd()
+                .expect(0);
+    }
+
     /** The API server must be ready. */
     void startControllers() throws IOException {
         start(

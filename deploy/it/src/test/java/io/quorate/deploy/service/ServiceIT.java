@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.deploy.harness.Distribution;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.NodeEnvironment;
 import io.quorate.deploy.harness.RequiredTools;
@@ -68,7 +68,7 @@ class ServiceIT {
                                 plain.dataDir())
                         .withData(volume);
         try (var cluster = LocalCluster.startedAt("volume", List.of(place))) {
-            KvdProcess node = cluster.nodes().getFirst();
+            KvdNode node = cluster.nodes().getFirst();
             assertEquals(0, node.terminate());
             cluster.start(node);
             try (var parts = Files.newDirectoryStream(volume, Files::isDirectory)) {
@@ -94,7 +94,7 @@ class ServiceIT {
                         Map.of(),
                         plain.dataDir());
         try (var cluster = LocalCluster.startedAt("nice", List.of(place))) {
-            KvdProcess node = cluster.nodes().getFirst();
+            KvdNode node = cluster.nodes().getFirst();
             String pid = Long.toString(node.pid());
             String threads = SystemCommands.run("ps", "-L", "-o", "ni=", "-p", pid);
             assertEquals(

@@ -11,15 +11,16 @@ import io.quorate.client.KvClient;
 import io.quorate.client.RangeQuery;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.deploy.harness.Distribution;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.deploy.harness.RecordingWriter;
 import io.quorate.deploy.harness.ReleasedDistribution;
 
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,7 +29,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A cluster of the second release has one keyspace of each kind. It is upgraded member by member
+ * A cluster of a release with groups has one keyspace of each kind. It is upgraded member by member
  * under load, and one member goes back on the way. No acknowledged write or delete may be lost.
  */
 class GroupUpgradeIT {
@@ -45,16 +46,20 @@ class GroupUpgradeIT {
 
     private final Map<String, RecordingWriter> writers = new TreeMap<>();
 
-    @Test
+    @ParameterizedTest
+    @CsvSource({
+        ReleasedDistribution.SECOND + ", " + ClusterVersion.WITH_GROUPS,
+        ReleasedDistribution.THIRD + ", " + ClusterVersion.WITH_SITES
+    })
     @Timeout(900)
-    void nothingIsLostInAnyKindOfKeyspace() {
-        Path old = ReleasedDistribution.home(ReleasedDistribution.SECOND);
-        try (var cluster = LocalCluster.of("group-upgrade", 3);
+    void nothingIsLostInAnyKindOfKeyspace(String release, int itsVersion) {
+        Path old = ReleasedDistribution.home(release);
+        try (var cluster = LocalCluster.of("group-upgrade-" + release, 3);
                 var client = LongTimeoutClient.of(cluster.endpoints());
                 var batching = batching(cluster, client)) {
-            for (KvdProcess node : cluster.nodes()) node.install(old);
+            for (KvdNode node : cluster.nodes()) node.install(old);
             cluster.startAll();
-            awaitVersion(cluster, client, ClusterVersion.WITH_GROUPS);
+            awaitVersion(cluster, client, itsVersion);
             try {
                 CREATED.forEach(
                         (name, options) ->
@@ -68,7 +73,7 @@ class GroupUpgradeIT {
                 restart(cluster, client, "n2", Distribution.home());
                 restart(cluster, client, "n1", old);
                 restart(cluster, client, "n1", Distribution.home());
-                awaitVersion(cluster, client, ClusterVersion.WITH_GROUPS);
+                awaitVersion(cluster, client, itsVersion);
                 restart(cluster, client, "n3", Distribution.home());
                 awaitVersion(cluster, client, ClusterVersion.NEWEST);
                 writers.values().forEach(writer -> writer.awaitAcknowledged(20));
@@ -110,7 +115,7 @@ class GroupUpgradeIT {
 
     /** A key is deleted while the member is away, so that two releases have to agree on it. */
     private void restart(LocalCluster cluster, KvClient client, String id, Path distribution) {
-        KvdProcess node = cluster.node(id);
+        KvdNode node = cluster.node(id);
         for (String name : writers.keySet()) client.keyspace(name).put(DELETED, Bytes.utf8(id));
         assertEquals(0, node.terminate(), id);
         writers.values().forEach(writer -> writer.awaitAcknowledged(10));
@@ -125,7 +130,7 @@ class GroupUpgradeIT {
     }
 
     private static void awaitVersion(LocalCluster cluster, KvClient client, int version) {
-        for (KvdProcess node : cluster.nodes()) {
+        for (KvdNode node : cluster.nodes()) {
             node.await(
                     DEADLINE,
                     "has cluster version " + version,

@@ -3,9 +3,13 @@ package io.quorate.deploy.upgrade;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.client.Credentials;
+import io.quorate.client.KvClient;
+import io.quorate.client.RequestOptions;
 import io.quorate.deploy.harness.Distribution;
+import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.InProcessKvctl;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.NodeEnvironment;
 import io.quorate.deploy.harness.ProgramResult;
@@ -21,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +38,7 @@ import java.util.stream.IntStream;
  */
 @RunsAlone
 @Timeout(300)
+@EmbeddedNodes
 class ReleasedDataIT {
 
     /** The keyspaces in the data of each release. */
@@ -41,7 +47,11 @@ class ReleasedDataIT {
                     ReleasedDistribution.FIRST,
                     List.of("default", "orders"),
                     ReleasedDistribution.SECOND,
-                    List.of("default", "orders", "ledger", "votes", "carts", "prefs"));
+                    List.of("default", "orders", "ledger", "votes", "carts", "prefs"),
+                    ReleasedDistribution.THIRD,
+                    List.of(
+                            "default", "orders", "ledger", "votes", "carts", "prefs", "views",
+                            "baskets"));
 
     private Path released;
 
@@ -71,7 +81,8 @@ class ReleasedDataIT {
     @ParameterizedTest
     @CsvSource({
         ReleasedDistribution.FIRST + ", since, today",
-        ReleasedDistribution.SECOND + ", greeting, hello again"
+        ReleasedDistribution.SECOND + ", greeting, hello again",
+        ReleasedDistribution.THIRD + ", greeting, hello again"
     })
     void everyMemberAnswersAsThatReleaseDidAndItsClientWorks(
             String release, String key, String value) throws IOException {
@@ -79,6 +90,7 @@ class ReleasedDataIT {
         List<NodeEnvironment> places = IntStream.rangeClosed(1, 3).mapToObj(this::placeOf).toList();
         try (var cluster = LocalCluster.startedAt("released", places, "--engine", "raft")) {
             assertResponses(release, cluster, Long.MAX_VALUE);
+            if (release.equals(ReleasedDistribution.THIRD)) assertUsersSignIn(cluster);
             String session = released.resolve("session").toString();
             assertEquals(value + "\n", cluster.kvctl(0, "--session", session, "get", key).text());
 
@@ -101,16 +113,18 @@ class ReleasedDataIT {
     @ParameterizedTest
     @CsvSource({
         ReleasedDistribution.FIRST + ", 1, 36",
-        ReleasedDistribution.SECOND + ", 3, " + Long.MAX_VALUE
+        ReleasedDistribution.SECOND + ", 3, " + Long.MAX_VALUE,
+        ReleasedDistribution.THIRD + ", 3, " + Long.MAX_VALUE
     })
     void itsBackupIsRestored(String release, int members, long lastRevision) throws IOException {
         unpack(release);
         try (var cluster = LocalCluster.of("released-backup", members)) {
-            for (KvdProcess node : cluster.nodes()) {
+            for (KvdNode node : cluster.nodes()) {
                 cluster.start(node, "--restore-from", released.resolve("backup.qs").toString());
             }
-            cluster.nodes().forEach(KvdProcess::awaitReady);
+            cluster.nodes().forEach(KvdNode::awaitReady);
             assertResponses(release, cluster, lastRevision);
+            if (release.equals(ReleasedDistribution.THIRD)) assertUsersSignIn(cluster);
         }
     }
 
@@ -122,9 +136,28 @@ class ReleasedDataIT {
                     Files.readAllLines(released.resolve(file)).stream()
                             .filter(line -> modRevision(line) <= lastRevision)
                             .collect(Collectors.joining("\n", "", "\n"));
-            for (KvdProcess node : cluster.nodes()) {
+            for (KvdNode node : cluster.nodes()) {
                 assertEquals(response, range(node, keyspace), keyspace + " at " + node.id());
             }
+        }
+    }
+
+    /** The password of root and the API key of app were made for the archive. */
+    private void assertUsersSignIn(LocalCluster cluster) throws IOException {
+        String password = Files.readString(released.resolve("root.password")).strip();
+        String key = Files.readString(released.resolve("app.key")).strip();
+        assertEquals("root", userOf(cluster, Credentials.password("root", password)));
+        assertEquals("app", userOf(cluster, Credentials.apiKey(key)));
+    }
+
+    private static String userOf(LocalCluster cluster, Credentials credentials) {
+        try (var client =
+                KvClient.builder()
+                        .endpoints(List.of(cluster.endpoints().split(",", -1)))
+                        .options(RequestOptions.defaults().withTimeout(Duration.ofMinutes(1)))
+                        .credentials(credentials)
+                        .build()) {
+            return client.auth().status().user();
         }
     }
 
@@ -132,7 +165,7 @@ class ReleasedDataIT {
         return Long.parseLong(json.replaceFirst(".*\"mod_revision\":(\\d+).*", "$1"));
     }
 
-    private static String range(KvdProcess node, String keyspace) {
+    private static String range(KvdNode node, String keyspace) {
         String[] words = {"--keyspace", keyspace, "range", "--prefix", "", "-o", "json"};
         return InProcessKvctl.kvctl(node.clientAddress(), words).expect(0).text();
     }

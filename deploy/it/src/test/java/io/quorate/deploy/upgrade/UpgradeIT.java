@@ -15,7 +15,7 @@ import io.quorate.client.core.Reason;
 import io.quorate.deploy.harness.DataAssertions;
 import io.quorate.deploy.harness.Distribution;
 import io.quorate.deploy.harness.GroupKeyspaces;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.ProgramResult;
@@ -50,7 +50,7 @@ class UpgradeIT {
     void nothingIsLostFromTheFirstReleaseToThisOneAndAMemberMayGoBackUntilAllAreUpgraded() {
         Path first = ReleasedDistribution.home(ReleasedDistribution.FIRST);
         try (var cluster = LocalCluster.of("upgrade", 3, "--engine", "raft")) {
-            for (KvdProcess node : cluster.nodes()) node.install(first);
+            for (KvdNode node : cluster.nodes()) node.install(first);
             cluster.stabilizeLeader();
             cluster.startAll();
             String kept = writeOfEachKind(cluster);
@@ -58,9 +58,9 @@ class UpgradeIT {
             try (var clients = new SteadyClients(endpoints, LongTimeoutClient::of, Pace.SLOW);
                     var client = LongTimeoutClient.of(cluster.endpoints())) {
                 clients.awaitWarmUp();
-                KvdProcess n1 = cluster.node("n1");
-                KvdProcess n2 = cluster.node("n2");
-                KvdProcess n3 = cluster.node("n3");
+                KvdNode n1 = cluster.node("n1");
+                KvdNode n2 = cluster.node("n2");
+                KvdNode n3 = cluster.node("n3");
                 restart(cluster, n1, Distribution.home());
                 restart(cluster, n2, Distribution.home());
                 cluster.makeLeader(n1);
@@ -78,7 +78,7 @@ class UpgradeIT {
                         Reason.UNSUPPORTED,
                         assertThrows(NotDoneException.class, () -> client.txn(early)).reason());
                 restart(cluster, n3, Distribution.home());
-                for (KvdProcess node : cluster.nodes()) {
+                for (KvdNode node : cluster.nodes()) {
                     node.await(
                             RAISED_DEADLINE,
                             "has come to version " + NEXT_VERSION,
@@ -92,7 +92,7 @@ class UpgradeIT {
                 assertTrue(clients.reads() > 0);
                 assertEquals(kept, ofEachKind(cluster));
                 addLearnerAtIpv6(cluster, 0);
-                for (KvdProcess node : cluster.nodes()) {
+                for (KvdNode node : cluster.nodes()) {
                     DataAssertions.awaitRevision(node, clients.highestRevision());
                     DataAssertions.assertHolds(
                             SteadyClients.PREFIX,
@@ -116,7 +116,7 @@ class UpgradeIT {
 
     /** A member of the first release would end at an entry of a later version. */
     private static void doWhatLaterVersionsDoAnotherWay(
-            LocalCluster cluster, KvClient client, KvdProcess leader) {
+            LocalCluster cluster, KvClient client, KvdNode leader) {
         cluster.kvctl(0, "put", "--ttl", "1s", "brief", "yes");
         cluster.kvctl(0, "put", "gone/1", "yes");
         cluster.kvctl(0, "delete", "--prefix", "gone/");
@@ -141,7 +141,7 @@ class UpgradeIT {
                 + cluster.kvctl(0, "keyspace", "describe", "orders").text();
     }
 
-    private static void restart(LocalCluster cluster, KvdProcess node, Path distribution) {
+    private static void restart(LocalCluster cluster, KvdNode node, Path distribution) {
         assertEquals(STOPPED_WELL, node.terminate(), node::id);
         node.install(distribution);
         cluster.start(node);
@@ -149,7 +149,7 @@ class UpgradeIT {
     }
 
     /** The old release refuses what the new one wrote, and changes nothing of it. */
-    private static void assertCannotDowngrade(LocalCluster cluster, KvdProcess node, Path first) {
+    private static void assertCannotDowngrade(LocalCluster cluster, KvdNode node, Path first) {
         assertEquals(STOPPED_WELL, node.terminate(), node::id);
         node.install(first);
         cluster.start(node);
@@ -163,7 +163,7 @@ class UpgradeIT {
         client.keyspaces().createInNewGroup("apart", KeyspaceLimits.NONE);
     }
 
-    private static int version(KvClient client, KvdProcess node) {
+    private static int version(KvClient client, KvdNode node) {
         return client.statusAsync(node.clientAddress()).join().clusterVersion();
     }
 

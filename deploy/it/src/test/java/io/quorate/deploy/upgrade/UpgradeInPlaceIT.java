@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.deploy.harness.Distribution;
-import io.quorate.deploy.harness.KvdProcess;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.NodeEnvironment;
 import io.quorate.deploy.harness.SystemCommands;
@@ -64,7 +64,7 @@ class UpgradeInPlaceIT {
                         plain.environment(),
                         plain.dataDir());
         try (var cluster = LocalCluster.startedAt("upgrade-in-place", List.of(place))) {
-            KvdProcess node = cluster.nodes().getFirst();
+            KvdNode node = cluster.nodes().getFirst();
             assertEquals(old, releaseOf(node));
             cluster.kvctl(0, "put", "k", "before");
             SystemCommands.run("sh", "-ec", "cd " + opt + "\n" + recipe(opt));
@@ -81,7 +81,7 @@ class UpgradeInPlaceIT {
     }
 
     /** The folder whose Java runs it. */
-    private static Path releaseOf(KvdProcess node) throws IOException {
+    private static Path releaseOf(KvdNode node) throws IOException {
         Path java = Path.of("/proc", Long.toString(node.pid()), "exe").toRealPath();
         return java.getParent().getParent().getParent();
     }

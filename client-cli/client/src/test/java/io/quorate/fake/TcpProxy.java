@@ -1,4 +1,4 @@
-package io.quorate.deploy.harness;
+package io.quorate.fake;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,6 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -65,6 +66,12 @@ public final class TcpProxy implements AutoCloseable {
         return new TcpProxy(targets, Long.MAX_VALUE);
     }
 
+    /** A balancer without health checks: each connection goes to the next target. */
+    public static TcpProxy roundRobin(List<String> targets) {
+        var next = new AtomicInteger();
+        return routing(() -> List.of(targets.get(next.getAndIncrement() % targets.size())));
+    }
+
     /** A proxy to host:port that forgets a connection after so long without a byte. */
     public static TcpProxy withIdleTimeout(String target, Duration idleTimeout) {
         return new TcpProxy(() -> List.of(target), idleTimeout.toNanos());
@@ -76,7 +83,7 @@ public final class TcpProxy implements AutoCloseable {
     }
 
     /** Whether it still carries a connection that is at least so old. */
-    boolean hasConnectionOlderThan(Duration age) {
+    public boolean hasConnectionOlderThan(Duration age) {
         return connections.stream()
                 .filter(Connection::isActive)
                 .anyMatch(each -> System.nanoTime() - each.openedAtNanos >= age.toNanos());
@@ -109,7 +116,7 @@ public final class TcpProxy implements AutoCloseable {
     private void accept() {
         try (listener) {
             while (true) {
-                var connection = new Connection(listener.accept());
+                var connection = new Connection(listener.accept(), targets.get());
                 connections.add(connection);
                 threads.execute(connection::serve);
             }
@@ -127,12 +134,14 @@ public final class TcpProxy implements AutoCloseable {
     private final class Connection {
 
         private final Socket caller;
+        private final List<String> addresses;
         private final long openedAtNanos = System.nanoTime();
         private volatile long usedAtNanos = openedAtNanos;
         private volatile String opening = "";
 
-        Connection(Socket caller) {
+        Connection(Socket caller, List<String> addresses) {
             this.caller = caller;
+            this.addresses = addresses;
         }
 
         boolean isActive() {
@@ -150,7 +159,7 @@ public final class TcpProxy implements AutoCloseable {
         }
 
         private Socket connect() throws IOException {
-            for (String address : targets.get()) {
+            for (String address : addresses) {
                 var target = URI.create("tcp://" + address);
                 try {
                     return new Socket(target.getHost(), target.getPort());

@@ -1,6 +1,8 @@
 package io.quorate.deploy.harness;
 
+import io.quorate.testkit.process.EmbeddedRuntime;
 import io.quorate.testkit.process.NodeProcess;
+import io.quorate.testkit.process.NodeRunner;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,14 +14,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One node: a data directory and addresses that stay, and the {@code kvd} process that runs on
- * them, which may be killed and started again. Used by one thread.
+ * One node: a data directory and addresses that stay, and the {@code kvd} that runs on them, which
+ * may be killed and started again. That is a process, or a node in this JVM if the test has {@link
+ * EmbeddedNodes}. Used by one thread.
  */
-public final class KvdProcess implements AutoCloseable {
+public final class KvdNode implements AutoCloseable {
 
     private static final Duration START_DEADLINE = Duration.ofMinutes(2);
     private static final Duration PAUSE_MAX = Duration.ofMillis(400);
@@ -31,8 +35,8 @@ public final class KvdProcess implements AutoCloseable {
     private final List<String> moreFlags;
     private final NodeEnvironment environment;
     private final NodeHttpClient http;
-    private final NodeProcess process;
-    private volatile long killedPid = -1;
+    private final NodeRunner runner;
+    private volatile boolean isKilled;
     private Path distribution = Distribution.home();
     private boolean hasLongElectionTimeout;
 
@@ -40,19 +44,22 @@ public final class KvdProcess implements AutoCloseable {
     private Optional<String> certifiedFor = Optional.empty();
 
     /** A node that keeps its data and log under a directory. Nothing runs yet. */
-    public KvdProcess(String id, Path directory, String... moreFlags) {
+    public KvdNode(String id, Path directory, String... moreFlags) {
         this(id, directory, NodeEnvironment.onLoopback(), moreFlags);
     }
 
     /** A node that keeps its log under a directory and all else at its place. Nothing runs yet. */
-    public KvdProcess(String id, Path directory, NodeEnvironment environment, String... moreFlags) {
+    public KvdNode(String id, Path directory, NodeEnvironment environment, String... moreFlags) {
         this.id = id;
         this.moreFlags = List.of(moreFlags);
         this.dataDir = environment.dataDir().orElse(directory.resolve(id));
         this.log = directory.resolve(id + ".log");
         this.environment = environment;
         this.http = new NodeHttpClient(address(environment.httpPort()));
-        this.process = new NodeProcess(id, http.address(), log);
+        this.runner =
+                EmbeddedNodes.Switch.isOn()
+                        ? EmbeddedRuntime.find().orElseThrow().node(id, http.address(), log)
+                        : new NodeProcess(id, http.address(), log);
     }
 
     private String address(int port) {
@@ -60,10 +67,9 @@ public final class KvdProcess implements AutoCloseable {
     }
 
     /** A node with another id, on the same disk. Nothing runs yet. */
-    KvdProcess onSameDisk(String otherId) {
+    KvdNode onSameDisk(String otherId) {
         NodeEnvironment onItsDisk = NodeEnvironment.onLoopback().withData(dataDir);
-        return new KvdProcess(
-                otherId, log.getParent(), onItsDisk, moreFlags.toArray(String[]::new));
+        return new KvdNode(otherId, log.getParent(), onItsDisk, moreFlags.toArray(String[]::new));
     }
 
     public String id() {
@@ -140,42 +146,43 @@ public final class KvdProcess implements AutoCloseable {
 
     /** From its next start on it runs another distribution's {@code kvd}. */
     public void install(Path distribution) {
+        var _ = process();
         this.distribution = distribution;
     }
 
-    /**
-     * Starts the process, with flags that are for this start alone; does not wait until it is
-     * ready.
-     */
+    /** Starts it, with flags that are for this start alone; does not wait until it is ready. */
     public void start(String initialCluster, String... extraFlags) {
         startWith(flags(initialCluster), extraFlags);
     }
 
-    /** Starts the process as a node that waits to be added; does not wait for that. */
+    /** Starts it as a node that waits to be added; does not wait for that. */
     void join(String clientAddresses, String... extraFlags) {
         startWith(flags("--join", clientAddresses), extraFlags);
     }
 
-    /** Starts the process with exactly these flags, and the timeouts of all nodes here. */
+    /** Starts it with exactly these flags, and the timeouts of all nodes here. */
     public void startAs(List<String> flags) {
         startWith(flags, "--election-timeout", "1s", "--heartbeat", "100ms");
     }
 
-    /** Starts the process with exactly these flags. */
+    /** Starts it with exactly these flags. */
     public void startWith(List<String> flags, String... extraFlags) {
         List<String> command = new ArrayList<>(environment.launcher());
-        command.add(Distribution.program(distribution, "kvd").toString());
+        if (runner instanceof NodeProcess)
+            command.add(Distribution.program(distribution, "kvd").toString());
         command.addAll(flags);
         command.addAll(List.of(extraFlags));
         command.addAll(moreFlags);
         Map<String, String> tls = TestCertificates.isOn() ? prepareTls(command) : Map.of();
-        process.start(
-                command,
-                variables -> {
-                    variables.put("KVD_ENGINE", Distribution.engine());
-                    variables.putAll(tls);
-                    variables.putAll(environment.environment());
-                });
+        Consumer<Map<String, String>> variables =
+                all -> {
+                    all.put("KVD_ENGINE", Distribution.engine());
+                    all.putAll(tls);
+                    all.putAll(environment.environment());
+                };
+        if (runner instanceof NodeProcess) runner.start(command, variables);
+        else NodeLogs.startWith(log, () -> runner.start(command, variables));
+        isKilled = false;
     }
 
     private Map<String, String> prepareTls(List<String> command) {
@@ -201,11 +208,16 @@ public final class KvdProcess implements AutoCloseable {
 
     /** The process that runs, or ran last. */
     public long pid() {
-        return process.pid();
+        return process().pid();
+    }
+
+    private NodeProcess process() {
+        if (runner instanceof NodeProcess process) return process;
+        throw new IllegalStateException(id + " is no process: take @EmbeddedNodes off this test");
     }
 
     public boolean isAlive() {
-        return process.isAlive();
+        return runner.isAlive();
     }
 
     /** Waits until it serves linearizable reads. It catches up under the full load. */
@@ -243,21 +255,19 @@ public final class KvdProcess implements AutoCloseable {
 
     /** Its whole log file, of all its starts. */
     public String log() {
-        return process.log();
+        return runner.log();
     }
 
     /** SIGSTOP: it stands still, and its connections stay open, until {@link #resume}. */
     public void pause() {
-        signal("STOP");
+        if (!isAlive()) throw new AssertionError(id + " has ended:\n" + log());
+        runner.pause();
     }
 
     /** SIGCONT. */
     public void resume() {
-        signal("CONT");
-    }
-
-    private void signal(String name) {
-        if (!process.signal(name)) throw new AssertionError("cannot send SIG" + name + " to " + id);
+        if (!isAlive()) throw new AssertionError(id + " has ended:\n" + log());
+        runner.resume();
     }
 
     /** What is live on its heap: what a full collection leaves of it, in bytes. */
@@ -271,27 +281,25 @@ public final class KvdProcess implements AutoCloseable {
         return ProcessStats.residentBytes(pid());
     }
 
-    /** SIGKILL, without waiting for the end. */
+    /** SIGKILL. A process may take a moment to end. */
     public void kill() {
-        killedPid = process.pid();
-        process.kill();
+        isKilled = true;
+        runner.kill();
     }
 
     /** A killed process is alive for a moment more. */
     boolean isAliveAndNotKilled() {
-        return isAlive() && process.pid() != killedPid;
+        return isAlive() && !isKilled;
     }
 
-    /**
-     * Waits for the end of a process that was killed or ends by itself, and gives its exit code.
-     */
+    /** Waits for the end of a node that was killed or ends by itself, and gives its exit code. */
     public int awaitEnd() {
-        return process.awaitEnd();
+        return runner.awaitEnd();
     }
 
     /** SIGTERM, and waits for the orderly end. */
     public int terminate() {
-        return process.terminate();
+        return runner.terminate();
     }
 
     /** Deletes all its data. It must be down. */
@@ -321,12 +329,11 @@ public final class KvdProcess implements AutoCloseable {
     }
 
     /**
-     * Waits for a condition about this node to become true, while its process lives. It pauses
-     * longer after a costly check, such as one for the metrics, so that the node gets on with its
-     * work.
+     * Waits for a condition about this node to become true, while it runs. It pauses longer after a
+     * costly check, such as one for the metrics, so that the node gets on with its work.
      */
     public void await(Duration deadline, String description, BooleanSupplier condition) {
-        process.await(deadline, PAUSE_MAX, description, condition);
+        runner.await(deadline, PAUSE_MAX, description, condition);
     }
 
     /** The body of a page, if the status is 200. */
