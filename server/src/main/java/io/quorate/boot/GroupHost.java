@@ -275,6 +275,11 @@ final class GroupHost {
         return closeAll(timeout, flush);
     }
 
+    /** Whether {@link #close} has left a store open. */
+    boolean hasOpenStores() {
+        return !closing.isEmpty();
+    }
+
     private boolean closeAll(Duration timeout, Flush flush) throws IOException {
         try {
             return closeUnregistered(timeout, flush);

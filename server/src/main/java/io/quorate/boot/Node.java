@@ -31,6 +31,7 @@ import io.quorate.wire.CertificateFileException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -214,6 +215,7 @@ public final class Node implements AutoCloseable {
     void stopTurns() {
         isHalted = true;
         threads.loop().halt();
+        threads.journal().halt();
     }
 
     /** The status of group 1. */
@@ -392,8 +394,8 @@ public final class Node implements AutoCloseable {
     }
 
     /**
-     * Stops as a killed process does: it responds to nobody, hands nothing over, and flushes no
-     * store. It leaves no thread and no open file.
+     * Stops as a killed process does: it responds to nobody, hands nothing over, and writes nothing
+     * more. It leaves no thread and no open file.
      *
      * @param timeout as for {@link #close(Duration)}
      */
@@ -429,20 +431,23 @@ public final class Node implements AutoCloseable {
         threads.pool().close();
         audit.ifPresent(AuditFile::close);
         metrics.close();
-        try (var directory = new CloseGuard(storage.directory()::close)) {
-            if (!groups.host().close(timeout, isHalted ? Flush.NEVER : Flush.FIRST)) {
-                directory.keep(this);
+        try (Closeable _ = this::unlockDirectory) {
+            if (groups.host().close(timeout, isHalted ? Flush.NEVER : Flush.FIRST)) {
+                LOG.info("stopped");
+            } else {
                 LOG.info(
                         "stopped without waiting for a snapshot: the journal has everything that it"
                                 + " lacks");
-                return;
             }
-            LOG.info("stopped");
         } catch (IOException e) {
             LOG.error("could not close the data directory: {}", e.toString());
-        } finally {
-            storage.budgets().stores().stopThreads();
         }
+    }
+
+    /** A store that still works on a snapshot keeps the directory locked. */
+    private void unlockDirectory() throws IOException {
+        storage.budgets().stores().stopThreads();
+        if (!groups.host().hasOpenStores()) storage.directory().close();
     }
 
     private static void end(EventLoopGroup loops) {

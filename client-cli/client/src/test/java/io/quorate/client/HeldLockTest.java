@@ -90,7 +90,7 @@ final class HeldLockTest extends ClientCases {
         KvClient client = client();
         client.locks().lock(JOBS);
         cluster.member(1).script(new Behaviour.ServeAndStaySilent());
-        var closing = CompletableFuture.runAsync(client::close);
+        var closing = CompletableFuture.runAsync(client::close, Thread::startVirtualThread);
         while (cluster.leaseCount() > 0) Thread.onSpinWait();
         assertThrows(KvException.class, () -> client.locks().lock(KEY));
         closing.join();

@@ -193,7 +193,7 @@ final class SnapshotCommandTest {
     void twoSavesToOneFileShareNoTempFile() {
         assertNotEquals(TempFileName.of(file()), TempFileName.of(file()));
         cluster.snapshotContent = new byte[2 << 20];
-        var other = CompletableFuture.supplyAsync(this::save);
+        var other = CompletableFuture.supplyAsync(this::save, Thread::startVirtualThread);
         for (KvctlRun ran : List.of(save(), other.join())) assertTrue(ran.code() <= 1, ran.err());
         assertEquals(0, KvctlRun.kvctl("snapshot", "status", file().toString()).code());
     }

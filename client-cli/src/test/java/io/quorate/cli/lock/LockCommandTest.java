@@ -52,7 +52,9 @@ final class LockCommandTest {
 
     @Test
     void aCommandEndsWithItsLock() throws Exception {
-        var ran = CompletableFuture.supplyAsync(() -> lock("jobs", "--", "sleep", "40"));
+        var ran =
+                CompletableFuture.supplyAsync(
+                        () -> lock("jobs", "--", "sleep", "40"), Thread::startVirtualThread);
         while (cluster.watchCount() == 0) Thread.onSpinWait();
         revokeAll();
         KvctlRun lost = ran.get(20, TimeUnit.SECONDS);
@@ -67,7 +69,8 @@ final class LockCommandTest {
         String script = "trap '' TERM; touch " + deaf + "; exec sleep 50";
         var ran =
                 CompletableFuture.supplyAsync(
-                        () -> lock("--grace", "5.5s", "jobs", "--", "sh", "-c", script));
+                        () -> lock("--grace", "5.5s", "jobs", "--", "sh", "-c", script),
+                        Thread::startVirtualThread);
         while (!ran.isDone() && (cluster.watchCount() == 0 || Files.notExists(deaf))) {
             Thread.onSpinWait();
         }

@@ -34,6 +34,7 @@ public final class JournalThread implements AutoCloseable {
     private volatile boolean isParked;
     private volatile boolean isClosed;
     private volatile boolean hasFailed;
+    private volatile boolean isHalted;
 
     /** Takes over the journal, on a disk without a reserve. */
     JournalThread(Journal journal, JournalListener listener) {
@@ -78,7 +79,7 @@ public final class JournalThread implements AutoCloseable {
 
     private void run() {
         try {
-            while (true) {
+            while (!isHalted) {
                 drainQueue();
                 if (turn()) continue;
                 if (isClosed && queue.isEmpty()) return;
@@ -133,9 +134,14 @@ public final class JournalThread implements AutoCloseable {
         return true;
     }
 
+    /** Begins no more batches, as if the process had been killed. {@link #close} must follow. */
+    public void halt() {
+        isHalted = true;
+    }
+
     /**
-     * Writes everything that was posted before, as far as there is space, then ends the threads and
-     * closes the journal.
+     * Writes everything that was posted before, unless it has halted or lacks space, then ends the
+     * threads and closes the journal.
      */
     @Override
     public void close() throws IOException {

@@ -275,9 +275,12 @@ public final class StateDirectories implements AutoCloseable {
     /** Closes everything without a flush. */
     @Override
     public void close() throws IOException {
-        closeIncoming();
-        replaced.ifPresent(Store::close);
-        replaced = Optional.empty();
-        live.close();
+        try {
+            closeIncoming();
+        } finally {
+            replaced.ifPresent(Store::close);
+            replaced = Optional.empty();
+            live.close();
+        }
     }
 }

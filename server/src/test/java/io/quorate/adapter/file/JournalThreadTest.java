@@ -132,6 +132,19 @@ class JournalThreadTest {
     }
 
     @Test
+    void afterAHaltNothingMoreIsWritten() throws Exception {
+        try (var thread = new JournalThread(Journal.open(FileDisk.open(directory), SMALL), ears)) {
+            to(thread).persist(G1, persist(1));
+            thread.halt();
+            thread.start();
+        }
+        assertEquals(List.of(), List.copyOf(ears.told));
+        try (Journal journal = Journal.open(FileDisk.open(directory), SMALL)) {
+            assertEquals(List.of(), journal.recovered(G1, LogId.NONE).tail());
+        }
+    }
+
+    @Test
     void aFailedFsyncIsReportedOnceAndNothingIsAcknowledgedAfterIt() throws Exception {
         var disk = new FaultyDisk(FileDisk.open(directory));
         int forces;

@@ -278,7 +278,9 @@ class NodeLoopTest {
         drive(new Counting(), node);
         var accepted = new Reads();
         accepted.post(1, ReplicaInput.ReadLevel.LINEARIZABLE, node);
-        var stopped = CompletableFuture.runAsync(() -> node.stop(Duration.ofHours(1)));
+        var stopped =
+                CompletableFuture.runAsync(
+                        () -> node.stop(Duration.ofHours(1)), Thread::startVirtualThread);
         var later = new Reads();
         while (later.failures.isEmpty() && !stopped.isDone()) later.post(1, node);
         assertEquals(List.of(new Failure.ShuttingDown()), later.failures);

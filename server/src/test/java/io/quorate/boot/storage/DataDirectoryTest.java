@@ -13,6 +13,7 @@ import io.quorate.core.engine.EngineKind;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,6 +25,7 @@ import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
+@Isolated
 class DataDirectoryTest {
 
     private static final NodeId N1 = new NodeId("n1");

@@ -210,7 +210,7 @@ class QuorumIT {
             network.heal();
             for (int round = 0; round < KILLS; round++) {
                 awaitMore(run, 100);
-                cluster.nodes().forEach(KvdNode::kill);
+                KvdNode.killAtOnce(cluster.nodes());
                 cluster.nodes().forEach(KvdNode::awaitEnd);
                 network.start();
             }

@@ -50,7 +50,7 @@ class GroupBackupIT {
             cluster.nodes().forEach(node -> cluster.start(node, "--restore-from", backup));
             cluster.nodes().forEach(KvdNode::awaitReady);
             replaceEverywhere(cluster.endpoints(), "saved ", "restored ");
-            cluster.nodes().forEach(KvdNode::kill);
+            KvdNode.killAtOnce(cluster.nodes());
             cluster.nodes().forEach(KvdNode::awaitEnd);
 
             KvdNode survivor = cluster.node("n2");

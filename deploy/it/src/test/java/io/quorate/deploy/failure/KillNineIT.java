@@ -31,7 +31,7 @@ class KillNineIT {
                 leader.awaitReady();
                 writer.awaitAcknowledged(100);
             }
-            cluster.nodes().forEach(KvdNode::kill);
+            KvdNode.killAtOnce(cluster.nodes());
             cluster.nodes().forEach(KvdNode::awaitEnd);
             cluster.startAll();
             writer.awaitAcknowledged(100);

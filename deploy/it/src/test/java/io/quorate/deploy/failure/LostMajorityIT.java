@@ -90,7 +90,7 @@ class LostMajorityIT {
             Bytes lost = Bytes.utf8("lost");
             Eventually.holds(() -> assertDoesNotThrow(() -> client.put(KEPT, lost)));
             awaitHit(cache, lost);
-            cluster.nodes().forEach(KvdNode::kill);
+            KvdNode.killAtOnce(cluster.nodes());
             cluster.nodes().forEach(KvdNode::awaitEnd);
             cluster.start(survivor, "--sole-survivor");
             assertEquals(0, survivor.awaitEnd());
@@ -138,7 +138,7 @@ class LostMajorityIT {
                     DEADLINE,
                     "hears of the new ring",
                     () -> survivor.log().contains("the ring is at edition 4"));
-            cluster.nodes().forEach(KvdNode::kill);
+            KvdNode.killAtOnce(cluster.nodes());
             cluster.nodes().forEach(KvdNode::awaitEnd);
 
             links.start(survivor, "--sole-survivor");

@@ -92,7 +92,7 @@ class PowerCutIT {
     }
 
     private void cutPowerAndRestart(LocalCluster cluster, LoopDisk... disks) throws IOException {
-        cluster.nodes().forEach(KvdNode::kill);
+        KvdNode.killAtOnce(cluster.nodes());
         cluster.nodes().forEach(KvdNode::awaitEnd);
         for (LoopDisk disk : disks) {
             Path unforced = disk.root().resolve("unforced-" + UUID.randomUUID());

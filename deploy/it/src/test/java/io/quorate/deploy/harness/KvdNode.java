@@ -287,6 +287,15 @@ public final class KvdNode implements AutoCloseable {
         runner.kill();
     }
 
+    /**
+     * Kills some nodes before any of them sees another one end. The kill of an embedded node waits
+     * for its end, so those are paused first.
+     */
+    public static void killAtOnce(List<KvdNode> nodes) {
+        for (KvdNode node : nodes) if (!(node.runner instanceof NodeProcess)) node.runner.pause();
+        nodes.forEach(KvdNode::kill);
+    }
+
     /** A killed process is alive for a moment more. */
     boolean isAliveAndNotKilled() {
         return isAlive() && !isKilled;

@@ -89,8 +89,8 @@ public final class LocalCluster implements AutoCloseable {
     /**
      * Nodes that start from now on get a long election timeout, so a leader keeps its place through
      * a stall of some seconds. Only the first node of {@link #startAll} keeps the short one if
-     * nobody leads: it wins the election soon, and then transfers the leadership. It is also the
-     * only one that soon notices a paused leader.
+     * nobody leads: it starts an election soon, and transfers the leadership if it wins. It is also
+     * the only one that soon notices a paused leader.
      */
     public void stabilizeLeader() {
         hasStableLeader = true;

@@ -85,7 +85,7 @@ class GroupsIT {
         cluster.changeMembers("member", "replace", "n1", fresh.member());
         cluster.awaitVoters(client, "n4");
         awaitWritesInAll();
-        old.forEach(KvdNode::kill);
+        KvdNode.killAtOnce(old);
         old.forEach(KvdNode::awaitEnd);
         return fresh;
     }

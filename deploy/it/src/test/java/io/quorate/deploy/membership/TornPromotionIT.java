@@ -66,7 +66,8 @@ class TornPromotionIT {
                 client.txn(MultiTxn.in("default", put).and("orders", put));
 
                 DataAssertions.awaitRevision(standby, client.get(KEY).header().revision());
-                cluster.nodes().stream().filter(node -> node != standby).forEach(KvdNode::kill);
+                KvdNode.killAtOnce(
+                        cluster.nodes().stream().filter(node -> node != standby).toList());
                 String endpoint = standby.clientAddress();
                 assertRefused(endpoint);
                 InProcessKvctl.kvctl(endpoint, "standby", "promote", "west", "--allow-torn")
