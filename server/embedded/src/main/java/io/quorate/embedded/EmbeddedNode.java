@@ -51,7 +51,7 @@ public final class EmbeddedNode implements AutoCloseable {
      *
      * @param flags those of {@code kvd --help}. {@code --log-level} has no effect, and neither have
      *     the variables {@code KVD_*}
-     * @throws IllegalArgumentException if the flags are wrong; nothing was changed
+     * @throws IllegalArgumentException if the flags are wrong; it then writes no file
      * @throws IllegalStateException if the data directory, a certificate or an address is not
      *     available; nothing is then open
      */

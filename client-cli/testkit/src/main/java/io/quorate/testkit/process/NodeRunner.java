@@ -67,7 +67,7 @@ public abstract class NodeRunner {
     /** Whether it has started and not ended; true while it is paused. */
     public abstract boolean isAlive();
 
-    /** Ends it as SIGKILL does, without waiting for the end. */
+    /** Ends it as SIGKILL does. Waits for the end of an embedded node, but not of a process. */
     public abstract void kill();
 
     /** Kills it, if it runs. Waits for the end, even if this thread is interrupted. */

@@ -25,8 +25,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Counters under kills of leaders. An increment is a compare-and-set: one that was done, whose
- * answer was lost, and that was sent again would not hold the second time, and be done anew.
+ * Counters under kills of leaders. An increment is a compare-and-set. If its response is lost and
+ * the cluster applies it again, the comparison fails, and the caller increments a second time.
  */
 @EmbeddedNodes
 class ExactlyOnceIT {
