@@ -115,6 +115,7 @@ final class ClientContext {
                         addresses,
                         new SplittableRandom(System.nanoTime()),
                         ClientContext::leaderChanged);
+        if (credentials.flatMap(Credentials::user).isPresent()) routing.useTokens();
         this.routes = new Routes(this, routing);
         var threads = new DefaultThreadFactory("quorate-client", true);
         this.group = new MultiThreadIoEventLoopGroup(1, threads, transport.ioHandler());

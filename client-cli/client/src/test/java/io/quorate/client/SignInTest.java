@@ -301,8 +301,39 @@ final class SignInTest extends ClientCases {
     }
 
     @Test
-    void anOperationThatIsRefusedTwiceFailsAlone() {
+    void everyKindOfCallOutlastsSignOutsThatFollowEachSignIn() {
         KvClient client = alice();
+        Runnable signOuts =
+                () -> cluster.member(1).script(UNAUTHENTICATED, UNAUTHENTICATED, UNAUTHENTICATED);
+        signOuts.run();
+        assertEquals(1, client.put(KEY, VALUE).header().revision());
+        signOuts.run();
+        try (Pipeline pipeline = client.pipeline()) {
+            assertEquals(2, pipeline.put(KEY, VALUE).join().header().revision());
+        }
+        users.refusesNext.set(3);
+        try (Pipeline pipeline = client.pipeline()) {
+            assertEquals(3, pipeline.put(KEY, VALUE).join().header().revision());
+        }
+        users.refusesNext.set(3);
+        try (Watch watch = client.watch(WatchQuery.key(KEY).from(3))) {
+            assertEquals(3, nextChange(watch).revision());
+        }
+        assertEquals(13, users.signIns.get());
+    }
+
+    @Test
+    void aCallEndsIfNoTokenIsEverTaken() {
+        users.refusesNext.set(Integer.MAX_VALUE);
+        KvClient client = alice();
+        assertNotDone(Reason.UNAUTHENTICATED, () -> client.put(KEY, VALUE));
+        assertNotDone(Reason.UNAUTHENTICATED, () -> client.watch(WatchQuery.key(KEY)).next());
+        assertEquals(12, users.signIns.get());
+    }
+
+    @Test
+    void anOperationWhoseApiKeyIsRefusedTwiceFailsAlone() {
+        KvClient client = open(builder(Credentials.apiKey(API_KEY)));
         cluster.member(1).script(UNAUTHENTICATED, UNAUTHENTICATED);
         try (Pipeline pipeline = client.pipeline()) {
             var first = pipeline.put(KEY, VALUE).handle((_, why) -> why);

@@ -47,6 +47,9 @@ public final class FakeUsers implements ServerInterceptor {
     /** The next sign-ins each fail for one of these reasons. */
     public final Queue<ErrorReason> signInFailures = new ConcurrentLinkedQueue<>();
 
+    /** So many calls and streams are refused, as if a sign-out came just before each. */
+    public final AtomicInteger refusesNext = new AtomicInteger();
+
     public final AtomicInteger signIns = new AtomicInteger();
 
     /** How many calls and streams were refused for their credential. */
@@ -125,7 +128,7 @@ public final class FakeUsers implements ServerInterceptor {
                 secret.isEmpty()
                         ? servesAnonymous
                         : secret.equals(API_KEY) || tokens.contains(secret);
-        if (!isValid) {
+        if (!isValid || refusesNext.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
             refusals.incrementAndGet();
             refuse(call);
             return new ServerCall.Listener<>() {};

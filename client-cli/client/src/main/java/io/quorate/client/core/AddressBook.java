@@ -42,6 +42,8 @@ final class AddressBook {
 
     private long clusterId;
 
+    private boolean usesTokens;
+
     /** The latest epoch that a member of that cluster has shown. */
     private long epoch;
 
@@ -55,6 +57,14 @@ final class AddressBook {
         }
         for (String address : addresses) endpointOf(address);
         configured = endpoints.size();
+    }
+
+    void useTokens() {
+        usesTokens = true;
+    }
+
+    boolean usesTokens() {
+        return usesTokens;
     }
 
     /** The endpoint of an address. Empty if it is empty, or if configured ones fill the table. */

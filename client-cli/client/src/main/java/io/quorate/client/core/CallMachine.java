@@ -70,7 +70,7 @@ public final class CallMachine {
     private boolean serverResponded;
     private boolean hasConnected;
     private boolean mayBeDone;
-    private boolean wasUnauthenticated;
+    private int credentialRetries;
     private Reason lastReason = Reason.DEADLINE_PASSED;
     private final EndpointErrors errors = new EndpointErrors();
 
@@ -96,7 +96,7 @@ public final class CallMachine {
     /** A sign-in. Any member checks a password, and a wrong one is not tried again. */
     public static CallMachine signIn(Routing routing, long deadlineNanos) {
         var call = new CallMachine(routing, CallKind.SLOW_LOCAL_READ, deadlineNanos);
-        call.wasUnauthenticated = true;
+        call.credentialRetries = routing.credentialRetriesMax();
         return call;
     }
 
@@ -217,7 +217,7 @@ public final class CallMachine {
 
     private List<Effect> pageArrived(long now) {
         pagesArrived = true;
-        wasUnauthenticated = false;
+        credentialRetries = 0;
         return pageWanted(now + NO_DEADLINE_NANOS);
     }
 
@@ -260,14 +260,14 @@ public final class CallMachine {
     }
 
     /**
-     * Asks the same member once more, with the credential that the driver has then. The driver
+     * Asks the same member again, with the credential that the driver has then. The driver
      * continues a range after the pages that the caller has.
      */
     private List<Effect> unauthenticated(long now, Input.Refused refused) {
-        if (wasUnauthenticated || cancelled)
+        if (credentialRetries >= routing.credentialRetriesMax() || cancelled)
             return fail(undone(), refused.reason(), refused.message());
         if (now >= waitsUntil()) return fail(undone(), Reason.DEADLINE_PASSED, refused.message());
-        wasUnauthenticated = true;
+        credentialRetries++;
         return send(now, target);
     }
 

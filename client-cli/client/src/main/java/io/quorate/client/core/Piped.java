@@ -18,7 +18,7 @@ public final class Piped<O> {
     private boolean isCompleted;
     private boolean mayBeDone;
     private boolean wasRejected;
-    private boolean wasUnauthenticated;
+    private int credentialRefusals;
     private long batch;
 
     /**
@@ -93,11 +93,9 @@ public final class Piped<O> {
         wasRejected = true;
     }
 
-    /** A member refused its credential. Returns whether that is the first time. */
-    boolean markUnauthenticated() {
-        boolean isFirst = !wasUnauthenticated;
-        wasUnauthenticated = true;
-        return isFirst;
+    /** A member refused its credential. Returns how often that has happened. */
+    int countCredentialRefusal() {
+        return ++credentialRefusals;
     }
 
     /**

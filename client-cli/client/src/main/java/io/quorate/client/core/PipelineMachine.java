@@ -66,7 +66,7 @@ public final class PipelineMachine<O> {
     private boolean isClosed;
 
     /** Whether the last stream ended for its credential, and no result has come since. */
-    private boolean wasUnauthenticated;
+    private int credentialRetries;
 
     private Reason lastReason = Reason.DEADLINE_PASSED;
 
@@ -226,7 +226,7 @@ public final class PipelineMachine<O> {
         progressNanos = now;
         isStuck = false;
         silences = 0;
-        wasUnauthenticated = false;
+        credentialRetries = 0;
         routing.responded(target);
         return pending.answered();
     }
@@ -281,7 +281,7 @@ public final class PipelineMachine<O> {
             case NOT_DONE -> {
                 boolean isRetried =
                         why.remedy() == RetryAction.SIGN_IN
-                                ? failed.markUnauthenticated()
+                                ? failed.countCredentialRefusal() <= routing.credentialRetriesMax()
                                 : why.remedy() != RetryAction.NONE;
                 boolean leaves =
                         why == Reason.KEY_LOCKED
@@ -316,8 +316,11 @@ public final class PipelineMachine<O> {
         note(now, why.reason(), why.message());
         pending.streamEnded(Piped::markRejected);
         RetryAction remedy = why.reason().remedy();
-        boolean isRefusedAgain = remedy == RetryAction.SIGN_IN && wasUnauthenticated;
-        wasUnauthenticated = remedy == RetryAction.SIGN_IN && !isRefusedAgain && pending.anyWaits();
+        boolean isRefusedAgain =
+                remedy == RetryAction.SIGN_IN
+                        && credentialRetries >= routing.credentialRetriesMax();
+        boolean signsIn = remedy == RetryAction.SIGN_IN && !isRefusedAgain && pending.anyWaits();
+        credentialRetries = signsIn ? credentialRetries + 1 : 0;
         if (isClosed || remedy == RetryAction.NONE || isRefusedAgain) {
             state = State.IDLE;
             Reason reason = isClosed ? Reason.CANCELLED : why.reason();
@@ -338,7 +341,7 @@ public final class PipelineMachine<O> {
         if (why.reason().mayPass()) return pause(now, 0);
         state = State.IDLE;
         tried = 0;
-        wasUnauthenticated = false;
+        credentialRetries = 0;
         return failAll(this::failUndone);
     }
 

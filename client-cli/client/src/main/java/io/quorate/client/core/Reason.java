@@ -99,7 +99,7 @@ public enum Reason {
     CONFLICT(RetryAction.NONE),
     /**
      * The password, API key or certificate is wrong or has ended. Or the client has none, and the
-     * user {@code anonymous} lacks a right. The client has already tried once more.
+     * user {@code anonymous} lacks a right. The client has already tried again.
      */
     UNAUTHENTICATED(RetryAction.SIGN_IN),
     /** The user lacks a right, or has none in a keyspace of this name, which may not exist. */

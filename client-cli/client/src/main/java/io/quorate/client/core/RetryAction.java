@@ -10,6 +10,6 @@ enum RetryAction {
     NAMED_MEMBER,
     /** Another member. */
     ANOTHER_MEMBER,
-    /** A fresh credential, once. */
+    /** A fresh credential, a few times at most. */
     SIGN_IN
 }

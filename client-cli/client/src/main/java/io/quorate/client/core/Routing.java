@@ -61,6 +61,13 @@ public final class Routing {
     /** How long calls stay with another member before they try the nearest one again. */
     static final long AWAY_NANOS = 10_000_000_000L;
 
+    /**
+     * How many new tokens in a row a call tries. Its user may be signed out again between a sign-in
+     * and the call, and a wrong password ends the call earlier. The limit is for a proxy that
+     * replaces the token.
+     */
+    static final int TOKEN_RETRIES_MAX = 5;
+
     private final AddressBook book;
     private final int configured;
     private final RandomGenerator random;
@@ -121,6 +128,16 @@ public final class Routing {
     /** The routing of another group on the same members, which has a leader of its own. */
     public Routing forAnotherGroup(Consumer<LeaderHint> itsSucceeded) {
         return new Routing(book, random, itsSucceeded);
+    }
+
+    /** The client has a password, and signs in again after each refused token. For all groups. */
+    public void useTokens() {
+        book.useTokens();
+    }
+
+    /** How often in a row a call is repeated after its credential was refused. */
+    int credentialRetriesMax() {
+        return book.usesTokens() ? TOKEN_RETRIES_MAX : 1;
     }
 
     /** The endpoint of an address. Adds it if it is new, unless configured ones fill the table. */

@@ -14,8 +14,8 @@ import java.util.Optional;
  * breaks. A member that has not applied that revision yet waits for it.
  *
  * <p>A watch ends only for a reason that every endpoint would give: a bad request, compacted
- * changes, a revision that does not exist, a missing right, or a credential that is refused twice
- * in a row. It also ends if it could not begin in time.
+ * changes, a revision that does not exist, a missing right, or a credential that is refused again
+ * and again. It also ends if it could not begin in time.
  *
  * @param <E> an event
  */
@@ -65,7 +65,7 @@ public final class WatchMachine<E> {
     private boolean hasBegun;
     private long clusterId;
     private boolean isCancelled;
-    private boolean wasUnauthenticated;
+    private int credentialRetries;
     private Reason lastReason = Reason.UNREACHABLE;
 
     /**
@@ -178,7 +178,7 @@ public final class WatchMachine<E> {
         state = State.WATCHING;
         if (!hasBegun) clusterId = routing.clusterId();
         hasBegun = true;
-        wasUnauthenticated = false;
+        credentialRetries = 0;
         rounds = 0;
         tried = 1L << target.index();
         errors.clear();
@@ -226,11 +226,13 @@ public final class WatchMachine<E> {
         note(message);
         boolean isClusterReplaced =
                 reason == Reason.WRONG_CLUSTER && hasBegun && routing.clusterId() != clusterId;
-        boolean isRefusedAgain = reason.remedy() == RetryAction.SIGN_IN && wasUnauthenticated;
+        boolean isRefusedAgain =
+                reason.remedy() == RetryAction.SIGN_IN
+                        && credentialRetries >= routing.credentialRetriesMax();
         if (isClusterReplaced || isRefusedAgain || reason.remedy() == RetryAction.NONE)
             return fail(now, reason, message);
         if (reason.remedy() == RetryAction.SIGN_IN) {
-            wasUnauthenticated = true;
+            credentialRetries++;
             tried = 0;
         }
         return openNext(now);
