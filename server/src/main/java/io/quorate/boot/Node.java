@@ -154,7 +154,9 @@ public final class Node implements AutoCloseable {
             throws StartupException {
         Optional<Path> file = config.users().resetRoot();
         if (file.isEmpty()) return Optional.empty();
-        return Optional.of(RootPasswordReset.read(file.get(), config.node().dataDir()));
+        return Optional.of(
+                RootPasswordReset.read(
+                        file.get(), config.node().dataDir(), config.users().passwordRounds()));
     }
 
     private static Optional<AuditFile> openAudit(KvdConfig config) throws StartupException {

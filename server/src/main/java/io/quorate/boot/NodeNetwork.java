@@ -91,6 +91,7 @@ record NodeNetwork(
                         input -> loop.post(GroupId.FIRST, input),
                         reconciler::directory,
                         config.users().rightsStaleMax(),
+                        config.users().passwordRounds(),
                         InstantSource.system(),
                         calls);
         boolean takesPlainPeers = PlainTextPorts.exposed(config).contains(Port.PEER);

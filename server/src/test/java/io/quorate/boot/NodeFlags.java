@@ -52,6 +52,7 @@ public final class NodeFlags {
                 "--http-listen=" + freeAddress(),
                 "--election-timeout=1s",
                 "--journal-segment-size=8MiB",
+                "--password-rounds=1000",
                 "--data-dir=" + directory);
     }
 

@@ -35,23 +35,26 @@ final class LocalNode extends Node {
         return cluster(ids, NodeProcess::new, kvd, tls);
     }
 
-    /** The members of a new cluster, in this JVM. Nothing runs yet. */
+    /**
+     * The members of a new cluster, in this JVM. Nothing runs yet. Only these are known to have the
+     * flag that makes passwords cheap; a distribution may be older.
+     */
     static List<Node> cluster(List<String> ids, EmbeddedRuntime jvm, Optional<Certificates> tls) {
         tls.ifPresent(its -> its.issue(jvm, ids));
-        return cluster(ids, jvm::node, List.of(), tls);
+        return cluster(ids, jvm::node, List.of("--password-rounds=1000"), tls);
     }
 
     private static List<Node> cluster(
             List<String> ids,
             RunnerFactory runners,
-            List<String> program,
+            List<String> firstWords,
             Optional<Certificates> tls) {
         List<LocalNode> nodes = ids.stream().map(id -> new LocalNode(id, runners)).toList();
         String cluster =
                 nodes.stream().map(n -> n.id() + "=" + n.peerAddress).collect(joining(","));
         for (LocalNode node : nodes) {
             node.command =
-                    Stream.concat(program.stream(), node.flags(cluster, tls).stream()).toList();
+                    Stream.concat(firstWords.stream(), node.flags(cluster, tls).stream()).toList();
         }
         return List.copyOf(nodes);
     }

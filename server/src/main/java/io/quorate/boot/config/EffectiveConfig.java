@@ -118,6 +118,7 @@ final class EffectiveConfig {
             case CERT_NAMES -> SettingParsers.lowerCaseName(config.tls().certNames());
             case RIGHTS_STALE_MAX ->
                     config.users().rightsStaleMax().map(Quantities::format).orElse("off");
+            case PASSWORD_ROUNDS -> Integer.toString(config.users().passwordRounds());
             case METRICS_OPEN -> config.users().areMetricsOpen() ? "on" : "off";
             case AUDIT -> config.users().audit().map(Path::toString).orElse("");
             case RESET_ROOT -> config.users().resetRoot().map(Path::toString).orElse("");

@@ -161,6 +161,7 @@ public record KvdConfig(
      *
      * @param rightsStaleMax how long it goes on by the rights that it knows, without a leader of
      *     group 1; empty for no limit
+     * @param passwordRounds of the hash of each password that is set through this node
      * @param areMetricsOpen whether everybody gets the metrics while users are on
      * @param audit the file of the audit log
      * @param resetRoot the file with a new password for root
@@ -168,6 +169,7 @@ public record KvdConfig(
      */
     public record Users(
             Optional<Duration> rightsStaleMax,
+            int passwordRounds,
             boolean areMetricsOpen,
             Optional<Path> audit,
             Optional<Path> resetRoot,

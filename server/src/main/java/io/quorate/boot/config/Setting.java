@@ -165,6 +165,12 @@ enum Setting {
             fixed("1h"),
             "How long a member without a leader of group 1 goes on by the users and rights that it"
                     + " knows. Then it refuses all but status and metrics."),
+    PASSWORD_ROUNDS(
+            Group.USERS,
+            "N",
+            fixed("600000"),
+            "The rounds of PBKDF2 for each new password, from 1000 to 10000000. Give all members"
+                    + " the same, and lower it only in tests."),
     METRICS_OPEN(
             Group.USERS,
             "on|off",

@@ -86,6 +86,12 @@ final class SettingParsers {
     static final Duration NEW_CLUSTER_WAIT_MAX = Duration.ofDays(100 * 365);
 
     /** The longest DNS name, in characters (RFC 1035, section 2.3.4). */
+    /** The least that RFC 8018 recommends. */
+    private static final int PASSWORD_ROUNDS_MIN = 1_000;
+
+    /** A sign-in then takes some seconds, and must end before the client's timeout. */
+    private static final int PASSWORD_ROUNDS_MAX = 10_000_000;
+
     private static final int HOST_CHARACTERS_MAX = 253;
 
     private static final Pattern HOST_NAME =
@@ -181,12 +187,22 @@ final class SettingParsers {
 
     /** Parses a whole number from 1 on. */
     static Parser<Long> upTo(long max) {
-        return text -> {
-            if (text.matches("[1-9][0-9]{0,17}") && Long.parseLong(text) <= max)
-                return Long.parseLong(text);
-            throw new InvalidSettingException(
-                    InvalidSettingException.quoted(text) + " is not a number from 1 to " + max);
-        };
+        return text -> number(text, 1, max);
+    }
+
+    static int passwordRounds(String text) throws InvalidSettingException {
+        return (int) number(text, PASSWORD_ROUNDS_MIN, PASSWORD_ROUNDS_MAX);
+    }
+
+    private static long number(String text, long min, long max) throws InvalidSettingException {
+        long number = text.matches("[1-9][0-9]{0,17}") ? Long.parseLong(text) : 0;
+        if (number >= min && number <= max) return number;
+        throw new InvalidSettingException(
+                InvalidSettingException.quoted(text)
+                        + " is not a number from "
+                        + min
+                        + " to "
+                        + max);
     }
 
     private static <T> T onOrOff(String text, T on, T off) throws InvalidSettingException {

@@ -192,6 +192,7 @@ final class SettingsReader {
         return new KvdConfig.Users(
                 read(Setting.RIGHTS_STALE_MAX, SettingParsers::rightsStaleMax)
                         .flatMap(limit -> limit),
+                read(Setting.PASSWORD_ROUNDS, SettingParsers::passwordRounds).orElse(0),
                 read(Setting.METRICS_OPEN, SettingParsers::isOn).orElse(false),
                 read(Setting.AUDIT, SettingParsers::file),
                 read(Setting.RESET_ROOT, SettingParsers::file),

@@ -40,17 +40,20 @@ public final class RootPasswordReset implements AutoCloseable {
     private final Path file;
     private final String password;
     private final Path dataDir;
+    private final int rounds;
     private final CountDownLatch closed = new CountDownLatch(1);
     private Optional<Thread> thread = Optional.empty();
 
-    private RootPasswordReset(Path file, String password, Path dataDir) {
+    private RootPasswordReset(Path file, String password, Path dataDir, int rounds) {
         this.file = file;
         this.password = password;
         this.dataDir = dataDir;
+        this.rounds = rounds;
     }
 
     /** Reads the password. A final line end is not part of it. */
-    public static RootPasswordReset read(Path file, Path dataDir) throws StartupException {
+    public static RootPasswordReset read(Path file, Path dataDir, int rounds)
+            throws StartupException {
         try (var in = Files.newInputStream(file)) {
             var bytes = ByteBuffer.wrap(in.readNBytes(FILE_BYTES_MAX));
             String password =
@@ -63,7 +66,7 @@ public final class RootPasswordReset implements AutoCloseable {
             if (invalid.isPresent()) throw new IOException(invalid.get());
             if (password.lines().count() > 1 || password.endsWith("\n"))
                 throw new IOException("it has more than one line");
-            return new RootPasswordReset(file, password, dataDir);
+            return new RootPasswordReset(file, password, dataDir, rounds);
         } catch (IOException refused) {
             throw new StartupException("--reset-root " + file + ": " + describe(refused), refused);
         }
@@ -130,7 +133,7 @@ public final class RootPasswordReset implements AutoCloseable {
                 RootResetFile.read(dataDir)
                         .filter(last -> Secrets.matches(password, last.passwordHash()));
         if (earlier.isPresent()) return earlier.get();
-        var begun = new RootResetFile(Secrets.hashPassword(password), generation);
+        var begun = new RootResetFile(Secrets.hashPassword(password, rounds), generation);
         begun.write(dataDir);
         return begun;
     }

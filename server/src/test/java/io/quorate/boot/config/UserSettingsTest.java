@@ -30,6 +30,11 @@ final class UserSettingsTest {
         assertEquals(new UserLimits(1, 2 << 20, 3, 0, 5), NodeFlags.config(flags).users().limits());
     }
 
+    @Test
+    void passwordsGetTheRoundsThatOwaspRecommends() {
+        assertEquals(600_000, NodeFlags.config(List.of()).users().passwordRounds());
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -39,6 +44,7 @@ final class UserSettingsTest {
                     --user-byte-rate=1KiB     | --user-byte-rate: '1KiB' is not from 64KiB to
                     --user-memory-percent=101 | --user-memory-percent: '101' is not a number \
                     from 1 to 100
+                    --password-rounds=999     | --password-rounds: '999' is not a number from 1000 to
                     --metrics-open=yes        | --metrics-open: 'yes' is neither on nor off
                     """)
     void aBadValueIsRefused(String flag, String message) {

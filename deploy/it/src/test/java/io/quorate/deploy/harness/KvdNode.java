@@ -177,6 +177,7 @@ public final class KvdNode implements AutoCloseable {
         Consumer<Map<String, String>> variables =
                 all -> {
                     all.put("KVD_ENGINE", Distribution.engine());
+                    if (isThisBuild()) all.put("KVD_PASSWORD_ROUNDS", "1000");
                     all.putAll(tls);
                     all.putAll(environment.environment());
                 };
@@ -236,7 +237,11 @@ public final class KvdNode implements AutoCloseable {
      * Waits until it holds nothing for clients. An earlier release lacks the gauges, and passes.
      */
     public void awaitIdle() {
-        if (distribution.equals(Distribution.home())) http.awaitIdle();
+        if (isThisBuild()) http.awaitIdle();
+    }
+
+    private boolean isThisBuild() {
+        return distribution.equals(Distribution.home());
     }
 
     public boolean isReady() {

@@ -75,6 +75,7 @@ public final class AccessControl {
     /**
      * @param firstGroup takes the requests to the replica of group 1
      * @param staleMax how long the node judges without a leader of group 1; empty for no limit
+     * @param passwordRounds of the hash of each new password
      */
     public AccessControl(
             Executor loop,
@@ -82,13 +83,14 @@ public final class AccessControl {
             Consumer<ReplicaInput> firstGroup,
             Supplier<Directory> directory,
             Optional<Duration> staleMax,
+            int passwordRounds,
             InstantSource clock,
             CallListener calls) {
         this.calls = calls;
         this.rights = new KnownRights(directory);
         this.sync = new RightsSync(loop, firstGroup, System::nanoTime, staleMax);
         this.tokens = new Tokens(clusterId, loop, clock, System::nanoTime);
-        this.passwords = new Passwords(loop, System::nanoTime);
+        this.passwords = new Passwords(loop, System::nanoTime, passwordRounds);
         this.authenticator = new Authenticator(rights, sync, tokens);
     }
 

@@ -24,6 +24,7 @@ public final class Passwords {
 
     private static final int REMEMBERED_MAX = 4_096;
 
+    private final int rounds;
     private final CryptoWorker worker;
     private final Throttle throttle;
 
@@ -36,7 +37,8 @@ public final class Passwords {
     private final byte[] key = Secrets.random(32);
     private volatile long hashes;
 
-    Passwords(Executor loop, LongSupplier clock) {
+    Passwords(Executor loop, LongSupplier clock, int rounds) {
+        this.rounds = rounds;
         this.worker = new CryptoWorker("passwords", WAITING_MAX, loop);
         this.throttle = Throttle.ofSignIns(clock);
     }
@@ -49,7 +51,11 @@ public final class Passwords {
             Secrets.whyInvalidPassword(password)
                     .ifPresentOrElse(
                             why -> refused.accept(GrpcErrors.invalid(why)),
-                            () -> worker.run(() -> Secrets.hashPassword(password), refused, then));
+                            () ->
+                                    worker.run(
+                                            () -> Secrets.hashPassword(password, rounds),
+                                            refused,
+                                            then));
     }
 
     /**
@@ -72,7 +78,7 @@ public final class Passwords {
         String hash =
                 user.map(User::passwordHash)
                         .filter(its -> !its.isEmpty())
-                        .orElse(Secrets.HASH_OF_NO_PASSWORD);
+                        .orElseGet(() -> Secrets.hashOfNoPassword(rounds));
         Bytes attempt = Secrets.hmac(key, name.length() + " " + name + hash + password);
         Consumer<Boolean> checked =
                 isRight -> {

@@ -24,15 +24,8 @@ public final class Secrets {
     /** A hash names its method and rounds, so that a later release can choose others. */
     private static final String METHOD = "pbkdf2-sha256";
 
-    /** OWASP's figure for this method. It takes some tenths of a second. */
-    private static final int ROUNDS = 600_000;
-
     private static final int SALT_BYTES = 16;
     private static final int KEY_BYTES = 32;
-
-    /** Takes the place of a hash that does not exist, so that a check takes equally long. */
-    static final String HASH_OF_NO_PASSWORD =
-            text(ROUNDS, new byte[SALT_BYTES], new byte[KEY_BYTES]);
 
     private Secrets() {}
 
@@ -45,13 +38,14 @@ public final class Secrets {
     }
 
     /** Slow on purpose. */
-    public static String hashPassword(String password) {
-        return hashPassword(password, ROUNDS);
-    }
-
-    static String hashPassword(String password, int rounds) {
+    public static String hashPassword(String password, int rounds) {
         byte[] salt = random(SALT_BYTES);
         return text(rounds, salt, pbkdf2(password, salt, rounds));
+    }
+
+    /** Takes the place of a hash that does not exist, so that a check takes equally long. */
+    static String hashOfNoPassword(int rounds) {
+        return text(rounds, new byte[SALT_BYTES], new byte[KEY_BYTES]);
     }
 
     /** Slow on purpose. */

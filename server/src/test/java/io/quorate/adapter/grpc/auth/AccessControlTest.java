@@ -93,6 +93,7 @@ final class AccessControlTest {
                         mailbox,
                         () -> Directory.EMPTY,
                         Optional.empty(),
+                        1,
                         () -> now,
                         CallListener.NO_OP);
         access.add(GroupId.FIRST, state);
@@ -591,7 +592,7 @@ final class AccessControlTest {
         change(new AccountChange.Enable(HASH));
 
         long[] nanos = {0};
-        var passwords = new Passwords(loop::add, () -> nanos[0]);
+        var passwords = new Passwords(loop::add, () -> nanos[0], 1);
         List<Status.Code> answers = new ArrayList<>();
 
         for (int i = 0; i < 100; i++)
