@@ -14,10 +14,8 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.quorate.adapter.grpc.call.GrpcErrors;
-import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.exit.StartupException;
 import io.quorate.boot.storage.RosterFile;
 import io.quorate.core.command.ClusterVersion;
@@ -53,11 +51,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -69,15 +66,12 @@ final class GroupCallsTest {
 
     private static final ByteString KEY = ByteString.copyFromUtf8("k");
 
-    private final List<Throwable> fatal = new CopyOnWriteArrayList<>();
-    @TempDir Path directory;
-    private KvdConfig config;
-    private Optional<Node> node = Optional.empty();
+    private TestNodes nodes;
     private ManagedChannel channel;
 
     @BeforeEach
-    void startWithASecondGroup() throws StartupException {
-        config = NodeFlags.config(NodeFlags.of(directory));
+    void startWithASecondGroup(@TempDir Path directory) throws IOException, StartupException {
+        nodes = new TestNodes(directory, 1);
         start();
         var cluster = ClusterGrpc.newBlockingStub(channel);
         while (cluster.status(StatusRequest.getDefaultInstance()).getClusterVersion()
@@ -86,19 +80,17 @@ final class GroupCallsTest {
     }
 
     private void start() throws StartupException {
-        node = Optional.of(Node.start(config, HostProcess.dedicated(fatal::add)));
-        channel =
-                NettyChannelBuilder.forTarget(config.addresses().clientListen().toString())
-                        .usePlaintext()
-                        .build();
+        nodes.start(1);
+        channel = nodes.plain(nodes.clientPort(1));
+    }
+
+    private Path dataDir() {
+        return nodes.config(1).node().dataDir();
     }
 
     @AfterEach
     void stop() {
-        channel.shutdownNow();
-        node.ifPresent(Node::close);
-        node = Optional.empty();
-        assertEquals(List.of(), fatal);
+        nodes.close();
     }
 
     @Test
@@ -167,7 +159,7 @@ final class GroupCallsTest {
     @Test
     void aGroupThatCannotOpenKeepsNoLaterOneFromOpening() throws Exception {
         put(2, to("orders"));
-        Path error = Files.createFile(RosterFile.statePath(directory, new GroupId(3)));
+        Path error = Files.createFile(RosterFile.statePath(dataDir(), new GroupId(3)));
         var more = CreateKeyspaceInNewGroupRequest.newBuilder().setKeyspace(named("more")).build();
         var _ = KeyspacesGrpc.newFutureStub(channel).createInNewGroup(more);
         awaitKeyspaces(3);
@@ -207,7 +199,8 @@ final class GroupCallsTest {
         put(2, to("orders"));
         KeyspacesGrpc.newBlockingStub(in("2"))
                 .delete(DeleteKeyspaceRequest.newBuilder().setName("orders").build());
-        while (Files.exists(RosterFile.statePath(directory, new GroupId(2)))) {
+        while (Files.exists(
+                RosterFile.statePath(dataDir(), new GroupId(2)))) {
             assertRefused(ErrorReason.KEYSPACE_NOT_FOUND, () -> get(2, "orders"));
         }
         assertEquals(3, create("orders", "raft").getGroup());
@@ -219,7 +212,7 @@ final class GroupCallsTest {
         assertRefused(ErrorReason.KEYSPACE_NOT_FOUND, () -> get(2, "orders"));
 
         stop();
-        Files.delete(directory.resolve(RosterFile.FILE));
+        Files.delete(dataDir().resolve(RosterFile.FILE));
         assertTrue(
                 assertThrows(StartupException.class, this::start)
                         .getMessage()

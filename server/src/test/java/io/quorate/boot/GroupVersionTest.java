@@ -3,7 +3,6 @@ package io.quorate.boot;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.exit.StartupException;
 import io.quorate.client.KeyspaceLimits;
 import io.quorate.client.KvClient;
@@ -15,11 +14,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A member of the first release would feed the messages of every group to group 1. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -28,13 +25,12 @@ final class GroupVersionTest {
 
     @Test
     void noGroupIsMadeWhileAMemberMayRunTheFirstRelease(@TempDir Path directory)
-            throws StartupException {
-        List<Throwable> fatal = new CopyOnWriteArrayList<>();
-        List<KvdConfig> three =
-                NodeFlags.ofCluster(directory, 3).stream().map(GroupVersionTest::config).toList();
-        try (var _ = Node.start(three.get(0), HostProcess.dedicated(fatal::add));
-                var _ = Node.start(three.get(1), HostProcess.dedicated(fatal::add));
-                var client = KvClient.of(three.get(0).addresses().clientListen().toString())) {
+            throws IOException, StartupException {
+        try (var nodes = new TestNodes(directory, 3);
+                var client = KvClient.of(nodes.clientPort(1).toString())) {
+            // The third member never comes, so the others need not wait long for it.
+            nodes.start(1, "--new-cluster-wait=1s");
+            nodes.start(2, "--new-cluster-wait=1s");
             var keyspaces =
                     client.with(client.options().withTimeout(Duration.ofMinutes(1))).keyspaces();
             var refused =
@@ -43,13 +39,5 @@ final class GroupVersionTest {
                             () -> keyspaces.createInNewGroup("orders", KeyspaceLimits.NONE));
             assertEquals(Reason.UNSUPPORTED, refused.reason());
         }
-        assertEquals(List.of(), fatal);
-    }
-
-    private static KvdConfig config(List<String> flags) {
-        // The third member never comes, so the others need not wait long for it.
-        List<String> all = new ArrayList<>(flags);
-        all.add("--new-cluster-wait=1s");
-        return NodeFlags.config(all);
     }
 }

@@ -13,7 +13,6 @@ import io.grpc.StatusException;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.MetadataUtils;
 import io.quorate.adapter.grpc.call.GrpcErrors;
@@ -25,7 +24,6 @@ import io.quorate.v1.OperationOutcome;
 import io.quorate.v1.PipelineOperation;
 import io.quorate.v1.PipelineRequest;
 import io.quorate.v1.PutRequest;
-import io.quorate.wire.Address;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -35,24 +33,21 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 
 /** The two listeners of a node: their limits, and how they stop. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class GrpcServersTest {
 
-    private final List<Throwable> fatal = new CopyOnWriteArrayList<>();
-    private Node node;
-    private boolean isStopped;
+    private TestNodes nodes;
     private ManagedChannel asClient;
     private ManagedChannel asPeer;
 
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
-        KvdConfig config = NodeFlags.config(NodeFlags.of(directory));
-        node = Node.start(config, HostProcess.dedicated(fatal::add));
-        asClient = channelTo(config.addresses().clientListen());
-        asPeer = channelTo(config.addresses().peerListen());
+        nodes = new TestNodes(directory, 1);
+        KvdConfig config = nodes.start(1);
+        asClient = nodes.plain(config.addresses().clientListen());
+        asPeer = nodes.plain(config.addresses().peerListen());
         var health =
                 HealthGrpc.newBlockingV2Stub(asClient)
                         .watch(HealthCheckRequest.getDefaultInstance());
@@ -60,16 +55,9 @@ final class GrpcServersTest {
         health.cancel("the node serves", null);
     }
 
-    private static ManagedChannel channelTo(Address address) {
-        return NettyChannelBuilder.forTarget(address.toString()).usePlaintext().build();
-    }
-
     @AfterEach
     void stop() {
-        asClient.shutdownNow();
-        asPeer.shutdownNow();
-        if (!isStopped) node.close();
-        assertEquals(List.of(), fatal);
+        nodes.close();
     }
 
     @Test
@@ -83,8 +71,7 @@ final class GrpcServersTest {
             pipeline.write(PipelineRequest.newBuilder().addOperations(put).build());
             assertTrue(pipeline.read().getResults(0).hasPut());
         }
-        node.close();
-        isStopped = true;
+        nodes.stop(1);
         for (var pipeline : pipelines) {
             var end = assertThrows(StatusException.class, pipeline::read);
             ErrorDetail detail = GrpcErrors.detail(StatusProto.fromThrowable(end));

@@ -1,9 +1,7 @@
 package io.quorate.boot;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.exit.StartupException;
 import io.quorate.cli.Kvctl;
 import io.quorate.cli.output.Streams;
@@ -15,15 +13,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -34,39 +30,33 @@ final class MemberChecksTest {
 
     private record Ran(int code, String text) {}
 
-    private final List<Throwable> fatal = new CopyOnWriteArrayList<>();
-    private final Map<String, KvdConfig> configs = new TreeMap<>();
-    private final Map<String, Node> nodes = new TreeMap<>();
-    private String entrance = "n1";
+    private TestNodes nodes;
+    private int entrance = 1;
 
     @TempDir private Path directory;
 
-    private void start(int size) throws StartupException {
-        for (List<String> flags : NodeFlags.ofCluster(directory, size)) {
-            var config = NodeFlags.config(flags);
-            configs.put(config.id().name(), config);
-            nodes.put(config.id().name(), Node.start(config, HostProcess.dedicated(fatal::add)));
-        }
+    private void start(int size) throws IOException, StartupException {
+        nodes = new TestNodes(directory, size);
+        nodes.startAll();
         until("keyspace create orders --group new --engine paxos", 0, "orders");
     }
 
     @AfterEach
     void stop() {
-        nodes.values().forEach(Node::close);
-        assertEquals(List.of(), fatal);
+        nodes.close();
     }
 
     @Test
-    void stopsAndRemovalsAreCheckedAgainstEveryKeyspace() throws StartupException {
+    void stopsAndRemovalsAreCheckedAgainstEveryKeyspace() throws IOException, StartupException {
         start(3);
         expect("keyspace create strict --replication quorum --w 3", 0, "W=3");
         expect("member can-stop n2 --except strict --wait", 0, "n2 can stop.");
         until("member can-stop n2", 1, "would have 2 of 3 replicas, and needs 3 for R=2 W=3");
         expect("member can-stop n9", 1, "n9");
 
-        nodes.remove("n3").close();
+        nodes.stop(3);
         until("member can-stop n2 --except strict", 1, "needs 2; down or unable to write: n3");
-        nodes.put("n3", Node.start(configs.get("n3"), HostProcess.dedicated(fatal::add)));
+        nodes.start(3);
         expect("member can-stop n2 --except strict --wait", 0, "n2 can stop.");
 
         until("member remove n3 --dry-run", 1, "too few voters would be left");
@@ -79,16 +69,14 @@ final class MemberChecksTest {
 
     /** With a write quorum of two, an election needs four of five voters. */
     @Test
-    void aGroupThatCannotFollowTheClusterSaysWhy() throws StartupException {
+    void aGroupThatCannotFollowTheClusterSaysWhy() throws IOException, StartupException {
         start(5);
         // The new group may get another leader meanwhile, which leaves the outcome unknown.
         until("member write-quorum 2 2", 1, "this would change nothing");
         String status = expect("status -o json", 0, "last_term");
         assertTrue(status.matches("(?s).*\"last_term\":[1-9].*"), status);
-        nodes.values().forEach(Node::close);
-        nodes.clear();
-        for (String id : List.of("n1", "n2", "n3"))
-            nodes.put(id, Node.start(configs.get(id), HostProcess.dedicated(fatal::add)));
+        nodes.close();
+        for (int node = 1; node <= 3; node++) nodes.start(node);
         until("member remove n5 --force", 0, "");
         String why = "has no leader, and needs 4 of 5 voters to elect one; down: n4, n5";
         until("group list -o json", 0, "\"why_behind\":\"" + why);
@@ -96,15 +84,16 @@ final class MemberChecksTest {
     }
 
     @Test
-    void aRingSaysWhomItWaitsForUntilTheOperatorGivesThatReplicaUp() throws StartupException {
+    void aRingSaysWhomItWaitsForUntilTheOperatorGivesThatReplicaUp()
+            throws IOException, StartupException {
         start(3);
         String created = expect("keyspace create carts --replication quorum --copies 1", 0, "on n");
         String holder = created.strip().substring(created.strip().length() - 2);
         expect("put --keyspace carts anna milk", 0, holder);
         expect("keyspace recover carts --accept-data-loss", 0, "waits for no removed replica");
         expect("keyspace recover orders", 1, "no quorum keyspace");
-        entrance = holder.equals("n1") ? "n2" : "n1";
-        nodes.remove(holder).close();
+        entrance = holder.equals("n1") ? 2 : 1;
+        nodes.stop(Integer.parseInt(holder.substring(1)));
         expect("member remove " + holder, 0, "removed");
 
         until("keyspace describe carts", 0, "waits for: " + holder);
@@ -134,7 +123,7 @@ final class MemberChecksTest {
     private Ran kvctl(String line) {
         var out = new ByteArrayOutputStream();
         var err = new StringWriter();
-        String address = configs.get(entrance).addresses().clientListen().toString();
+        String address = nodes.clientPort(entrance).toString();
         var streams =
                 new Streams(
                         InputStream.nullInputStream(),

@@ -2,15 +2,11 @@ package io.quorate.boot;
 
 import static io.quorate.boot.UserCluster.done;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
 import io.quorate.adapter.tls.Await;
-import io.quorate.boot.config.KvdConfig;
 import io.quorate.v1.AddUserRequest;
 import io.quorate.v1.ApiKeyRequest;
 import io.quorate.v1.AuthGrpc;
@@ -29,10 +25,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Stream;
 
 /** One whole node in plain text on loopback, with users on. Anonymous has its first role. */
 final class NodeWithUsers implements AutoCloseable {
@@ -42,16 +35,12 @@ final class NodeWithUsers implements AutoCloseable {
     /** What came back for an HTTP request. */
     record Reply(int status, String head, String body) {}
 
-    private final List<String> flags;
-    private final List<Throwable> fatal = new CopyOnWriteArrayList<>();
-    private final List<ManagedChannel> channels = new ArrayList<>();
-    private KvdConfig config;
-    private Node node;
+    private final TestNodes nodes;
     private Channel shared;
     private String rootKey;
 
     NodeWithUsers(Path directory, String... more) throws Exception {
-        flags = NodeFlags.of(directory.resolve("n1"));
+        nodes = new TestNodes(directory, 1);
         start(more);
         var enable = EnableAuthRequest.newBuilder().setRootPassword(ROOT_PASSWORD).build();
         Await.until(
@@ -65,8 +54,7 @@ final class NodeWithUsers implements AutoCloseable {
     }
 
     private void start(String... more) throws Exception {
-        config = NodeFlags.config(Stream.concat(flags.stream(), Stream.of(more)).toList());
-        node = Node.start(config, HostProcess.dedicated(fatal::add));
+        nodes.start(1, more);
         shared = connect();
         Await.until("the node is ready", () -> get("/readyz", "").status() == 200);
     }
@@ -78,15 +66,11 @@ final class NodeWithUsers implements AutoCloseable {
 
     /** A connection of its own. */
     ManagedChannel connect() {
-        channels.add(
-                NettyChannelBuilder.forTarget(config.addresses().clientListen().toString())
-                        .usePlaintext()
-                        .build());
-        return channels.getLast();
+        return nodes.plain(nodes.clientPort(1));
     }
 
     String address() {
-        return config.addresses().clientListen().toString();
+        return nodes.clientPort(1).toString();
     }
 
     Channel anonymous() {
@@ -146,7 +130,7 @@ final class NodeWithUsers implements AutoCloseable {
 
     /** Sends a request as the console's page does. An empty secret is none. */
     Socket send(String from, String line, String secret, String body) throws IOException {
-        Address to = config.addresses().httpListen();
+        Address to = nodes.config(1).addresses().httpListen();
         var socket = new Socket(to.host(), to.port(), InetAddress.getByName(from), 0);
         String head =
                 line
@@ -189,8 +173,6 @@ final class NodeWithUsers implements AutoCloseable {
 
     @Override
     public void close() {
-        channels.forEach(ManagedChannel::shutdownNow);
-        node.close();
-        assertEquals(List.of(), fatal);
+        nodes.close();
     }
 }

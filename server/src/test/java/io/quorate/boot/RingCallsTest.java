@@ -17,7 +17,6 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
-import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.exit.StartupException;
 import io.quorate.cli.Kvctl;
 import io.quorate.cli.output.Streams;
@@ -59,6 +58,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -83,19 +83,17 @@ final class RingCallsTest {
     private static final Bytes A = Bytes.utf8("a");
     private static final Bytes B = Bytes.utf8("b");
     private static final RangeQuery ALL = RangeQuery.prefix(Bytes.EMPTY);
-    private static final List<Throwable> FATAL = new CopyOnWriteArrayList<>();
 
-    private static Node node;
+    private static TestNodes nodes;
     private static String address;
     private static KvClient client;
 
     private final KvClient carts = create("carts", QuorumSettings.DEFAULT);
 
     @BeforeAll
-    static void start(@TempDir Path directory) throws StartupException {
-        KvdConfig config = NodeFlags.config(NodeFlags.of(directory));
-        node = Node.start(config, HostProcess.dedicated(FATAL::add));
-        address = config.addresses().clientListen().toString();
+    static void start(@TempDir Path directory) throws IOException, StartupException {
+        nodes = new TestNodes(directory, 1);
+        address = nodes.start(1).addresses().clientListen().toString();
         client =
                 KvClient.builder()
                         .endpoints(List.of(address))
@@ -106,14 +104,14 @@ final class RingCallsTest {
 
     @AfterEach
     void delete() {
-        assertEquals(List.of(), FATAL);
+        nodes.assertNoFatalError();
         client.keyspaces().delete("carts");
     }
 
     @AfterAll
     static void stop() {
         client.close();
-        node.close();
+        nodes.close();
     }
 
     private static KvClient create(String name, QuorumSettings settings) {

@@ -5,9 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
-import io.quorate.boot.config.KvdCommandLine;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.v1.ClusterGrpc;
 import io.quorate.v1.Liveness;
@@ -15,6 +12,7 @@ import io.quorate.v1.StatusRequest;
 import io.quorate.v1.StatusResponse;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -25,10 +23,7 @@ import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.URI;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
@@ -39,31 +34,24 @@ final class SwimWiringTest {
 
     private static final long LOOK_NANOS = 100_000_000;
 
-    private final List<Throwable> fatal = new CopyOnWriteArrayList<>();
-    private final Map<KvdConfig, Node> nodes = new LinkedHashMap<>();
-    @TempDir Path directory;
+    private TestNodes nodes;
+
+    @BeforeEach
+    void prepare(@TempDir Path directory) throws IOException {
+        nodes = new TestNodes(directory, 3);
+    }
 
     @AfterEach
     void stop() {
-        nodes.values().forEach(Node::close);
-        assertEquals(List.of(), fatal);
+        nodes.close();
     }
 
     @Test
     void aMemberWithoutUdpIsAliveUntilItStopsAndAgainWhenItIsBack() throws Exception {
-        List<KvdConfig> all =
-                NodeFlags.ofCluster(directory, 3).stream()
-                        .map(
-                                flags ->
-                                        ((KvdCommandLine.Action.Run)
-                                                        KvdCommandLine.read(flags, Map.of()))
-                                                .config())
-                        .toList();
-        KvdConfig n1 = all.getFirst();
-        KvdConfig n3 = all.getLast();
+        KvdConfig n1 = nodes.config(1);
+        KvdConfig n3 = nodes.config(3);
         try (var other = new DatagramSocket(n3.addresses().peerListen().toSocketAddress())) {
-            for (KvdConfig each : all)
-                nodes.put(each, Node.start(each, HostProcess.dedicated(fatal::add)));
+            nodes.startAll();
             await(
                     n1,
                     "peer_answers_udp{peer=\"n2\"} 1",
@@ -80,22 +68,17 @@ final class SwimWiringTest {
             }
             await(n1, "liveness_dropped_total 2");
 
-            nodes.remove(n3).close();
+            nodes.stop(3);
             await(n1, "peer_dead{peer=\"n3\"} 1");
             assertEquals(Liveness.LIVENESS_DEAD, status(n1).getMembers(2).getLiveness());
         }
-        nodes.put(n3, Node.start(n3, HostProcess.dedicated(fatal::add)));
+        nodes.start(3);
         await(n1, "peer_alive{peer=\"n3\"} 1", "peer_answers_udp{peer=\"n3\"} 1");
     }
 
-    private static StatusResponse status(KvdConfig node) {
-        String address = node.addresses().clientListen().toString();
-        ManagedChannel channel = NettyChannelBuilder.forTarget(address).usePlaintext().build();
-        try {
-            return ClusterGrpc.newBlockingStub(channel).status(StatusRequest.getDefaultInstance());
-        } finally {
-            channel.shutdownNow();
-        }
+    private StatusResponse status(KvdConfig node) {
+        return ClusterGrpc.newBlockingStub(nodes.plain(node.addresses().clientListen()))
+                .status(StatusRequest.getDefaultInstance());
     }
 
     /** Waits for one scrape that has all these series. */

@@ -45,11 +45,11 @@ final class TlsClusterTest {
     private static final int BACKLOG = 100;
 
     @TempDir Path directory;
-    private TlsNodes nodes;
+    private TestNodes nodes;
 
     @BeforeEach
     void create() throws IOException {
-        nodes = new TlsNodes(directory, ALL.size());
+        nodes = new TestNodes(directory, ALL.size());
     }
 
     @AfterEach
@@ -58,7 +58,7 @@ final class TlsClusterTest {
     }
 
     private void start(String... modes) throws Exception {
-        for (int node : ALL) nodes.start(node, modes[node - 1]);
+        for (int node : ALL) nodes.startWithTls(node, modes[node - 1]);
         for (int node : ALL) nodes.awaitReady(node);
     }
 
@@ -99,7 +99,7 @@ final class TlsClusterTest {
         assertEquals(
                 nodes.config(2).cluster().id(), ClusterIdResolver.resolve(joining).cluster().id());
 
-        nodes.start(2, "only");
+        nodes.startWithTls(2, "only");
         for (int node : ALL) nodes.awaitReady(node);
         awaitDatagrams();
         for (int node : ALL) put(nodes.secure(clientPort(node)));
@@ -109,7 +109,7 @@ final class TlsClusterTest {
     void aNewCaCostsNoElectionAndEndsTheStreamsOfTheOldOne() throws Exception {
         // So long that a busy machine causes no election.
         //
-        for (int node : ALL) nodes.start(node, "only", "--election-timeout=5s");
+        for (int node : ALL) nodes.startWithTls(node, "only", "--election-timeout=5s");
         for (int node : ALL) nodes.awaitReady(node);
         awaitDatagrams();
         var health =
@@ -154,7 +154,7 @@ final class TlsClusterTest {
                     if (i % BACKLOG == 0) awaitAccepted(port);
                 }
             }
-            nodes.start(3, "only");
+            nodes.startWithTls(3, "only");
             awaitDatagrams();
             nodes.awaitReady(1);
             put(nodes.secure(ports.clientListen()));

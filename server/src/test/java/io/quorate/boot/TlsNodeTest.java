@@ -47,18 +47,18 @@ final class TlsNodeTest {
     private static final TestCertificate BROWSERS_CA = TestCertificate.ca("public");
 
     @TempDir static Path directory;
-    private static TlsNodes nodes;
+    private static TestNodes nodes;
     private static KvdConfig n1;
 
     @BeforeAll
     static void start() throws Exception {
-        nodes = new TlsNodes(directory, 1);
+        nodes = new TestNodes(directory, 1);
         Path web =
                 BROWSERS_CA
                         .issue(new TestCertificate.Request("CN=web"))
                         .writeTo(directory.resolve("web"));
         Files.delete(web.resolve("ca.crt"));
-        n1 = nodes.start(1, "only", "--http-tls-dir=" + web, "--console-writes=on");
+        n1 = nodes.startWithTls(1, "only", "--http-tls-dir=" + web, "--console-writes=on");
         nodes.awaitReady(1);
     }
 

@@ -83,13 +83,13 @@ final class UserCluster implements AutoCloseable {
         T make() throws Exception;
     }
 
-    final TlsNodes nodes;
+    final TestNodes nodes;
     private final Map<Integer, Channel> channels = new TreeMap<>();
     private final Map<Integer, Channel> roots = new TreeMap<>();
     private long lastUser = 1;
 
     UserCluster(Path directory) throws Exception {
-        nodes = new TlsNodes(directory, ALL.size());
+        nodes = new TestNodes(directory, ALL.size());
         for (int node : ALL) start(node);
         for (int node : ALL) nodes.awaitReady(node);
         Await.until(
@@ -140,13 +140,13 @@ final class UserCluster implements AutoCloseable {
     }
 
     void start(int node, String... flags) throws Exception {
-        nodes.start(node, "only", flags);
+        nodes.startWithTls(node, "only", flags);
         channels.put(node, nodes.secure(clientPort(node)));
         roots.put(node, nodes.secure(clientPort(node), nodes.ca.user("root").keyManagers()));
     }
 
     Address clientPort(int node) {
-        return nodes.config(node).addresses().clientListen();
+        return nodes.clientPort(node);
     }
 
     static CreateKeyspaceRequest.Builder keyspace(String name) {
@@ -250,13 +250,13 @@ final class UserCluster implements AutoCloseable {
                 .getToken();
     }
 
-    /** A right without limits. */
     /** Sends the headers of a call at once. gRPC would keep those of a unary one until its end. */
     static <Q, A> BlockingClientCall<Q, A> begin(Channel channel, MethodDescriptor<Q, A> method) {
         var stream = method.toBuilder().setType(MethodDescriptor.MethodType.BIDI_STREAMING).build();
         return ClientCalls.blockingBidiStreamingCall(channel, stream, CallOptions.DEFAULT);
     }
 
+    /** A right without limits. */
     static RoleGrant right(Right right) {
         boolean isOfKeys = right.getNumber() <= Right.RIGHT_LOCK_VALUE;
         return RoleGrant.newBuilder().setRight(right).setKeyspace(isOfKeys ? "*" : "").build();

@@ -84,7 +84,9 @@ final class UsersRestartTest {
             var refused =
                     assertThrows(
                             StartupException.class,
-                            () -> cluster.nodes.start(1, "both", "--peer-listen=0.0.0.0:" + port));
+                            () ->
+                                    cluster.nodes.startWithTls(
+                                            1, "both", "--peer-listen=0.0.0.0:" + port));
             assertTrue(refused.getMessage().endsWith("--peer-tls only"), refused::getMessage);
 
             cluster.start(1);

@@ -1,28 +1,23 @@
 package io.quorate.boot.console;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorate.boot.HostProcess;
-import io.quorate.boot.Node;
-import io.quorate.boot.NodeFlags;
+import io.quorate.boot.TestNodes;
 import io.quorate.boot.config.KvdConfig;
-import io.quorate.boot.exit.StartupException;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.BufferedReader;
+import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
@@ -32,29 +27,22 @@ final class ClusterConsoleTest {
 
     private static final Pattern SECOND = Pattern.compile("\\{\"id\":\"n2\",\"address\":[^}]*}");
 
-    private final List<Throwable> fatal = new CopyOnWriteArrayList<>();
-    private final List<Node> nodes = new ArrayList<>();
-    @TempDir Path directory;
+    private TestNodes nodes;
 
-    private KvdConfig start(List<String> flags) throws StartupException {
-        KvdConfig config = NodeFlags.config(flags);
-        nodes.add(Node.start(config, HostProcess.dedicated(fatal::add)));
-        return config;
+    @BeforeEach
+    void prepare(@TempDir Path directory) throws IOException {
+        nodes = new TestNodes(directory, 3);
     }
 
     @AfterEach
     void stop() {
-        nodes.forEach(Node::close);
-        assertEquals(List.of(), fatal);
+        nodes.close();
     }
 
     @Test
     void aMemberAtWhoseAddressAnotherAnswersIsNotUp() throws Exception {
-        List<List<String>> three = NodeFlags.ofCluster(directory, 3);
-        KvdConfig first = start(three.get(0));
-        var second = new ArrayList<>(three.get(1));
-        second.add("--advertise-client=" + first.addresses().clientListen());
-        start(second);
+        KvdConfig first = nodes.start(1);
+        nodes.start(2, "--advertise-client=" + first.addresses().clientListen());
 
         URI events = URI.create("http://" + first.addresses().httpListen() + "/console/events");
         try (var lines =

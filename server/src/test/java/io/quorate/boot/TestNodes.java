@@ -12,6 +12,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.quorate.adapter.tls.Await;
 import io.quorate.adapter.tls.TestCertificate;
 import io.quorate.boot.config.KvdConfig;
+import io.quorate.boot.exit.StartupException;
 import io.quorate.wire.Address;
 
 import java.io.IOException;
@@ -23,11 +24,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 
 import javax.net.ssl.KeyManager;
 
-/** Whole nodes with certificates of one CA, and clients for them. Nodes count from 1. */
-final class TlsNodes implements AutoCloseable {
+/**
+ * The whole nodes of one cluster in this JVM, and connections to them. Nodes count from 1. Closing
+ * it fails the test if a node has met a fatal error.
+ */
+public final class TestNodes implements AutoCloseable {
 
     final TestCertificate ca = TestCertificate.ca("ca");
 
@@ -38,7 +43,8 @@ final class TlsNodes implements AutoCloseable {
     private final List<ManagedChannel> channels = new ArrayList<>();
     private final List<Throwable> fatal = new CopyOnWriteArrayList<>();
 
-    TlsNodes(Path directory, int size) throws IOException {
+    /** Nothing runs yet. Each node has a certificate of one CA, in case it starts with TLS. */
+    public TestNodes(Path directory, int size) throws IOException {
         this.directory = directory;
         this.flags = NodeFlags.ofCluster(directory, size);
         for (int node = 1; node <= size; node++) ca.node("n" + node).writeTo(files(node), ca);
@@ -48,25 +54,41 @@ final class TlsNodes implements AutoCloseable {
         return directory.resolve("tls-n" + node);
     }
 
-    /** Starts a node or restarts it, with these modes of its client and peer ports. */
-    KvdConfig start(int node, String mode, String... more) throws Exception {
+    /** Starts a node or restarts it. The flags replace its usual ones, for this start. */
+    public KvdConfig start(int node, String... more) throws StartupException {
         stop(node);
         var all = new ArrayList<>(flags.get(node - 1));
-        all.addAll(
-                List.of("--tls-dir=" + files(node), "--client-tls=" + mode, "--peer-tls=" + mode));
-        for (String flag : more) all.removeIf(its -> its.startsWith(flag.split("=")[0] + "="));
-        all.addAll(List.of(more));
+        for (String flag : more) {
+            all.removeIf(its -> its.startsWith(flag.split("=")[0] + "="));
+            all.add(flag);
+        }
         configs.put(node, NodeFlags.config(all));
         running.put(node, Node.start(config(node), HostProcess.dedicated(fatal::add)));
         return config(node);
+    }
+
+    /** The same with this mode of TLS on its client and peer ports. */
+    KvdConfig startWithTls(int node, String mode, String... more) throws StartupException {
+        var tls =
+                Stream.of("--tls-dir=" + files(node), "--client-tls=" + mode, "--peer-tls=" + mode);
+        return start(node, Stream.concat(tls, Stream.of(more)).toArray(String[]::new));
+    }
+
+    void startAll() throws StartupException {
+        for (int node = 1; node <= flags.size(); node++) start(node);
     }
 
     void stop(int node) {
         if (running.containsKey(node)) running.remove(node).close();
     }
 
+    /** Of its last start, or the usual one before the first. */
     KvdConfig config(int node) {
-        return configs.get(node);
+        return configs.computeIfAbsent(node, _ -> NodeFlags.config(flags.get(node - 1)));
+    }
+
+    Address clientPort(int node) {
+        return config(node).addresses().clientListen();
     }
 
     /** Gives a running node other files. */
@@ -131,10 +153,17 @@ final class TlsNodes implements AutoCloseable {
                 () -> http(node, "GET /readyz HTTP/1.1").startsWith("HTTP/1.1 200"));
     }
 
+    void assertNoFatalError() {
+        assertEquals(List.of(), fatal);
+    }
+
+    /** Closes all connections and nodes. They may be started again. */
     @Override
     public void close() {
         channels.forEach(ManagedChannel::shutdownNow);
+        channels.clear();
         running.values().forEach(Node::close);
-        assertEquals(List.of(), fatal);
+        running.clear();
+        assertNoFatalError();
     }
 }
