@@ -80,7 +80,7 @@
          half of their processor time. A long campaign sets -Djit.level=4. -->
     <jit.level>1</jit.level>
     <jit.options></jit.options>
-    <test.jvm.args>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx2g -XX:+UseSerialGC -XX:ReservedCodeCacheSize=240m -XX:TieredStopAtLevel=${jit.level} ${jit.options}</test.jvm.args>
+    <test.jvm.args>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx2g -XX:+UseSerialGC -XX:+UseTransparentHugePages -Xlog:pagesize=off -XX:ReservedCodeCacheSize=240m -XX:TieredStopAtLevel=${jit.level} ${jit.options}</test.jvm.args>
   </properties>
 
   <dependencyManagement>

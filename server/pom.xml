@@ -145,51 +145,26 @@
   </build>
 
   <profiles>
-    <!-- After the unit tests, one at a time: both simulators, and all planted bugs. -->
+    <!-- One class at a time: the unit tests, both simulators, and all planted bugs. -->
     <profile>
       <id>nightly</id>
       <properties>
         <unit.threads>1</unit.threads>
+        <jit.level>4</jit.level>
       </properties>
       <build>
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>campaigns</id>
-                <goals>
-                  <goal>test</goal>
-                </goals>
-                <configuration>
-                  <includes>
-                    <include>**/*Campaign.java</include>
-                  </includes>
-                  <systemPropertyVariables>
-                    <sim.firstSeed>${quorate.seed}</sim.firstSeed>
-                    <sim.seeds>10000</sim.seeds>
-                    <quorum.firstSeed>${quorate.seed}</quorum.firstSeed>
-                  </systemPropertyVariables>
-                </configuration>
-              </execution>
-              <execution>
-                <id>paxos-campaign</id>
-                <goals>
-                  <goal>test</goal>
-                </goals>
-                <configuration>
-                  <includes>
-                    <include>**/SimulationCampaign.java</include>
-                  </includes>
-                  <systemPropertyVariables>
-                    <sim.firstSeed>${quorate.seed}</sim.firstSeed>
-                    <sim.seeds>10000</sim.seeds>
-                    <sim.engine>paxos</sim.engine>
-                  </systemPropertyVariables>
-                </configuration>
-              </execution>
-            </executions>
+            <configuration>
+              <includes>
+                <include>**/*Test.java</include>
+                <include>**/NightlyCampaign.java</include>
+                <include>**/RingCampaign.java</include>
+                <include>**/MutantCampaign.java</include>
+              </includes>
+            </configuration>
           </plugin>
         </plugins>
       </build>

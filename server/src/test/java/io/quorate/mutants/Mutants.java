@@ -1,5 +1,7 @@
 package io.quorate.mutants;
 
+import io.quorate.simulation.Slice;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,6 +18,7 @@ import java.util.regex.Pattern;
  * <pre>
  *   mutants.only        only those whose name this expression is found in
  *   mutants.sample      so many of them, drawn by mutants.draw
+ *   slice               a {@link Slice} of them
  *   mutants.seeds       the most seeds for a bug that a test finds; 100 by default
  *   mutants.seedsAlone  the most seeds for one that no test finds; 20,000 by default
  *   mutants.seconds     the most seconds for each finder; 300 by default
@@ -43,7 +46,9 @@ public final class Mutants {
                         Long.getLong("mutants.seeds", 100),
                         Long.getLong("mutants.seedsAlone", 20_000),
                         Duration.ofSeconds(Long.getLong("mutants.seconds", 300)));
-        List<Mutant> mutants = chosen();
+        List<Mutant> all = chosen();
+        Slice slice = Slice.chosen();
+        List<Mutant> mutants = all.subList(slice.start(all.size()), slice.end(all.size()));
         boolean areAllFound = true;
         for (Mutant mutant : mutants) {
             Optional<MutantResult> known = results.result(mutant).filter(MutantResult::isFound);

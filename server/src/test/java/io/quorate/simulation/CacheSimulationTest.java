@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** The first seeds with caches. {@link CacheCampaign} runs more. */
+/** The first seeds with caches. {@link NightlyCampaign} runs more. */
 @Tag("slow")
 @Tag("simulation")
 final class CacheSimulationTest {

@@ -94,12 +94,13 @@ final class SimulationTest {
 
     @Test
     void withUsersEverySeedKeepsEveryPromise() {
-        UsersSimulationTest.meetEverySituation(-1, SEEDS_WITH_USERS, THREADS);
+        CampaignRunner.meetAll(Situation.ofUsers(), -1, -1, SEEDS_WITH_USERS, THREADS);
     }
 
     @Test
     void withTransactionsAcrossGroupsEverySeedKeepsEveryPromise() {
-        // A late step rarely finds a lock in apply, or a vote its abort. TxnCampaign demands them.
+        // A late step rarely finds a lock in apply, or a vote its abort. The nightly tier demands
+        // them.
         Set<Situation> usual = EnumSet.copyOf(Situation.ofTxns());
         usual.removeAll(Set.of(Situation.LOCK_MET_IN_APPLY, Situation.TXN_VOTE_AFTER_ITS_ABORT));
         CampaignRunner.meetAll(usual, RunPlan.TXN_SEEDS_FROM, 1, SEEDS_WITH_TXNS, THREADS);
@@ -129,6 +130,7 @@ final class SimulationTest {
                         ProcessHandle.current().info().command().orElseThrow(),
                         "-Xmx1g",
                         "-XX:+UseSerialGC",
+                        "-XX:+UseTransparentHugePages",
                         "-XX:TieredStopAtLevel=1",
                         "-Dsim.firstSeed=" + first,
                         "-Dsim.seeds=" + REPEATED_SEEDS,

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** The first seeds with two sites. {@link StandbyCampaign} runs more. */
+/** The first seeds with two sites. {@link NightlyCampaign} runs more. */
 @Tag("slow")
 @Tag("simulation")
 final class StandbySimulationTest {

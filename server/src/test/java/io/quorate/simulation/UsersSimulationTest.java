@@ -21,9 +21,4 @@ final class UsersSimulationTest {
         assertTrue(counts.of(Situation.COMMAND_ALLOWED_AT_APPLY) > 0);
         assertTrue(counts.of(Situation.COMMAND_DENIED_AT_APPLY) > 0);
     }
-
-    /** Runs the seeds under each engine, and demands that every check had something to find. */
-    static void meetEverySituation(long first, int seeds, int threads) {
-        CampaignRunner.meetAll(Situation.ofUsers(), first, -1, seeds, threads);
-    }
 }

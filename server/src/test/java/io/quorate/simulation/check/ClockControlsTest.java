@@ -25,7 +25,7 @@ final class ClockControlsTest {
 
     /** The search begins at a seed that has shown the violation, which saves its time. */
     @ParameterizedTest
-    @CsvSource({"reads under a lease, 33", "serves a bounded read, 73"})
+    @CsvSource({"reads under a lease, 90", "serves a bounded read, 73"})
     void aClockThatStopsBreaksAPromiseThatARunningClockKeeps(String violation, long first) {
         long seed =
                 LongStream.range(first, first + SEEDS)

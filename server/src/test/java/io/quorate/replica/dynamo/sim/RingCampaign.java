@@ -1,5 +1,7 @@
 package io.quorate.replica.dynamo.sim;
 
+import io.quorate.simulation.Slice;
+
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -12,11 +14,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Many seeds of the simulator of rings. No build runs it. System properties:
+ * Many seeds of the simulator of rings. Only the nightly tier runs it. System properties:
  *
  * <pre>
- *   quorum.firstSeed  1 if nothing is said. From 1,000,000 on, seeds have all features
+ *   quorum.firstSeed  quorate.seed, or 1. From 1,000,000 on, seeds have all features
  *   quorum.seeds      50,000 if nothing is said
+ *   slice             a {@link Slice} of them
  *   quorum.progress   a file with the first seed that has not passed; a run goes on from there
  *   quorum.trace      true: prints every message, reply, fault and store
  * </pre>
@@ -34,8 +37,10 @@ final class RingCampaign {
 
     @Test
     void everySeedKeepsEveryPromise() throws IOException {
-        long first = Long.getLong("quorum.firstSeed", 1);
-        long end = first + Long.getLong("quorum.seeds", 50_000);
+        long base = Long.getLong("quorum.firstSeed", Long.getLong("quorate.seed", 1));
+        int seeds = Integer.getInteger("quorum.seeds", 50_000);
+        long first = base + Slice.chosen().start(seeds);
+        long end = base + Slice.chosen().end(seeds);
         Optional<Path> progress =
                 Optional.ofNullable(System.getProperty("quorum.progress")).map(Path::of);
         if (progress.filter(Files::exists).isPresent())
