@@ -157,6 +157,11 @@ final class StandbyWiring implements StandbyHost {
     }
 
     @Override
+    public boolean isRemoved() {
+        return peers.isRemoved();
+    }
+
+    @Override
     public boolean hasSpace() {
         return threads.loop().scheduler().hasSpace();
     }

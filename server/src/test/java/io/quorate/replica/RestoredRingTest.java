@@ -61,7 +61,7 @@ final class RestoredRingTest {
         var keyspace =
                 new Command.CreateKeyspace(
                         "carts", Keyspace.Replication.QUORUM, KeyspaceLimits.NONE);
-        commit(new Command.CreateRoutedKeyspace(keyspace, new Route.OnRing(ring.restored())));
+        commit(new Command.CreateRoutedKeyspace(keyspace, new Route.OnRing(ring.restored(7))));
         return new GroupId(2);
     }
 

@@ -23,6 +23,12 @@ final class CacheFeed {
     /** The least time that a load may take. */
     private static final long LOAD_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    /**
+     * A sole survivor, or a second restore of one backup, gives the revisions of lost writes again,
+     * and nothing tells of that. Each such history begins with a restart, which ends all streams.
+     */
+    private static final String INTERRUPTED = "its watch was interrupted";
+
     /** A keyspace whose revisions can be compared: none that was created again, or restored. */
     private record Origin(long clusterId, long epoch, int group, long keyspace) {
 
@@ -70,13 +76,14 @@ final class CacheFeed {
         if (isClosed || client.isClosed()) return;
         long number = ++lastRenewal;
         var sent = CachedKeys.now();
+        Token before = session.token();
         CallFutures.then(
                 client.keyspaces().describeOwn(),
                 (described, failure) ->
                         client.core.execute(
                                 () -> {
                                     if (number != lastRenewal) return;
-                                    if (failure == null) described(sent, described);
+                                    if (failure == null) described(sent, before, described);
                                     else
                                         renewAfter(
                                                 Math.min(
@@ -95,16 +102,19 @@ final class CacheFeed {
                 });
     }
 
-    private void described(CacheLease.Moment sent, KeyspaceResult described) {
+    private void described(CacheLease.Moment sent, Token before, KeyspaceResult described) {
         renewAfter(period.toNanos() - (System.nanoTime() - sent.nanos()));
         Origin origin = Origin.of(described);
         long revision = described.header().revision();
         session.beginAnewIfForeignTo(described.header());
+        session.beginAnewIfLost(before, described.header());
         if (copy.isEmpty()) {
             copy = Optional.of(new Copy(origin));
             copy.get().load();
         } else if (!copy.get().origin.equals(origin)) {
             restart("its keyspace was restored or created again");
+        } else if (copy.get().isInterrupted) {
+            restart(INTERRUPTED);
         } else if (revision < copy.get().renewedRevision) {
             restart("the cluster has lost writes");
         } else if (keys.lagNanos() > client.options().timeoutNanos() + period.toNanos()) {
@@ -147,7 +157,7 @@ final class CacheFeed {
         private final CacheLease.Moment sent = CachedKeys.now();
         private LoopTask call;
         private Header loaded;
-        private Optional<String> watchedMember = Optional.empty();
+        private boolean isInterrupted;
         private long renewedRevision;
 
         Copy(Origin origin) {
@@ -203,15 +213,19 @@ final class CacheFeed {
         @Override
         public void updated(WatchUpdate update) {
             if (!isCurrent()) return;
-            // A sole survivor gives the revisions of lost writes again, and nothing tells of that.
-            if (!watchedMember.orElse(update.node()).equals(update.node())) {
-                restart("its watch has moved to another member");
+            if (isInterrupted) {
+                restart(INTERRUPTED);
                 return;
             }
-            watchedMember = Optional.of(update.node());
             pauseNanos = PAUSE_NANOS_MIN;
             keys.apply(update);
             checkSize();
+        }
+
+        /** The keys serve until their lease ends, or the cluster answers again. */
+        @Override
+        public void interrupted() {
+            isInterrupted = true;
         }
 
         @Override

@@ -29,11 +29,6 @@ final class CallFactory {
     private final Optional<PipelineStreams> pipeline;
 
     /**
-     * Whether all calls go to group 1 and have what they need there, so that none needs routing.
-     */
-    private final boolean isDirect;
-
-    /**
      * @param registrations if present, it numbers each write
      * @param pipeline if present, it takes all calls that can go through it
      */
@@ -46,9 +41,6 @@ final class CallFactory {
         this.core = core;
         this.options = options;
         this.registrations = registrations;
-        this.isDirect =
-                options.group().orElse(0) == Groups.FIRST
-                        && (registrations.isEmpty() || registrations.get().inFirst().isPresent());
     }
 
     /** The same for a write that replaces what an earlier response knew. */
@@ -180,11 +172,13 @@ final class CallFactory {
         if (registrations.isEmpty()) {
             return plain(CallKind.WRITE, verb, request, completion);
         }
+        boolean isDirect = isDirect();
         if (!isDirect) {
             var unused = request.apply(options.context()); // throws here, and not on the event loop
         }
         Completion<? super T> counting = counting(verb.method(), completion);
         return routed(
+                isDirect,
                 RoutingMode.KNOWN,
                 registrations,
                 leg -> numbered(leg, verb, request, leg.ending(counting)),
@@ -369,7 +363,22 @@ final class CallFactory {
         return core.metrics().counting(method, completion);
     }
 
+    /** Whether a call has to wait neither for its group nor for a registration. */
+    private boolean isDirect() {
+        return options.group().orElse(0) == Groups.FIRST
+                && (registrations.isEmpty() || registrations.get().isInFirst());
+    }
+
     private LoopTask routed(
+            RoutingMode mode,
+            Optional<GroupRegistrations> with,
+            Function<GroupLeg, LoopTask> maker,
+            Completion<?> caller) {
+        return routed(isDirect(), mode, with, maker, caller);
+    }
+
+    private LoopTask routed(
+            boolean isDirect,
             RoutingMode mode,
             Optional<GroupRegistrations> with,
             Function<GroupLeg, LoopTask> maker,

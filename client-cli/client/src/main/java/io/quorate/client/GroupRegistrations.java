@@ -6,7 +6,8 @@ import java.util.Optional;
 
 /**
  * The registrations of a client that writes exactly once: one with each group that it writes to,
- * made when it is first needed. Owned by the event loop.
+ * made when it is first needed, and again after the group has forgotten it. Owned by the event
+ * loop.
  */
 final class GroupRegistrations {
 
@@ -20,8 +21,15 @@ final class GroupRegistrations {
         return inFirst;
     }
 
+    /** Whether a write to group 1 needs no new registration. May be called from any thread. */
+    boolean isInFirst() {
+        return inFirst.isPresent() && !inFirst.get().isExpired();
+    }
+
     SharedLookup<Registration> in(GroupContext group) {
-        if (!byGroup.containsKey(group.number())) {
+        Place known = byGroup.get(group.number());
+        if (known == null
+                || known.registration().known().filter(Registration::isExpired).isPresent()) {
             byGroup.values().removeIf(place -> place.group().hasEnded());
             byGroup.put(group.number(), new Place(group, group.registrations().take()));
         }

@@ -287,8 +287,9 @@ public final class KvClient implements Kv, AutoCloseable {
      * The same client, registered with the cluster so that each write takes effect exactly once.
      * The client resends a write until it gets a response or the timeout ends. Overlapping writes
      * may take effect in any order. A registration expires ten minutes after the cluster last heard
-     * from the client; later writes fail with {@code CLIENT_UNKNOWN}. The client registers with
-     * each further group at its first write there.
+     * from the client, or at a restore or promotion. Writes under way then fail with {@code
+     * CLIENT_UNKNOWN}, and the next one registers again. The client registers with each further
+     * group at its first write there.
      *
      * @throws KvException if the registration failed
      */

@@ -143,6 +143,17 @@ public final class Session implements Kv {
     }
 
     /**
+     * Forgets what it has seen if the cluster has lost some of that.
+     *
+     * @param before its token when a linearizable read began
+     * @param header that of the read
+     */
+    void beginAnewIfLost(Token before, Header header) {
+        if (before.floors().demand(header.group(), EnumSet.allOf(Guarantee.class))
+                > header.revision()) floors.set(Floors.NONE);
+    }
+
+    /**
      * The lowest revision at which a cached keyspace keeps this session's guarantees; empty if the
      * session has met another one.
      */

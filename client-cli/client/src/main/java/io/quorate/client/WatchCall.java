@@ -31,6 +31,9 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
         /** Takes an update. */
         void updated(WatchUpdate update);
 
+        /** A stream has ended for another reason than its token. The watch may go on. */
+        default void interrupted() {}
+
         /** Whether there is capacity for one more response. */
         boolean hasCapacity();
 
@@ -297,7 +300,7 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
             connection.ended();
             if (isOld()) return;
             stream = Optional.empty();
-            step(
+            WatchInput<KeyChange> end =
                     status.isOk()
                             ? CUT_SHORT
                             : refusal(
@@ -307,7 +310,12 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
                                             trailers,
                                             sent(),
                                             core.security(),
-                                            routeCheck::learns)));
+                                            routeCheck::learns));
+            boolean needsToken =
+                    end instanceof WatchInput.Refused<KeyChange> why
+                            && why.reason() == Reason.UNAUTHENTICATED;
+            if (hasResponded && !needsToken) sink.interrupted();
+            step(end);
             connection.link().failed(leg.group(), beganNanos, System.nanoTime());
         }
     }

@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.quorate.client.core.Numbering;
@@ -65,6 +66,20 @@ final class RegistrationTest extends ClientCases {
         assertEquals(Reason.CLIENT_UNKNOWN, failed.reason());
         client.exactlyOnce().put(KEY, VALUE);
         assertEquals(PLACES_MAX + 1, cluster.registered());
+    }
+
+    @Test
+    void aClientThatTheClusterHasForgottenRegistersAgainForItsNextWrite() {
+        KvClient once = client().exactlyOnce();
+        for (KvClient writer : List.of(once, once.inGroup(Groups.FIRST))) {
+            writer.put(KEY, VALUE);
+            long forgotten = cluster.member(1).lastContext().getClientId();
+            cluster.member(1).script(Behaviour.refuse(ErrorReason.CLIENT_UNKNOWN));
+            assertThrows(NotDoneException.class, () -> writer.put(KEY, VALUE));
+            writer.put(KEY, VALUE);
+            assertNotEquals(forgotten, cluster.member(1).lastContext().getClientId());
+        }
+        assertEquals(3, cluster.registered());
     }
 
     /** The cluster forgets a client that it does not hear of. */

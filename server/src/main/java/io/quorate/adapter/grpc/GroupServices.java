@@ -57,7 +57,12 @@ final class GroupServices implements GroupCalls {
         ReplicaMailbox mailbox = group.mailbox();
 
         var failures = new GrpcErrors(links.directory(), group.id());
-        var headers = new ResponseHeaders(links.self(), group.id(), node.localGroups()::directory);
+        var headers =
+                new ResponseHeaders(
+                        links.self(),
+                        group.id(),
+                        node.localGroups()::directory,
+                        group.state()::epoch);
         Supplier<Directory> routes =
                 group.id().isFirst() ? node.localGroups()::directory : () -> Directory.EMPTY;
         var names =

@@ -218,9 +218,7 @@ public final class GrpcServers {
         List<ServerInterceptor> limits =
                 List.of(
                         clusterIdCheck,
-                        new EpochCheck(
-                                context.localGroups().standby()::isBefore,
-                                new GrpcErrors(links.directory())),
+                        new EpochCheck(context.localGroups().standby()::isBefore),
                         expiredWrites,
                         streams,
                         memoryLimiter);

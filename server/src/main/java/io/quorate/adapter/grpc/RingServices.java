@@ -23,7 +23,8 @@ final class RingServices implements GroupCalls {
     RingServices(ServiceContext node, ServedRing ring, SnapshotSource snapshots) {
 
         var headers =
-                new ResponseHeaders(node.links().self(), ring.id(), node.localGroups()::directory);
+                new ResponseHeaders(
+                        node.links().self(), ring.id(), node.localGroups()::directory, ring::epoch);
         var failures = new GrpcErrors(node.links().directory(), ring.id());
         HeaderSource headerSource =
                 (_, callback) -> callback.accept(headers.ofEpoch(ring.epoch()).build());

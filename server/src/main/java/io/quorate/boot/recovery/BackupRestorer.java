@@ -59,7 +59,8 @@ final class BackupRestorer {
     private static final Logger LOG = LoggerFactory.getLogger(BackupRestorer.class);
 
     /** Change this text whenever {@link KeyValueMachine#beginEpoch} changes what it does. */
-    private static final Bytes RESTORE_SEMANTICS = Bytes.utf8("revisions and ids begin anew");
+    private static final Bytes RESTORE_SEMANTICS =
+            Bytes.utf8("revisions, ids and the secrets of rings begin anew");
 
     /** Opens the states of a group on the new node's disk. */
     interface StateOpener {

@@ -179,15 +179,16 @@ public record Ring(
 
     /**
      * The ring of a restored cluster. Its members take new seats, and merge what they have. An
-     * alteration is at its end, or is dropped if it still waited for more copies.
+     * alteration is at its end, or is dropped if it still waited for more copies. Its secret
+     * differs, because a context from after the backup may cover all dots of the new seats.
      */
-    public Ring restored() {
+    public Ring restored(long clusterId) {
         List<Seat> gone = seats.stream().map(seat -> new Seat(seat.node, Stage.GONE)).toList();
         return new Ring(
                 target.map(Target::settings)
                         .filter(goal -> goal.copies() <= settings.copies())
                         .orElse(settings),
-                secret,
+                secretPlus(clusterId | 1),
                 version + RESTORE_VERSION_JUMP,
                 gone,
                 firstCopies,
@@ -199,13 +200,18 @@ public record Ring(
      * Its secret differs, so that it refuses the contexts of this one.
      */
     public Ring successor(long epoch, Collection<NodeId> members, Zones zones) {
-        byte[] other = secret.toArray();
-        BigEndian.putLong(other, Long.BYTES, BigEndian.getLong(secret, Long.BYTES) + epoch);
         RingSettings goal = target.map(Target::settings).orElse(settings);
-        var empty = new Ring(goal, Bytes.wrap(other), 0, List.of());
+        var empty = new Ring(goal, secretPlus(epoch), 0, List.of());
         List<Seat> first = empty.seatsFor(members, zones, Stage.FULL);
         return new Ring(
                 goal, empty.secret, 1, first, OptionalInt.of(first.size()), Optional.empty());
+    }
+
+    /** Another secret, with the same placement. */
+    private Bytes secretPlus(long number) {
+        byte[] other = secret.toArray();
+        BigEndian.putLong(other, Long.BYTES, BigEndian.getLong(secret, Long.BYTES) + number);
+        return Bytes.wrap(other);
     }
 
     /** Whether it was restored, and has yet to give its first seats to some of these voters. */

@@ -171,11 +171,11 @@ public record Directory(
      * The directory of a restored cluster. Ids that come back keep their zones until they report
      * new ones.
      */
-    public Directory restored() {
+    public Directory restored(long clusterId) {
         return new Directory(
                 version + 1,
                 unusedNumber(),
-                locations.stream().map(KeyspaceLocation::restored).toList(),
+                locations.stream().map(location -> location.restored(clusterId)).toList(),
                 zones);
     }
 

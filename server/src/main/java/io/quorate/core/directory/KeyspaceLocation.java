@@ -29,12 +29,12 @@ import java.util.TreeSet;
 public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
 
     /** The same location in a restored cluster, which has other members. */
-    KeyspaceLocation restored() {
+    KeyspaceLocation restored(long clusterId) {
         return switch (route) {
             case Route.InGroup old ->
                     new KeyspaceLocation(
                             group, keyspace, new Route.InGroup(old.engine(), Members.NONE));
-            case Route.OnRing(Ring old) -> on(old.restored());
+            case Route.OnRing(Ring old) -> on(old.restored(clusterId));
         };
     }
 

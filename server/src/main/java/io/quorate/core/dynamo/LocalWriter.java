@@ -78,6 +78,9 @@ final class LocalWriter {
 
     private Result apply(RingMessage.Coordinate write, Dot dot) {
         Row before = merger.row(write.key());
+        // The merge would take the write for superseded, and drop it.
+        if (before.context().covers(dot) || write.observed().context().covers(dot))
+            return new Rejected(RingRefusals.FOREIGN_CONTEXT);
         Row own = withChange(write.observed(), change(write, dot, before));
         Row after = before.merge(own);
         Optional<RingReply.Refused> refusal = whyRefuse(write, before, after);

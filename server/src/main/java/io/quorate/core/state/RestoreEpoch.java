@@ -66,6 +66,7 @@ public final class RestoreEpoch {
     private final Store store;
     private final IncrementalDigest digest;
     private final StoreBatch batch;
+    private final long clusterId;
     private final long jump;
 
     /**
@@ -73,6 +74,7 @@ public final class RestoreEpoch {
      *     members
      */
     RestoreEpoch(Store store, long clusterId) {
+        this.clusterId = clusterId;
         this.jump = JUMP_MIN * (1 + Long.remainderUnsigned(clusterId, DISTANCES));
         this.store = store;
         this.digest = new IncrementalDigest(store);
@@ -145,7 +147,7 @@ public final class RestoreEpoch {
                 store.get(ColumnFamily.META, RowLayout.EPOCH_KEY).map(RowLayout::epoch).orElse(0L);
         digest.put(batch, RowLayout.EPOCH_KEY, RowLayout.epoch(epoch + 1));
         store.get(ColumnFamily.META, DirectoryTable.KEY)
-                .map(row -> Directory.decode(row).restored().encode())
+                .map(row -> Directory.decode(row).restored(clusterId).encode())
                 .ifPresent(row -> digest.put(batch, DirectoryTable.KEY, row));
         restoreAccounts();
         int keyspaces =

@@ -282,8 +282,17 @@ public final class StandbyDriver {
         updateSite(now);
     }
 
+    /** The others refuse a removed standby's connections, so it takes them for lost. */
+    private Optional<String> removal() {
+        return host.isRemoved() && !context.members().voters().contains(context.self)
+                ? Optional.of("was removed from the cluster, and knows nothing of its members")
+                : Optional.empty();
+    }
+
     public StandbyStatus status() {
-        return context.groups.isEmpty() ? StandbyStatus.NONE : inspector.status(fence());
+        return context.groups.isEmpty()
+                ? StandbyStatus.NONE
+                : inspector.status(isolation().or(this::removal).or(this::fence));
     }
 
     /**
@@ -344,6 +353,7 @@ public final class StandbyDriver {
     private Optional<String> whyNoPromotion(String name) {
         if (acceptor.mode() == StandbyMessage.Mode.FENCED)
             return isolation().map(why -> context.self + " " + why);
+        if (removal().isPresent()) return removal().map(why -> context.self + " " + why);
         SortedSet<NodeId> members = context.sites().members(name);
         if (members.isEmpty()) return context.whyNoSite(name);
         if (!members.contains(context.self))

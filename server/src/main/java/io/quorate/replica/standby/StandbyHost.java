@@ -31,6 +31,9 @@ public interface StandbyHost {
     /** The sites that peers have named in their hellos. */
     Map<NodeId, String> announcedSites();
 
+    /** Whether this node was removed from the cluster, as its log or a member says. */
+    boolean isRemoved();
+
     /** Whether the node's disk has free space. */
     boolean hasSpace();
 

@@ -131,11 +131,12 @@ class ValueTypesTest {
         var settings = new RingSettings(1, 1, 1, RingSettings.Conflict.SIBLINGS);
         Ring old =
                 Ring.create(settings, Bytes.wrap(new byte[Ring.SECRET_BYTES]), nodes, Zones.NONE);
-        Ring first = old.restored().after(new RingChange.Follow(), nodes.subList(0, 1), Zones.NONE);
+        Ring first =
+                old.restored(7).after(new RingChange.Follow(), nodes.subList(0, 1), Zones.NONE);
         Ring later = first.after(new RingChange.Follow(), nodes.subList(1, 2), Zones.NONE);
         RingMetadata restored =
-                RingMetadata.initial(old, nodes.getFirst()).restored(old.restored());
-        RingMetadata empty = RingMetadata.initial(old.restored(), nodes.getFirst());
+                RingMetadata.initial(old, nodes.getFirst()).restored(old.restored(7));
+        RingMetadata empty = RingMetadata.initial(old.restored(7), nodes.getFirst());
         assertEquals(
                 List.of(
                         ReplicaCondition.SERVING,

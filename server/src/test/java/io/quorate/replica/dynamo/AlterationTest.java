@@ -96,7 +96,7 @@ class AlterationTest extends RingFixture {
         c.crash();
         alter(2, 2, a, b, c);
         settle();
-        assertEquals(before, cluster.ring.restored().settings());
+        assertEquals(before, cluster.ring.restored(7).settings());
     }
 
     @Test

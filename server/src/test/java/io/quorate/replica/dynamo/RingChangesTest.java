@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.causal.ContextSigner;
 import io.quorate.core.causal.DotSet;
 import io.quorate.core.causal.RingChange;
 import io.quorate.core.causal.RingSettings;
@@ -181,10 +182,10 @@ class RingChangesTest extends RingFixture {
     @Test
     void aRestoredMemberThatGetsALaterSeatDoesNotServeTheBackupAgain() {
         begin(3, new RingSettings(1, 1, 1, RingSettings.Conflict.SIBLINGS), TIGHT);
-        Bytes milk = put(a, 1, "milk");
+        put(a, 1, "milk");
         restore(a, b, c);
         RingNode holder = cluster.replicas().getFirst();
-        put(holder, 1, "tea", milk);
+        put(holder, 1, "tea", context(holder, 1));
         holder.crash();
         remove(holder);
         assertRefused(RingReply.Reason.TOO_FEW_REPLICAS, tryGet(cluster.replicas().getFirst(), 1));
@@ -198,7 +199,7 @@ class RingChangesTest extends RingFixture {
         a.disk.store.flush();
         RingDisk backup = a.disk.copy();
         cluster.nodes.forEach(RingNode::crash);
-        cluster.ring = cluster.ring.restored();
+        cluster.ring = cluster.ring.restored(7);
         for (RingNode node : started) {
             node.roster = cluster.ring;
             node.restartOn(backup.restored(cluster.ring, node.id));
@@ -209,9 +210,29 @@ class RingChangesTest extends RingFixture {
     @Test
     void aRestoredRingTakesNewSeatsAndKeepsItsRows() {
         put(a, 3, "milk");
-        cluster.ring = cluster.ring.restored();
-        cluster.announce();
+        restore(a, b, c);
         assertAllConvergeTo("milk");
         assertEquals(3, done(tryPut(a, 3, "tea")).dot().seat());
+    }
+
+    @Test
+    void aRestoredRingRefusesTheContextsOfTheSavedOne() {
+        Bytes context = put(a, 3, "milk");
+        restore(a, b, c);
+        assertRefused(RingReply.Reason.INVALID, call(a, write(3, CART, "tea", context)));
+        assertAllConvergeTo("milk");
+    }
+
+    /** A second restore of one backup with the same settings takes the contexts of the first. */
+    @Test
+    void noWriteIsAcknowledgedThatAContextWouldHide() {
+        Bytes ofSeatOfA =
+                new ContextSigner(cluster.ring)
+                        .sign(CART, DotSet.ofSeat(cluster.ring.seatOf(a.id).orElseThrow()));
+        assertRefused(RingReply.Reason.INVALID, call(a, write(3, CART, "milk", ofSeatOfA)));
+
+        put(b, 3, "tea", ofSeatOfA);
+        assertRefused(RingReply.Reason.INVALID, tryPut(a, 3, "jam"));
+        assertAllConvergeTo("tea");
     }
 }

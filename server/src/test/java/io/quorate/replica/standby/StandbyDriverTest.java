@@ -86,6 +86,34 @@ class StandbyDriverTest {
         assertTrue(coordinator.driver.fence().orElseThrow().startsWith("is fenced"));
     }
 
+    @Test
+    void aNodeThatKnowsOfItsRemovalSaysSoAndPromotesNothing() {
+        var node = new StandbyNode(W1, PromotionState.NONE);
+        node.isRemoved = true;
+        var refusal = new CompletableFuture<String>();
+        node.driver.promote(
+                new PromotionRequest(
+                        "west",
+                        false,
+                        false,
+                        new PromotionRequest.Callback() {
+                            @Override
+                            public void done(PromotionRequest.Result outcome) {
+                                fail(outcome.toString());
+                            }
+
+                            @Override
+                            public void failed(String why, boolean hasFrozen) {
+                                refusal.complete(why);
+                            }
+                        }));
+
+        assertTrue(
+                refusal.getNow("").startsWith("w1 was removed from the cluster"),
+                refusal::toString);
+        assertTrue(node.driver.status().fence().orElseThrow().startsWith("was removed"));
+    }
+
     private static void deliver(StandbyNode from, StandbyNode to) {
         while (!from.sent.isEmpty()) {
             StandbyNode.Sent next = from.sent.remove();

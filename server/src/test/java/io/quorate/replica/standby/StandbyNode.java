@@ -63,6 +63,7 @@ final class StandbyNode implements StandbyHost, EngineView, GroupReplica {
 
     long durableCommit;
     boolean hasSpace = true;
+    boolean isRemoved;
     private long nowNanos;
 
     StandbyNode(NodeId id, PromotionState stored) {
@@ -144,6 +145,11 @@ final class StandbyNode implements StandbyHost, EngineView, GroupReplica {
     @Override
     public Map<NodeId, String> announcedSites() {
         return SITES.byNode();
+    }
+
+    @Override
+    public boolean isRemoved() {
+        return isRemoved;
     }
 
     @Override

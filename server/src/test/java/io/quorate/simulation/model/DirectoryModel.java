@@ -51,7 +51,7 @@ public final class DirectoryModel {
     }
 
     /** Goes on from an edition of another cluster, without that cluster's members. */
-    public void restore(DirectoryModel old, long version) {
+    public void restore(DirectoryModel old, long version, long clusterId) {
         editions.clear();
         editions.addAll(old.editions.subList(0, Math.toIntExact(version) + 1));
         List<KeyspaceLocation> saved = now();
@@ -61,7 +61,7 @@ public final class DirectoryModel {
             Route route =
                     switch (home.route()) {
                         case Route.InGroup group -> new Route.InGroup(group.engine(), Members.NONE);
-                        case Route.OnRing(Ring ring) -> new Route.OnRing(ring.restored());
+                        case Route.OnRing(Ring ring) -> new Route.OnRing(ring.restored(clusterId));
                     };
             ever.add(new KeyspaceLocation(home.group(), home.keyspace(), route));
         }

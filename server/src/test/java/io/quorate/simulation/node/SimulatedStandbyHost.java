@@ -90,6 +90,12 @@ record SimulatedStandbyHost(
         return sites;
     }
 
+    /** The operator of a promotion asks no removed node. */
+    @Override
+    public boolean isRemoved() {
+        return false;
+    }
+
     @Override
     public boolean hasSpace() {
         return scheduler.hasSpace();

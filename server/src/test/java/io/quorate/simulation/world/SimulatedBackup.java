@@ -126,9 +126,13 @@ public record SimulatedBackup(
         }
     }
 
+    /** Of the cluster that restores a backup. */
+    static long clusterId(World world) {
+        return world.randomness().of("cluster id").nextLong();
+    }
+
     /** Restores all first members, and then cuts their power. Returns the bases of their logs. */
     public Map<GroupId, LogId> restore(SimulatedCluster cluster, World world) {
-        long clusterId = world.randomness().of("cluster id").nextLong();
         Set<BackupFiles.Restored> all = new LinkedHashSet<>();
         for (SimulatedHost host : cluster.hosts()) {
             SimulatedStorage storage = host.storage();
@@ -136,7 +140,7 @@ public record SimulatedBackup(
                     BackupFiles.restore(
                             file,
                             host.id(),
-                            clusterId,
+                            clusterId(world),
                             group -> storage.states(group).files(),
                             storage.disk(),
                             world.swarm().journal());

@@ -43,7 +43,11 @@ public final class SimulatedGroups {
                         saved.indexes().get(GroupId.FIRST),
                         bases.get(GroupId.FIRST).index());
         first().welcomeBack(old.first(), saved.indexes().get(GroupId.FIRST), cluster);
-        directory().restore(old.directory(), saved.version());
+        directory()
+                .restore(
+                        old.directory(),
+                        saved.version(),
+                        SimulatedBackup.clusterId(first().world()));
         for (SimulatedGroup group : locations()) {
             GroupId id = group.id();
             group.restore(old.of(id), saved.indexes().get(id), bases.get(id).index());

@@ -68,6 +68,12 @@ public final class Routing {
      */
     static final int TOKEN_RETRIES_MAX = 5;
 
+    /**
+     * For how long members may know no leader before the client asks the others at their own
+     * addresses. An election takes less. A site that a promotion has fenced never has one again.
+     */
+    static final long LEADERLESS_NANOS_MAX = 3_000_000_000L;
+
     private final AddressBook book;
     private final int configured;
     private final RandomGenerator random;
@@ -102,6 +108,11 @@ public final class Routing {
     private long forwardingNanos = FORWARDING_NANOS_FIRST;
 
     private int waiting;
+
+    /**
+     * Since when members have known no leader; empty if a call that needs one was answered since.
+     */
+    private OptionalLong leaderlessNanos = OptionalLong.empty();
 
     /**
      * @param addresses host:port each, the nearest first; 1 to {@link #ADDRESSES_MAX}
@@ -152,7 +163,8 @@ public final class Routing {
 
     /**
      * A member has reported the client addresses of all members, by node. The client uses them only
-     * when a configured endpoint is silent, because its own network may have other addresses.
+     * when a configured endpoint is silent or stays without a leader, because its own network may
+     * have other addresses.
      */
     public void learnMembers(Map<String, String> addresses) {
         book.noteMembers(addresses);
@@ -379,6 +391,7 @@ public final class Routing {
      * forwarded the write to it.
      */
     void writeAnswered(Endpoint asked, long askedNanos, String node) {
+        leaderlessNanos = OptionalLong.empty();
         if (!node.equals(unreachable.node())) unreachable = LeaderHint.NONE;
         if (isRing && askedNanos < lastReturnNanos) return;
         if (isLeader(asked) && node.equals(leaderNode) && node.equals(lastWriter)) return;
@@ -400,6 +413,7 @@ public final class Routing {
      */
     void readAnswered(CallKind kind, Endpoint asked, long askedNanos, String node) {
         book.noteNode(asked, node);
+        if (kind == CallKind.LINEARIZABLE_READ) leaderlessNanos = OptionalLong.empty();
         if (askedNanos < lastReturnNanos) return;
         boolean wasAskedAsLeader = kind == CallKind.LINEARIZABLE_READ && isLeader(asked);
         if (asked.index() < configured && !wasAskedAsLeader) preferred = asked.index();
@@ -422,6 +436,10 @@ public final class Routing {
         boolean isUnready =
                 reason.remedy() == RetryAction.ANOTHER_MEMBER || reason == Reason.BEHIND;
         if (outcome == Outcome.UNKNOWN || isUnready) avoid(nowNanos, endpoint);
+        if (reason != Reason.NO_LEADER) return;
+        if (leaderlessNanos.isEmpty()) leaderlessNanos = OptionalLong.of(nowNanos);
+        if (nowNanos - leaderlessNanos.getAsLong() >= LEADERLESS_NANOS_MAX)
+            book.members().values().forEach(this::endpointOf);
     }
 
     /**

@@ -119,4 +119,22 @@ final class RoutingTest {
         assertEquals(List.of("a:1", "new:1"), round(CallKind.WRITE).subList(0, 2));
         assertEquals(List.of("a:1"), round(CallKind.LOCAL_READ));
     }
+
+    /** A site that a promotion has fenced answers, and names no leader. */
+    @Test
+    void otherMembersAreAskedOnceTheConfiguredOneStaysWithoutALeader() {
+        var routing = new Routing(List.of("a:1"), new SplittableRandom(3));
+        Endpoint fenced = routing.configured().getFirst();
+        routing.learnMembers(Map.of("e1", "a:1", "w1", "w:1"));
+        long tried = 1L << fenced.index();
+
+        routing.refused(0, fenced, Outcome.NOT_DONE, Reason.NO_LEADER);
+        routing.writeAnswered(fenced, 1, "e1");
+        routing.refused(Routing.LEADERLESS_NANOS_MAX, fenced, Outcome.NOT_DONE, Reason.NO_LEADER);
+        assertEquals(Optional.empty(), routing.next(CallKind.WRITE, tried));
+
+        routing.refused(
+                2 * Routing.LEADERLESS_NANOS_MAX, fenced, Outcome.NOT_DONE, Reason.NO_LEADER);
+        assertEquals("w:1", routing.next(CallKind.WRITE, tried).orElseThrow().address());
+    }
 }

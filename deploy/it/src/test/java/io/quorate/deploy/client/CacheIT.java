@@ -1,5 +1,6 @@
 package io.quorate.deploy.client;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -22,6 +23,7 @@ import io.quorate.client.core.Reason;
 import io.quorate.deploy.chaos.Polling;
 import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.GroupKeyspaces;
+import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.operations.Eventually;
@@ -33,7 +35,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -206,6 +210,34 @@ class CacheIT {
             proxy.release();
             Eventually.holds(() -> assertTrue(cache.stats().isServing()));
             assertEquals(1, number(Eventually.get(() -> hit(cache, () -> cache.get(KEY)))));
+        }
+    }
+
+    /** The second cluster has the id, the epoch, the node and the revisions of the first. */
+    @Test
+    void itForgetsWhatASecondRestoreOfOneBackupHasLost(@TempDir Path directory) {
+        String backup = directory.resolve("backup.qs").toString();
+        cluster.kvctl(0, "snapshot", "save", backup);
+        try (var twice = LocalCluster.of("cache-restored-twice", 1);
+                var writer = LongTimeoutClient.of(twice.endpoints());
+                var proxy = TcpProxy.to(twice.endpoints());
+                var far = LongTimeoutClient.of(proxy.address())) {
+            KvdNode node = twice.nodes().getFirst();
+            twice.start(node, "--restore-from", backup);
+            node.awaitReady();
+            writer.put(KEY, number(1));
+            try (KvCache cache = serving(far, BOUND)) {
+                assertEquals(1, number(cache.get(KEY)));
+                proxy.hold();
+                node.kill();
+                node.awaitEnd();
+                node.wipe();
+                twice.start(node, "--restore-from", backup);
+                node.awaitReady();
+                Eventually.holds(() -> assertDoesNotThrow(() -> writer.put(KEY, number(2))));
+                proxy.release();
+                Eventually.holds(() -> assertEquals(2, number(hit(cache, () -> cache.get(KEY)))));
+            }
         }
     }
 

@@ -27,6 +27,8 @@ import io.quorate.testkit.process.Orphans;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -76,9 +78,11 @@ class LostMajorityIT {
         }
     }
 
-    @Test
+    /** The survivor stays below the cache's revision, or passes it. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 10})
     @Timeout(600)
-    void aCacheForgetsTheWritesThatTheSurvivorHasLost() {
+    void aCacheForgetsTheWritesThatTheSurvivorHasLost(int laterWrites) {
         try (var cluster = LocalCluster.started("survivor-cache", 3);
                 var client = LongTimeoutClient.of(cluster.endpoints());
                 KvCache cache = client.cache(KEPT, Duration.ofSeconds(30), 1 << 20)) {
@@ -95,7 +99,7 @@ class LostMajorityIT {
             cluster.start(survivor, "--sole-survivor");
             assertEquals(0, survivor.awaitEnd());
             cluster.start(survivor);
-            for (int i = 0; i < 10; i++)
+            for (int i = 0; i < laterWrites; i++)
                 Eventually.holds(() -> assertDoesNotThrow(() -> client.put(lost, lost)));
             awaitHit(cache, KEPT);
         }

@@ -269,7 +269,11 @@ class StandbyIT {
             west.keyspace("carts").put(KEY, Bytes.utf8("new"));
             west.leases().keep(lease);
             assertTrue(west.put(KEY, Bytes.utf8("next")).header().revision() > lost + 1);
-            assertFails(Reason.OTHER_EPOCH, () -> west.session(session.token()).get(KEY));
+            Session old = west.session(session.token());
+            for (Kv keyspace : List.of(old, old.keyspace("orders"), old.keyspace("carts"))) {
+                assertFails(Reason.OTHER_EPOCH, () -> keyspace.get(KEY));
+                assertFails(Reason.OTHER_EPOCH, () -> keyspace.put(KEY, KEY));
+            }
             assertFails(Reason.COMPACTED, () -> nextChange(watch));
         }
         String again = kvctl(sites.west(), "standby promote west").expect(0).text();

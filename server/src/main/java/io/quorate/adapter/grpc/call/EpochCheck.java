@@ -5,7 +5,6 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.StatusRuntimeException;
-import io.quorate.replica.api.Failure;
 import io.quorate.wire.EpochHeader;
 
 import java.util.function.LongPredicate;
@@ -16,17 +15,14 @@ import java.util.function.LongPredicate;
  *
  * @param isBefore whether an epoch shows that
  */
-public record EpochCheck(LongPredicate isBefore, GrpcErrors failures) implements ServerInterceptor {
+public record EpochCheck(LongPredicate isBefore) implements ServerInterceptor {
 
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         long epoch = EpochHeader.of(headers);
         if (epoch <= 0 || !isBefore.test(epoch)) return next.startCall(call, headers);
-        StatusRuntimeException refusal =
-                failures.of(
-                        new Failure.Fenced(
-                                "has not reached epoch " + epoch + ", which the client has seen"));
+        StatusRuntimeException refusal = GrpcErrors.epochNotReached(epoch);
         call.close(refusal.getStatus(), refusal.getTrailers());
         return new ServerCall.Listener<>() {};
     }

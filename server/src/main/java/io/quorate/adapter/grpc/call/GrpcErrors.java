@@ -127,15 +127,7 @@ public final class GrpcErrors {
                                     + behind.floor(),
                             behind(behind.better()));
             case Failure.OtherEpoch other ->
-                    status(
-                            Code.FAILED_PRECONDITION,
-                            "the session's token belongs to epoch "
-                                    + other.floor().epoch()
-                                    + ", and the cluster is in epoch "
-                                    + other.here().epoch()
-                                    + ", because it was restored from a snapshot, or a standby site"
-                                    + " was promoted: begin a new session",
-                            notDone(ErrorReason.OTHER_EPOCH));
+                    otherEpoch(other.floor().epoch(), other.here().epoch());
             case Failure.FutureFloor future ->
                     status(
                             Code.OUT_OF_RANGE,
@@ -311,6 +303,28 @@ public final class GrpcErrors {
                         "the session's token belongs to cluster %016x, and this is cluster %016x",
                         itsCluster, thisCluster),
                 notDone(ErrorReason.FOREIGN_TOKEN));
+    }
+
+    static StatusRuntimeException otherEpoch(long ofToken, long here) {
+        return status(
+                Code.FAILED_PRECONDITION,
+                "the session's token belongs to epoch "
+                        + ofToken
+                        + ", and the cluster is in epoch "
+                        + here
+                        + ", because it was restored from a snapshot, or a standby site"
+                        + " was promoted: begin a new session",
+                notDone(ErrorReason.OTHER_EPOCH));
+    }
+
+    /** This member lags, or a promotion has replaced its site. Another member may serve. */
+    static StatusRuntimeException epochNotReached(long epoch) {
+        return status(
+                Code.UNAVAILABLE,
+                "this member has not reached epoch "
+                        + epoch
+                        + ", which the client has seen; not done",
+                notDone(ErrorReason.NO_LEADER).setRetryAfterMs(RETRY_AFTER_MS));
     }
 
     private StatusRuntimeException notLeader(Optional<NodeId> leader) {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** Builds the headers of all responses. */
@@ -28,21 +29,25 @@ public final class ResponseHeaders {
     private final String node;
     private final GroupId group;
     private final Supplier<Directory> directory;
+    private final LongSupplier epoch;
 
     /** For group 1. */
     public ResponseHeaders(LocalNodeInfo self) {
         this(self, GroupId.FIRST);
     }
 
-    /** For a group that knows no later one. */
+    /** For a group that knows no later one, and takes no writes of sessions after a restore. */
     public ResponseHeaders(LocalNodeInfo self, GroupId group) {
-        this(self, group, () -> Directory.EMPTY);
+        this(self, group, () -> Directory.EMPTY, () -> 0);
     }
 
     /**
      * @param directory the newest that this node has seen
+     * @param epoch that of the group on this node
      */
-    public ResponseHeaders(LocalNodeInfo self, GroupId group, Supplier<Directory> directory) {
+    public ResponseHeaders(
+            LocalNodeInfo self, GroupId group, Supplier<Directory> directory, LongSupplier epoch) {
+        this.epoch = epoch;
         this.directory = directory;
         this.group = group;
         this.clusterId = self.clusterId();
@@ -112,6 +117,7 @@ public final class ResponseHeaders {
             return Optional.empty();
         }
         SessionTokenState token = token(context);
+        token.requireEpoch(epoch.getAsLong());
         token.refuseOrderAfterRings(context.getGuaranteesList());
         return Optional.of(token);
     }

@@ -226,6 +226,15 @@ public final class SessionTokenState {
                 .toList();
     }
 
+    /**
+     * Throws the call's status unless the session belongs to this epoch. A write would otherwise
+     * carry it into the epoch, where it misses its own lost writes without notice.
+     */
+    public void requireEpoch(long here) {
+        if (epoch > here) throw GrpcErrors.epochNotReached(epoch);
+        if (epoch < here && !isNew()) throw GrpcErrors.otherEpoch(epoch, here);
+    }
+
     /** Throws the call's status if a write would have to follow something in another ring. */
     public void refuseOrderAfterRings(Collection<SessionGuarantee> guarantees) {
         List<RingFloor> others = otherRings();

@@ -133,6 +133,7 @@ final class RingRequestValidator {
 
     private RingRequestOptions validated(
             RequestContext context, Optional<SessionTokenState> token, OptionalInt quorum) {
+        token.ifPresent(its -> its.requireEpoch(ring.epoch()));
         RingSession session =
                 token.map(
                                 its ->

@@ -49,6 +49,11 @@ public final class RingRefusals {
                     RingReply.Reason.KEYSPACE_FULL,
                     "the keyspace has reached its limit on keys or bytes");
 
+    public static final RingReply.Refused FOREIGN_CONTEXT =
+            invalid(
+                    "a context of this key is from before a restore, and would hide this write;"
+                            + " get the key again, or use another key if that does not help");
+
     private RingRefusals() {}
 
     public static RingReply.Refused tooFew(int available, int needed) {

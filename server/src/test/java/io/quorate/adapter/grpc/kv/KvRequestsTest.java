@@ -2,6 +2,7 @@ package io.quorate.adapter.grpc.kv;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 
@@ -10,13 +11,17 @@ import io.quorate.adapter.grpc.access.KeyspaceResolver;
 import io.quorate.adapter.grpc.call.CallListener;
 import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.call.ResponseHeaders;
+import io.quorate.adapter.grpc.call.SessionTokenState;
 import io.quorate.adapter.grpc.peer.LocalNodeInfo;
 import io.quorate.adapter.grpc.peer.PeerDirectory;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Rejection;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.engine.GroupId;
 import io.quorate.core.session.Floor;
 import io.quorate.replica.api.ReplicaPosition;
+import io.quorate.v1.ConsistencyLevel;
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.ErrorDetail;
 import io.quorate.v1.ErrorReason;
@@ -30,6 +35,8 @@ import io.quorate.v1.TxnPut;
 import io.quorate.v1.TxnRequest;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.List;
 import java.util.Optional;
@@ -41,13 +48,13 @@ final class KvRequestsTest {
 
     private static final ByteString KEY = ByteString.copyFromUtf8("k");
     private static final long OVER = Long.MIN_VALUE;
+    private static final LocalNodeInfo SELF =
+            new LocalNodeInfo(7, new NodeId("n1"), 11, "h:1", "h:2", "0.1.0", "raft", "");
 
     private final KvRequests requests =
             new KvRequests(
                     new KeyspaceResolver(_ -> {}, new GrpcErrors(new PeerDirectory()), _ -> none()),
-                    new ResponseHeaders(
-                            new LocalNodeInfo(
-                                    7, new NodeId("n1"), 11, "h:1", "h:2", "0.1.0", "raft", "")));
+                    new ResponseHeaders(SELF));
 
     private static Optional<io.quorate.core.command.Keyspace> none() {
         return Optional.empty();
@@ -65,6 +72,22 @@ final class KvRequestsTest {
         assertInvalid(put(numbered.clearFence().setSequence(OVER)));
         assertInvalid(put(numbered.setSequence(1).setLowestUnanswered(OVER)));
         assertInvalid(put(numbered.setLowestUnanswered(1).setClientId(OVER)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 1, OTHER_EPOCH", "2, 1, NO_LEADER"})
+    void aSessionWritesOnlyInItsOwnEpoch(long ofToken, long here, ErrorReason expected) {
+        var headers = new ResponseHeaders(SELF, GroupId.FIRST, () -> Directory.EMPTY, () -> here);
+        var fresh = SessionTokenState.read(ByteString.EMPTY, SELF.clusterId(), GroupId.FIRST);
+        var context = RequestContext.newBuilder().setLevel(ConsistencyLevel.SESSION);
+        assertTrue(headers.session(context.build()).isPresent());
+        context.setSessionToken(fresh.afterWrite(new Floor(here, 5)));
+        assertTrue(headers.session(context.build()).isPresent());
+
+        context.setSessionToken(fresh.afterWrite(new Floor(ofToken, 5)));
+        var refusal =
+                assertThrows(StatusRuntimeException.class, () -> headers.session(context.build()));
+        assertEquals(expected, PipelineFailures.of(refusal).getDetail().getReason());
     }
 
     /** Otherwise a session would not see a write that was reported as done. */
