@@ -2,10 +2,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -108,6 +110,31 @@ final class Assemble {
             }
             if (WITH_NATIVE.stream().anyMatch(name::startsWith)) splitOffNative(name);
             else copy(jars.resolve(name), lib.resolve(name));
+        }
+        loggingOfOtherPrograms(lib.resolve("quorate-logging.jar"));
+    }
+
+    /**
+     * A program with {@code lib/*} as its class path gets Logback, which without settings prints
+     * every frame of gRPC to standard output. The two programs do not load this jar.
+     */
+    private static void loggingOfOtherPrograms(Path jar) throws IOException {
+        String settings =
+                """
+                <configuration>
+                  <appender name="stderr" class="ch.qos.logback.core.ConsoleAppender">
+                    <target>System.err</target>
+                    <encoder><pattern>%d %-5level %thread %logger{0} %msg%n</pattern></encoder>
+                  </appender>
+                  <logger name="io.quorate" level="INFO"/>
+                  <root level="WARN"><appender-ref ref="stderr"/></root>
+                </configuration>
+                """;
+        try (var to = new ZipOutputStream(Files.newOutputStream(jar))) {
+            var entry = new ZipEntry("logback.xml");
+            entry.setTimeLocal(LocalDateTime.of(2026, 1, 1, 0, 0));
+            to.putNextEntry(entry);
+            to.write(settings.getBytes(StandardCharsets.UTF_8));
         }
     }
 

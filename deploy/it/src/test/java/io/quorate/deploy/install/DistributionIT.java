@@ -163,6 +163,32 @@ class DistributionIT {
     }
 
     @Test
+    void aProgramWithAllLibrariesOnItsClassPathKeepsItsOutput(@TempDir Path directory)
+            throws IOException {
+        Path program =
+                Files.writeString(
+                        directory.resolve("App.java"),
+                        """
+                        void main() {
+                            io.quorate.client.KvClient.of("127.0.0.1:1").close();
+                            IO.println("mine");
+                        }
+                        """);
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        String libraries = Distribution.home().resolve("lib/*").toString();
+        Process process =
+                new ProcessBuilder(
+                                java,
+                                "-XX:TieredStopAtLevel=1",
+                                "-cp",
+                                libraries,
+                                program.toString())
+                        .redirectError(ProcessBuilder.Redirect.INHERIT)
+                        .start();
+        assertEquals("mine\n", new String(process.getInputStream().readAllBytes(), UTF_8));
+    }
+
+    @Test
     void theManPagesHaveTheTextOfTheHelp() throws IOException {
         Path pages = Distribution.home().resolve("share/man/man1");
         String put = Files.readString(pages.resolve("kvctl-put.1"));
