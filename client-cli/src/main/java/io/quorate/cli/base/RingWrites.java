@@ -4,9 +4,11 @@ import io.quorate.client.Bytes;
 import io.quorate.client.DoneException;
 import io.quorate.client.KeyContext;
 import io.quorate.client.Kv;
+import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.NotDoneException;
 import io.quorate.client.OutcomeUnknownException;
+import io.quorate.client.QuorumOptions;
 import io.quorate.client.QuorumSettings;
 import io.quorate.client.Ring;
 import io.quorate.client.Update;
@@ -45,13 +47,19 @@ public final class RingWrites {
     public record Value(Bytes bytes, Duration ttl) {}
 
     private final Kv store;
+    private final Kv allReplicas;
     private final QuorumSettings.Conflict type;
     private final AtomicLong count = new AtomicLong();
     private final AtomicLong callsDone = new AtomicLong();
     private final AtomicReference<KvException> failure = new AtomicReference<>();
     private volatile boolean mayHaveWritten;
 
-    public RingWrites(Kv store, Ring ring) {
+    /**
+     * @param store the client, or a session of it
+     */
+    public RingWrites(Kv store, KvClient client, Ring ring) {
+        QuorumOptions all = QuorumOptions.DEFAULT.withR(ring.replicas().size());
+        this.allReplicas = client.with(client.options().withQuorum(all));
         this.store = store;
         this.type = ring.conflict();
     }
@@ -89,6 +97,15 @@ public final class RingWrites {
      */
     public void replace(Map<Bytes, List<Value>> keys) {
         forEach(keys.keySet(), key -> replace(key, keys.get(key)));
+    }
+
+    /**
+     * Adds elements to sets.
+     *
+     * @throws KvException after which any of them may be stored
+     */
+    public void add(Map<Bytes, List<Value>> keys) {
+        forEach(keys.keySet(), key -> addElements(key, keys.get(key)));
     }
 
     /**
@@ -175,13 +192,19 @@ public final class RingWrites {
         Set<Bytes> unwanted = new HashSet<>(call(() -> store.siblings(key)).values());
         elements.forEach(element -> unwanted.remove(element.bytes()));
         for (Bytes element : unwanted) written(() -> store.removeElement(key, element));
-        for (Value element : elements)
-            written(() -> store.update(key, new Update.Add(element.bytes(), element.ttl())));
+        addElements(key, elements);
     }
 
+    private boolean addElements(Bytes key, List<Value> elements) {
+        for (Value element : elements)
+            written(() -> store.update(key, new Update.Add(element.bytes(), element.ttl())));
+        return true;
+    }
+
+    /** One replica alone may have the increment of an interrupted run, so all have to answer. */
     private void replaceCounter(Bytes key, long wanted) {
         BigInteger now =
-                call(() -> store.get(key))
+                call(() -> allReplicas.get(key))
                         .kv()
                         .map(kv -> new BigInteger(kv.value().text().orElseThrow()))
                         .orElse(BigInteger.ZERO);

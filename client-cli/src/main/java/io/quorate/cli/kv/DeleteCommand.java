@@ -166,7 +166,7 @@ public final class DeleteCommand extends WriteCommand {
             Function<RingWrites, Header> deletes,
             Streams streams)
             throws IOException {
-        var writes = new RingWrites(store, ring);
+        var writes = new RingWrites(store, client(), ring);
         Header read;
         try (var _ = ProgressLine.show(streams, "delete", writes::count)) {
             read = deletes.apply(writes);

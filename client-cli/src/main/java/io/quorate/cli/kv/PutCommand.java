@@ -1,6 +1,7 @@
 package io.quorate.cli.kv;
 
 import io.quorate.cli.base.DurationConverter;
+import io.quorate.cli.base.LeaseIdConverter;
 import io.quorate.cli.base.RingWrites;
 import io.quorate.cli.base.WriteQuorumOptions;
 import io.quorate.cli.output.ExitCode;
@@ -89,6 +90,7 @@ public final class PutCommand extends WriteCommand {
     @Option(
             names = "--lease",
             paramLabel = "ID",
+            converter = LeaseIdConverter.class,
             defaultValue = "0",
             description = "Attach the key to this lease: the key is deleted when the lease ends.")
     private long lease;
@@ -269,7 +271,7 @@ public final class PutCommand extends WriteCommand {
                                         + "' is not a whole number of 64 bits; nothing was stored");
                     });
         }
-        var writes = new RingWrites(store, ring);
+        var writes = new RingWrites(store, client(), ring);
         var batches = new RingPairs(writes, ttl.orElse(Duration.ZERO));
         try (var _ = ProgressLine.show(streams, "put", writes::count)) {
             pairs.forEach(batches::add);

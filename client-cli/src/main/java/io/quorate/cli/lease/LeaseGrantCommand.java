@@ -2,6 +2,7 @@ package io.quorate.cli.lease;
 
 import io.quorate.cli.base.DurationConverter;
 import io.quorate.cli.base.KeyspaceScopedCommand;
+import io.quorate.cli.base.LeaseIdConverter;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Streams;
 import io.quorate.client.KvClient;
@@ -30,6 +31,7 @@ final class LeaseGrantCommand extends KeyspaceScopedCommand {
     @Option(
             names = "--id",
             paramLabel = "ID",
+            converter = LeaseIdConverter.class,
             defaultValue = "0",
             description = "The id of the lease. Default: a new id that the cluster chooses")
     private long id;

@@ -1,6 +1,7 @@
 package io.quorate.cli.lease;
 
 import io.quorate.cli.base.KeyspaceScopedCommand;
+import io.quorate.cli.base.LeaseIdConverter;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Streams;
 import io.quorate.client.KvClient;
@@ -34,7 +35,11 @@ final class LeaseKeepAliveCommand extends KeyspaceScopedCommand {
     /** The pause after a renewal that failed. */
     private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
 
-    @Parameters(index = "0", paramLabel = "ID", description = "The id of the lease.")
+    @Parameters(
+            index = "0",
+            paramLabel = "ID",
+            converter = LeaseIdConverter.class,
+            description = "The id of the lease.")
     private long id;
 
     @Option(names = "--once", description = "Renew the lease once, and end.")

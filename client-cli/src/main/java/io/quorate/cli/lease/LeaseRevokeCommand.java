@@ -1,6 +1,7 @@
 package io.quorate.cli.lease;
 
 import io.quorate.cli.base.KeyspaceScopedCommand;
+import io.quorate.cli.base.LeaseIdConverter;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Streams;
@@ -18,7 +19,11 @@ import java.io.IOException;
         footer = {"", "Examples:", "  kvctl lease revoke 17"})
 final class LeaseRevokeCommand extends KeyspaceScopedCommand {
 
-    @Parameters(index = "0", paramLabel = "ID", description = "The id of the lease.")
+    @Parameters(
+            index = "0",
+            paramLabel = "ID",
+            converter = LeaseIdConverter.class,
+            description = "The id of the lease.")
     private long id;
 
     @Override

@@ -1,6 +1,7 @@
 package io.quorate.cli.lease;
 
 import io.quorate.cli.base.KeyspaceScopedCommand;
+import io.quorate.cli.base.LeaseIdConverter;
 import io.quorate.cli.output.ExitCode;
 import io.quorate.cli.output.Streams;
 import io.quorate.client.KvClient;
@@ -17,7 +18,11 @@ import java.io.IOException;
         footer = {"", "Examples:", "  kvctl lease ttl 17"})
 final class LeaseTtlCommand extends KeyspaceScopedCommand {
 
-    @Parameters(index = "0", paramLabel = "ID", description = "The id of the lease.")
+    @Parameters(
+            index = "0",
+            paramLabel = "ID",
+            converter = LeaseIdConverter.class,
+            description = "The id of the lease.")
     private long id;
 
     @Override

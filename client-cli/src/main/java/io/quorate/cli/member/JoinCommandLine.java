@@ -1,11 +1,13 @@
 package io.quorate.cli.member;
 
 import io.quorate.client.MemberStatus.Peer;
+import io.quorate.client.Standby;
 import io.quorate.wire.Address;
 
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -49,6 +51,20 @@ final class JoinCommandLine {
             text.append(" --http-listen 127.0.0.1:").append((port + HTTP_DISTANCE) % PORT_MAX);
         }
         return text.toString();
+    }
+
+    /**
+     * A node without the flag would be a site of its own, whose loss stops a cluster with a standby
+     * timeout. Empty if the members name no sites.
+     */
+    static String siteFlag(List<Standby.Site> sites, Predicate<Standby.Site> isOfNode) {
+        if (sites.isEmpty()) return "";
+        return " --site "
+                + sites.stream()
+                        .filter(isOfNode)
+                        .map(Standby.Site::name)
+                        .findFirst()
+                        .orElse("SITE");
     }
 
     /** As far from the port for peers as on the other members, or the next free port. */

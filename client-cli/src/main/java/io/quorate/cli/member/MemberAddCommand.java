@@ -62,6 +62,6 @@ final class MemberAddCommand extends CheckedMemberChangeCommand {
 
     @Override
     String nextStep(KvClient client) {
-        return joinCommands(client, addresses(members));
+        return joinCommands(client, addresses(members), site -> !learner && site.isPrimary());
     }
 }

@@ -11,6 +11,7 @@ import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.MemberStatus;
 import io.quorate.client.MemberStatus.Peer;
+import io.quorate.client.Standby;
 import io.quorate.wire.Address;
 
 import picocli.CommandLine.Option;
@@ -22,9 +23,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 
 /** What the commands that change the members have in common. */
 abstract class MemberChangeCommand extends Subcommand {
+
+    private static final int VERSION_WITH_SITES = 8;
 
     /** How often to check whether the change is complete. */
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -127,11 +131,19 @@ abstract class MemberChangeCommand extends Subcommand {
     /**
      * The commands that start the new nodes, one a line. Empty if no member answers, as after
      * Ctrl-C: the cluster has accepted the change all the same.
+     *
+     * @param site finds the site of the new nodes, if the cluster has any
      */
-    final String joinCommands(KvClient client, Map<String, String> addresses) {
+    final String joinCommands(
+            KvClient client, Map<String, String> addresses, Predicate<Standby.Site> site) {
         MemberStatus cluster;
+        String siteFlag;
         try {
             cluster = ClusterView.fetch(client, globals().endpoints()).best();
+            siteFlag =
+                    cluster.clusterVersion() < VERSION_WITH_SITES
+                            ? ""
+                            : JoinCommandLine.siteFlag(client.standby().status().sites(), site);
         } catch (KvException nobodyResponses) {
             return "";
         }
@@ -144,7 +156,8 @@ abstract class MemberChangeCommand extends Subcommand {
                                 .append(
                                         JoinCommandLine.command(
                                                 name, Address.parse(address), members))
-                                .append(engine));
+                                .append(engine)
+                                .append(siteFlag));
         return text.toString();
     }
 }

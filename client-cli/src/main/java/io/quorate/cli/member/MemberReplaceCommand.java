@@ -61,6 +61,9 @@ final class MemberReplaceCommand extends CheckedMemberChangeCommand {
 
     @Override
     String nextStep(KvClient client) {
-        return joinCommands(client, address());
+        return joinCommands(
+                client,
+                address(),
+                site -> site.members().stream().anyMatch(member -> member.id().equals(name)));
     }
 }

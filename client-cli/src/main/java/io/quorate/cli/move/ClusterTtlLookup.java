@@ -29,6 +29,12 @@ record ClusterTtlLookup(KvClient client) implements TtlLookup {
         }
     }
 
+    /** The lease is another user's, which does not exist for this one. */
+    @Override
+    public KeyTtl ofHiddenLease(long lease) {
+        return new KeyTtl.Unknown(Long.toString(lease));
+    }
+
     @Override
     public Optional<KeyValue> latest(Bytes key) {
         return client.get(key).kv();

@@ -34,6 +34,7 @@ public final class Export {
     private final AtomicLong progress = new AtomicLong();
     private ExportHeader head;
     private long keysBefore;
+    private long keysWithUnknownTtl;
     private Bytes lastKey = Bytes.EMPTY;
 
     /**
@@ -67,6 +68,11 @@ public final class Export {
     /** How many keys this run has written. */
     public long progress() {
         return progress.get();
+    }
+
+    /** How many keys this run has written without the time that their leases have left. */
+    long keysWithUnknownTtl() {
+        return keysWithUnknownTtl;
     }
 
     /** Writes the whole export. */
@@ -134,12 +140,17 @@ public final class Export {
                                 .filter(kv -> !kv.key().equals(written))
                                 .toList();
                 if (isOfRing()) copyValues(page, lines);
-                else lifetimes.attach(page, lines::entry);
+                else lifetimes.attach(page, entry -> copy(entry, lines));
                 lines.flush();
                 progress.addAndGet(page.stream().map(KeyValue::key).distinct().count());
                 if (!page.isEmpty()) lastKey = page.getLast().key();
             }
         }
+    }
+
+    private void copy(Entry entry, ExportWriter lines) throws IOException {
+        if (entry.ttl() instanceof KeyTtl.Unknown) keysWithUnknownTtl++;
+        lines.entry(entry);
     }
 
     /** A page has all values of its keys, each with its own time to live. */

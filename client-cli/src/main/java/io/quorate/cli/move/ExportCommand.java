@@ -65,6 +65,7 @@ public final class ExportCommand extends MoveCommand {
         try {
             if (file.equals(STANDARD_STREAM)) print(export, streams);
             else save(export, streams);
+            if (export.keysWithUnknownTtl() > 0) warnOfUnknownTtls(export, streams);
             return ExitCode.DONE;
         } catch (Streams.BrokenStream broken) {
             throw broken;
@@ -95,6 +96,19 @@ public final class ExportCommand extends MoveCommand {
             else saved.write(export);
         }
         streams.line(summary(export));
+    }
+
+    private void warnOfUnknownTtls(Export export, Streams streams) {
+        String warning =
+                "the time to live of "
+                        + keys(export.keysWithUnknownTtl())
+                        + " is not known, as for leases of other users: export as root, or import"
+                        + " with --fallback-ttl";
+        printToStderr(
+                streams,
+                wantsJson()
+                        ? new Json().object().field("warning", warning).end().toString()
+                        : "kvctl export: " + warning + ".");
     }
 
     private String summary(Export export) {

@@ -107,9 +107,22 @@ public final class Import {
         }
         save();
         batcher = Optional.of(new ImportBatcher(client, policy, this::settle));
+        if (policy.isOfSets()) recallSets(source, batcher.get());
         List<String> warnings = store(source, batcher.get());
         if (file.isPresent()) Files.deleteIfExists(file.get());
         return warnings;
+    }
+
+    /** Reads what earlier runs have stored, so that later lines of those sets only add to them. */
+    private void recallSets(Source source, ImportBatcher batches) throws IOException {
+        var left = new AtomicLong(stats.position(revision).entries());
+        if (left.get() == 0) return;
+        read(
+                source,
+                new ImportStats().position(revision),
+                entry -> {
+                    if (left.getAndDecrement() > 0) batches.skip(entry);
+                });
     }
 
     private List<String> store(Source source, ImportBatcher batches) throws IOException {

@@ -11,17 +11,20 @@ import io.quorate.client.Txn;
 import io.quorate.client.core.Reason;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * Stores entries in batches, one after the other. So the last value of a key wins, and what is
- * settled is always a beginning of the source. A batch is a transaction, except in a quorum
- * keyspace.
+ * Stores entries in batches, one after the other. So the last value of a key wins, except in a set,
+ * and what is settled is always a beginning of the source. A batch is a transaction, except in a
+ * quorum keyspace.
  */
 final class ImportBatcher {
 
@@ -33,7 +36,12 @@ final class ImportBatcher {
     private final ImportPolicy policy;
     private final BiConsumer<Entry, KeyOutcome> settled;
     private final SharedLeases leases;
-    private final Map<Bytes, Entry> waiting = new LinkedHashMap<>();
+    private final List<Entry> waiting = new ArrayList<>();
+    private final Set<Bytes> waitingKeys = new HashSet<>();
+
+    /** The sets that this import has replaced. Later lines of theirs only add elements. */
+    private final Set<Bytes> begunSets = new HashSet<>();
+
     private long waitingBytes;
 
     /**
@@ -42,7 +50,7 @@ final class ImportBatcher {
      * @param settled receives the outcome of each entry, in order, once that is certain
      */
     ImportBatcher(KvClient client, ImportPolicy policy, BiConsumer<Entry, KeyOutcome> settled) {
-        this.ring = policy.keyspace().ring().map(its -> new RingWrites(client, its));
+        this.ring = policy.keyspace().ring().map(its -> new RingWrites(client, client, its));
         this.client = ring.isPresent() ? client : client.exactlyOnce();
         this.policy = policy;
         this.settled = settled;
@@ -55,15 +63,22 @@ final class ImportBatcher {
                         || waitingBytes + entry.bytes()
                                 > (ring.isPresent() ? RingWrites.BYTES_MAX : BYTES_MAX);
         // A transaction puts no key twice.
-        if (isFull || waiting.containsKey(entry.key())) flush();
-        waiting.put(entry.key(), entry);
+        if (isFull || (!policy.isOfSets() && waitingKeys.contains(entry.key()))) flush();
+        waiting.add(entry);
+        waitingKeys.add(entry.key());
         waitingBytes += entry.bytes();
+    }
+
+    /** An earlier run has dealt with an entry. */
+    void skip(Entry entry) {
+        if (policy.of(entry) == KeyOutcome.STORED) begunSets.add(entry.key());
     }
 
     void flush() {
         if (ring.isPresent()) storeInRing(ring.get());
-        else store(List.copyOf(waiting.values()));
+        else store(List.copyOf(waiting));
         waiting.clear();
+        waitingKeys.clear();
         waitingBytes = 0;
     }
 
@@ -74,21 +89,24 @@ final class ImportBatcher {
 
     /** A ring has no leases, so each value gets a time to live of its own. */
     private void storeInRing(RingWrites writes) {
-        Map<Bytes, List<RingWrites.Value>> keys = new LinkedHashMap<>();
-        for (Entry entry : waiting.values()) {
+        Map<Bytes, List<RingWrites.Value>> replaced = new LinkedHashMap<>();
+        Map<Bytes, List<RingWrites.Value>> added = new LinkedHashMap<>();
+        for (Entry entry : waiting) {
             if (policy.of(entry) != KeyOutcome.STORED) continue;
-            keys.put(
-                    entry.key(),
-                    entry.values().stream()
-                            .filter(value -> policy.ofValue(value) == KeyOutcome.STORED)
-                            .map(
-                                    value ->
-                                            new RingWrites.Value(
-                                                    value.value().orElseThrow(), ttl(value)))
-                            .toList());
+            var keys = begunSets.contains(entry.key()) ? added : replaced;
+            keys.computeIfAbsent(entry.key(), _ -> new ArrayList<>()).addAll(values(entry));
         }
-        writes.replace(keys);
-        waiting.values().forEach(entry -> settled.accept(entry, policy.of(entry)));
+        writes.replace(replaced);
+        writes.add(added);
+        if (policy.isOfSets()) begunSets.addAll(replaced.keySet());
+        waiting.forEach(entry -> settled.accept(entry, policy.of(entry)));
+    }
+
+    private List<RingWrites.Value> values(Entry entry) {
+        return entry.values().stream()
+                .filter(value -> policy.ofValue(value) == KeyOutcome.STORED)
+                .map(value -> new RingWrites.Value(value.value().orElseThrow(), ttl(value)))
+                .toList();
     }
 
     /** Halves a batch that replaces too many bytes, or in which some lease has ended. */

@@ -24,6 +24,12 @@ public record ImportPolicy(Keyspace keyspace, Optional<Duration> fallbackTtl) {
     /** The longest time to live that a cluster takes. */
     public static final Duration TTL_MAX = Duration.ofDays(30);
 
+    boolean isOfSets() {
+        return keyspace.ring()
+                .filter(ring -> ring.conflict() == QuorumSettings.Conflict.SET)
+                .isPresent();
+    }
+
     /** A key with several values is stored whole, or not at all. */
     KeyOutcome of(Entry entry) {
         if (entry.siblings().isEmpty()) return ofValue(entry);

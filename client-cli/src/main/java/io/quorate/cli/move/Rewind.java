@@ -1,9 +1,7 @@
 package io.quorate.cli.move;
 
 import io.quorate.client.Bytes;
-import io.quorate.client.Compare;
 import io.quorate.client.KeyValue;
-import io.quorate.client.Keys;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.Limits;
@@ -12,6 +10,7 @@ import io.quorate.client.TxnResult;
 import io.quorate.client.core.Outcome;
 import io.quorate.client.core.Reason;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -19,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -70,14 +68,14 @@ final class Rewind {
             return version.map(kv -> key.size() + kv.value().size()).orElse(0);
         }
 
-        Txn txn() {
-            return Txn.when(
-                            now.map(kv -> Compare.unchangedSince(key, kv.modRevision()))
-                                    .orElse(Compare.absent(key)))
-                    .then(
-                            then.<Txn.Operation>map(kv -> Txn.put(key, kv.value()))
-                                    .orElse(Txn.delete(Keys.of(key))));
+        RewindPlan.Write write() {
+            return new RewindPlan.Write(
+                    key, then.map(KeyValue::value), now.map(KeyValue::modRevision).orElse(0L));
         }
+    }
+
+    private interface DifferenceSink {
+        void accept(Difference difference) throws IOException;
     }
 
     /** What to rewind: a prefix, from the latest revision to an earlier one. */
@@ -89,7 +87,7 @@ final class Rewind {
     private final Listener listener;
     private final Map<Action, Long> counts = new EnumMap<>(Action.class);
     private final AtomicLong progress = new AtomicLong();
-    private final List<Difference> batch = new ArrayList<>();
+    private final List<RewindPlan.Write> batch = new ArrayList<>();
     private int batchBytes;
     private boolean mayHaveChangedMore;
 
@@ -100,13 +98,30 @@ final class Rewind {
         this.listener = listener;
     }
 
-    /** Changes that free space come first, so that a keyspace at its limit can go back. */
-    void run() {
+    /**
+     * Reads all differences before the first write, because its own writes may push the earlier
+     * revision out of the history. Changes that free space come first, so that a keyspace at its
+     * limit can go back.
+     */
+    void run() throws IOException {
         if (isDry) {
-            rewind(_ -> true);
-        } else {
-            rewind(difference -> !difference.grows());
-            rewind(Difference::grows);
+            compare(difference -> done(difference.action(), difference.key()));
+            return;
+        }
+        try (var freeing = new RewindPlan();
+                var growing = new RewindPlan()) {
+            compare(
+                    difference -> {
+                        if (difference.action() == Action.LEASED)
+                            done(Action.LEASED, difference.key());
+                        else (difference.grows() ? growing : freeing).add(difference.write());
+                    });
+            freeing.finish();
+            growing.finish();
+            for (RewindPlan plan : List.of(freeing, growing)) {
+                plan.forEach(this::add);
+                flush();
+            }
         }
     }
 
@@ -123,16 +138,15 @@ final class Rewind {
         return !isDry && (mayHaveChangedMore || count(Action.PUT) + count(Action.DELETE) > 0);
     }
 
-    private void rewind(Predicate<Difference> isDue) {
+    private void compare(DifferenceSink sink) throws IOException {
         try (var then = new KeyCursor(client, span.prefix(), span.to());
                 var now = new KeyCursor(client, span.prefix(), span.from())) {
             for (Optional<Bytes> key = next(then, now); key.isPresent(); key = next(then, now)) {
                 var difference =
                         new Difference(key.get(), then.take(key.get()), now.take(key.get()));
-                if (difference.isReal() && isDue.test(difference)) add(difference);
+                if (difference.isReal()) sink.accept(difference);
             }
         }
-        flush();
     }
 
     private static Optional<Bytes> next(KeyCursor then, KeyCursor now) {
@@ -141,15 +155,11 @@ final class Rewind {
                 .min(Comparator.naturalOrder());
     }
 
-    private void add(Difference difference) {
-        if (isDry || difference.action() == Action.LEASED) {
-            done(difference.action(), difference.key());
-            return;
-        }
-        int bytes = 2 * difference.key().size() + difference.bytes(difference.then());
-        if (batch.size() == Limits.TXN_LIST_MAX || batchBytes + bytes > BATCH_BYTES_MAX) flush();
-        batch.add(difference);
-        batchBytes += bytes;
+    private void add(RewindPlan.Write write) {
+        if (batch.size() == Limits.TXN_LIST_MAX || batchBytes + write.bytes() > BATCH_BYTES_MAX)
+            flush();
+        batch.add(write);
+        batchBytes += write.bytes();
     }
 
     private void flush() {
@@ -158,25 +168,24 @@ final class Rewind {
         batchBytes = 0;
     }
 
-    private void send(List<Difference> differences) {
+    private void send(List<RewindPlan.Write> planned) {
         List<Txn.Operation> writes =
-                differences.stream()
-                        .<Txn.Operation>map(each -> new Txn.Nested(each.txn()))
-                        .toList();
+                planned.stream().<Txn.Operation>map(each -> new Txn.Nested(each.txn())).toList();
         List<TxnResult.Each> results;
         try {
             results = client.txn(new Txn(List.of(), writes, List.of())).results();
         } catch (KvException why) {
             mayHaveChangedMore = why.outcome() != Outcome.NOT_DONE;
             // The values that are replaced count too.
-            if (why.reason() != Reason.TOO_LARGE || differences.size() == 1) throw why;
-            send(differences.subList(0, differences.size() / 2));
-            send(differences.subList(differences.size() / 2, differences.size()));
+            if (why.reason() != Reason.TOO_LARGE || planned.size() == 1) throw why;
+            send(planned.subList(0, planned.size() / 2));
+            send(planned.subList(planned.size() / 2, planned.size()));
             return;
         }
         for (int i = 0; i < results.size(); i++) {
             boolean isDone = ((TxnResult.Branch) results.get(i)).succeeded();
-            done(isDone ? differences.get(i).action() : Action.CONFLICT, differences.get(i).key());
+            Action action = planned.get(i).value().isPresent() ? Action.PUT : Action.DELETE;
+            done(isDone ? action : Action.CONFLICT, planned.get(i).key());
         }
     }
 

@@ -30,9 +30,11 @@ import java.util.stream.Stream;
             "",
             "Examples:",
             "  kvctl standby promote west --dry-run",
-            "  kvctl standby promote west"
+            "  kvctl standby promote west --confirm"
         })
 final class StandbyPromoteCommand extends SiteChangeCommand {
+
+    private static final int ANSWER_CHARACTERS_MAX = 80;
 
     @Option(names = "--dry-run", description = "Only say what may be lost.")
     private boolean isDryRun;
@@ -43,9 +45,15 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
                     "Go on although only parts of some transactions across groups would stay.")
     private boolean allowsTorn;
 
+    @Option(
+            names = "--confirm",
+            description = "Say what may be lost, and go on only if the answer is yes.")
+    private boolean asks;
+
     @Override
     protected int run(KvClient client, Streams streams) throws IOException {
-        if (isDryRun) rejectOptions("with --dry-run", "--allow-torn");
+        if (isDryRun) rejectOptions("with --dry-run", "--allow-torn", "--confirm");
+        if (wantsJson()) rejectOptions("with -o json", "--confirm");
         Standby.Status status = client.standby().status();
         Standby.Member coordinator = coordinator(status);
         Duration timeout =
@@ -57,6 +65,11 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
             if (wantsJson()) streams.line(json(plan, status, false));
             return ExitCode.DONE;
         }
+        if (asks && !plan.lags().isEmpty() && !isConfirmed(streams)) {
+            streams.err().println("kvctl standby promote: not confirmed; nothing was changed.");
+            return ExitCode.NOT_FOUND_OR_REFUSED;
+        }
+
         Standby.Promotion done;
         try {
             done =
@@ -79,6 +92,20 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
                         ? json(done, status, true)
                         : site + " is the primary site, in epoch " + done.epoch());
         return ExitCode.DONE;
+    }
+
+    /** Reads no further than the answer, because a script of the shell may follow it. */
+    private boolean isConfirmed(Streams streams) throws IOException {
+        streams.err().print("Promote " + site + "? Type yes: ");
+        streams.err().flush();
+        var answer = new StringBuilder();
+        for (int next = streams.in().read();
+                next >= 0 && next != '\n';
+                next = streams.in().read()) {
+            if (answer.length() == ANSWER_CHARACTERS_MAX) return false;
+            answer.append((char) next);
+        }
+        return answer.toString().strip().equalsIgnoreCase("yes");
     }
 
     private int interrupted(KvException why, Streams streams) {

@@ -1,5 +1,6 @@
 package io.quorate.cli.txn;
 
+import io.quorate.cli.base.LeaseIdConverter;
 import io.quorate.client.Bytes;
 import io.quorate.client.Compare;
 import io.quorate.client.Compare.Field;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 
 /**
  * Parses the text form of a transaction: {@code if} and its compares, then {@code then} and {@code
@@ -158,13 +160,25 @@ final class TxnParser {
                     case "mod" -> Field.MOD_REVISION;
                     default -> Field.LEASE;
                 };
-        return Compare.number(Keys.of(key), field, relation, number(statement, from + 3));
+        long operand =
+                field == Field.LEASE ? lease(statement, from + 3) : number(statement, from + 3);
+        return Compare.number(Keys.of(key), field, relation, operand);
     }
 
     static long number(TxnTokenizer.Statement statement, int at) throws SyntaxException {
+        return number(statement, at, Long::parseLong);
+    }
+
+    private static long lease(TxnTokenizer.Statement statement, int at) throws SyntaxException {
+        return number(statement, at, LeaseIdConverter::parse);
+    }
+
+    private static long number(
+            TxnTokenizer.Statement statement, int at, ToLongFunction<String> parser)
+            throws SyntaxException {
         String word = statement.word(at);
         try {
-            long number = Long.parseLong(word);
+            long number = parser.applyAsLong(word);
             if (number >= 0) return number;
         } catch (NumberFormatException none) {
             throw syntaxError(statement, "'" + word + "' is not a number");
@@ -182,7 +196,7 @@ final class TxnParser {
                 boolean leased = words >= 5 && statement.word(from + 1).equals("--lease");
                 requireWords(statement, from, leased ? 5 : 3);
                 int key = leased ? from + 3 : from + 1;
-                long lease = leased ? number(statement, from + 2) : 0;
+                long lease = leased ? lease(statement, from + 2) : 0;
                 yield Txn.put(statement.bytes(key), statement.bytes(key + 1), lease);
             }
             case "get" -> {

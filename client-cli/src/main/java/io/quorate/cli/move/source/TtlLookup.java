@@ -20,6 +20,11 @@ public interface TtlLookup {
     /** The key as it is now. */
     Optional<KeyValue> latest(Bytes key);
 
+    /** The time to live of a key that still has a lease which the store does not show. */
+    default KeyTtl ofHiddenLease(long lease) {
+        return new KeyTtl.Left(0, "");
+    }
+
     /** Passes on the keys of a page with their times to live, or none if the store fails. */
     default void attach(List<KeyValue> page, Entry.Sink sink) throws IOException {
         List<KeyValue> leased = page.stream().filter(kv -> kv.lease() != 0).toList();
@@ -42,8 +47,9 @@ public interface TtlLookup {
      */
     private KeyTtl afterLeaseEnded(KeyValue old) {
         Optional<KeyValue> now = latest(old.key());
-        if (now.isEmpty() || now.get().lease() == old.lease()) return new KeyTtl.Left(0, "");
+        if (now.isEmpty()) return new KeyTtl.Left(0, "");
         long lease = now.get().lease();
+        if (lease == old.lease()) return ofHiddenLease(lease);
         if (lease == 0) return KeyTtl.ENDLESS;
         return ofLease(lease).orElseGet(() -> new KeyTtl.Unknown(Long.toString(lease)));
     }

@@ -12,6 +12,9 @@ import io.quorate.client.KvClient;
 import io.quorate.client.Limits;
 import io.quorate.client.RangeQuery;
 import io.quorate.client.Txn;
+import io.quorate.client.Watch;
+import io.quorate.client.WatchQuery;
+import io.quorate.client.WatchUpdate;
 import io.quorate.deploy.harness.EmbeddedNodes;
 import io.quorate.deploy.harness.InProcessKvctl;
 import io.quorate.deploy.harness.LocalCluster;
@@ -77,6 +80,30 @@ class RewindIT {
     private static Map<Bytes, Bytes> all(KvClient keyspace) {
         return keyspace.range(RangeQuery.prefix(Bytes.EMPTY)).kvs().stream()
                 .collect(Collectors.toMap(KeyValue::key, KeyValue::value));
+    }
+
+    /** With --history-keep, the rewind's own writes bring this compaction about. */
+    @Test
+    void aCompactionAfterItsFirstWriteDoesNotStopIt() {
+        KvClient app = create("outrun", " --group new");
+        long good = putMany(app, "c/old/", 100, "good");
+        Map<Bytes, Bytes> before = all(app);
+        kvctl(0, "delete --keyspace outrun --prefix c/old/");
+        putMany(app, "c/new/", 5_000, "bad");
+
+        try (Watch watch = app.watch(WatchQuery.prefix(Bytes.utf8("c/new/")))) {
+            watch.next();
+            var compaction =
+                    CompletableFuture.runAsync(
+                            () -> {
+                                WatchUpdate first = watch.next();
+                                while (first.isMark()) first = watch.next();
+                                kvctl(0, "compact --keyspace outrun " + first.revision());
+                            });
+            kvctl(0, "rewind --keyspace outrun --prefix c/ --to-revision " + good);
+            compaction.join();
+        }
+        assertEquals(before, all(app));
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.cli.base.RingWrites;
 import io.quorate.client.Bytes;
 import io.quorate.client.Keyspace;
 import io.quorate.client.KvClient;
@@ -18,6 +19,7 @@ import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.deploy.harness.RunningProgram;
+import io.quorate.deploy.harness.TwoSites;
 import io.quorate.deploy.operations.Eventually;
 
 import org.junit.jupiter.api.AfterAll;
@@ -35,6 +37,7 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
@@ -340,5 +343,41 @@ class RingFeaturesIT {
                     .forEach(line -> digest.update((line + "\n").getBytes(StandardCharsets.UTF_8)));
         }
         return HexFormat.of().formatHex(digest.digest());
+    }
+
+    /** The rows of one key lie far apart, also in different batches. */
+    @Test
+    void anImportOfATableGivesEachSetAllItsRows() throws IOException {
+        KvClient baskets = create("baskets", "--conflict set");
+        baskets.addElement(Bytes.utf8("anna"), Bytes.utf8("old"));
+        List<String> rows = new ArrayList<>(List.of("key,value", "anna,milk", "anna,eggs"));
+        for (int i = 0; i < RingWrites.KEYS_MAX; i++) rows.add("other" + i % 64 + "," + i);
+        rows.add("anna,tea");
+        Path table = Files.write(directory.resolve("baskets.csv"), rows);
+
+        kvctl(0, "import --keyspace baskets " + table);
+
+        assertEquals(List.of("eggs", "milk", "tea"), lines("smembers --keyspace baskets anna"));
+        assertEquals(RingWrites.KEYS_MAX / 64, lines("smembers --keyspace baskets other0").size());
+    }
+
+    /** The replica that is away may have an increment of an import that was interrupted. */
+    @Test
+    void anImportOfCountersWaitsForAllReplicas() throws IOException {
+        create("views", "--conflict counter");
+        Path table = Files.write(directory.resolve("views.csv"), List.of("key,value", "page,100"));
+        KvdNode away = cluster.node(ring("views").replicas().getFirst());
+        List<KvdNode> others = cluster.nodes().stream().filter(node -> node != away).toList();
+        String line = "import --keyspace views --timeout 3s " + table;
+        away.pause();
+        try {
+            Eventually.refused(
+                    "too few replicas",
+                    () -> InProcessKvctl.kvctl(TwoSites.endpoints(others), line.split(" ")));
+        } finally {
+            away.resume();
+        }
+        kvctl(0, "import --keyspace views " + table);
+        assertEquals(List.of("100"), lines("get --keyspace views page"));
     }
 }

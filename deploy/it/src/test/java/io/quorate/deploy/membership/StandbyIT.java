@@ -35,6 +35,7 @@ import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.deploy.harness.RecordingWriter;
 import io.quorate.deploy.harness.TwoSites;
 import io.quorate.deploy.operations.Eventually;
+import io.quorate.testkit.process.FreePorts;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -46,6 +47,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 
 import java.io.IOException;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
@@ -259,7 +261,8 @@ class StandbyIT {
         assertTrue(warning.contains("without disk space: w3"), warning);
         cluster.rejoin(sites.west().getLast());
         awaitJsonOfThePage(sites.west(), "standby promote -o json west --dry-run");
-        kvctl(sites.west(), "standby promote west").expect(0);
+        assertTrue(promoteWest("no\n").expect(1).err().contains("nothing was changed"));
+        promoteWest("yes\n").expect(0);
 
         try (var west = LongTimeoutClient.of(TwoSites.endpoints(sites.west()));
                 Watch watch = west.watch(WatchQuery.key(KEY).from(lost + 1))) {
@@ -299,6 +302,20 @@ class StandbyIT {
                 kvctl(sites.east(), "range --prefix key --keyspace carts --r 1").expect(0).text();
         assertTrue(cart.contains("full"), cart);
         assertEquals("next", kvctl(sites.west(), "get key").expect(0).text().strip());
+    }
+
+    private static ProgramResult promoteWest(String answer) {
+        var variables = Map.of("KVCTL_ENDPOINTS", TwoSites.endpoints(sites.west()));
+        return InProcessKvctl.kvctl(
+                variables, answer, new StringWriter(), "standby", "promote", "west", "--confirm");
+    }
+
+    @Test
+    @Order(8)
+    void theCommandThatStartsANewVoterNamesItsSite() {
+        String next =
+                kvctl(sites.west(), "member add w4=127.0.0.1:" + FreePorts.take()).expect(0).text();
+        assertTrue(next.contains(" --site west"), next);
     }
 
     /** Repeats a command until it prints what docs/users/kvctl.md shows. */

@@ -1,0 +1,29 @@
+package io.quorate.cli.base;
+
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+import java.util.regex.Pattern;
+
+/** Reads the id of a lease as kvctl prints it, or as etcdctl does: 16 hexadecimal digits. */
+public final class LeaseIdConverter implements ITypeConverter<Long> {
+
+    /** kvctl prints no leading zero, so these forms never mean a decimal number. */
+    private static final Pattern OF_ETCDCTL = Pattern.compile("(?=0|.*[a-f])[0-9a-f]{16}");
+
+    /**
+     * @throws NumberFormatException if the text has neither form
+     */
+    public static long parse(String text) {
+        return Long.parseLong(text, OF_ETCDCTL.matcher(text).matches() ? 16 : 10);
+    }
+
+    @Override
+    public Long convert(String text) {
+        try {
+            return parse(text);
+        } catch (NumberFormatException other) {
+            throw new TypeConversionException("'" + text + "' is not a long");
+        }
+    }
+}
