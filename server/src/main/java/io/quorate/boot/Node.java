@@ -10,6 +10,7 @@ import io.quorate.adapter.metrics.NodeMetrics;
 import io.quorate.adapter.metrics.NodeSample;
 import io.quorate.adapter.tls.NodeTls;
 import io.quorate.adapter.tls.Port;
+import io.quorate.adapter.tls.TlsSettings;
 import io.quorate.boot.config.AdvertisedAddresses;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.config.KvdVersion;
@@ -143,6 +144,7 @@ public final class Node implements AutoCloseable {
             storage.directory().warnings().forEach(LOG::warn);
             AdvertisedAddresses.warnings(config).forEach(LOG::warn);
             PlainTextPorts.warning(config).ifPresent(LOG::warn);
+            warnOfOpenConsole(config, storage);
             return ofStorage.keep(
                     ofJournal.keep(new Node(config, tls, audit, storage, metrics, host)));
         } catch (IOException cannotClose) {
@@ -234,6 +236,17 @@ public final class Node implements AutoCloseable {
                     "users are on in this cluster, and the peer port would take plain text beyond"
                             + " loopback: start with --tls-dir and --peer-tls only");
         }
+    }
+
+    /** The console calls with the node's own certificate. */
+    private static void warnOfOpenConsole(KvdConfig config, NodeStorage storage) {
+        if (config.tls().clientCerts() != TlsSettings.ClientCerts.DEMAND
+                || config.users().areRequired()
+                || storage.first().state().accounts().isEnabled()) return;
+        LOG.warn(
+                "clients need a certificate, but while users are off the console at {} shows values"
+                        + " to anybody: run 'kvctl auth enable', or start with --require-users on",
+                config.addresses().httpListen());
     }
 
     private void openGroups(KvdConfig config) throws StartupException {

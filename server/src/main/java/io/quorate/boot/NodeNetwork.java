@@ -94,6 +94,7 @@ record NodeNetwork(
                         config.users().passwordRounds(),
                         InstantSource.system(),
                         calls);
+        if (config.users().areRequired()) access.requireUsers();
         boolean takesPlainPeers = PlainTextPorts.exposed(config).contains(Port.PEER);
         var services =
                 new ServiceContext(

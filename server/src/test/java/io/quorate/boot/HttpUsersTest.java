@@ -31,6 +31,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** The HTTP port of a node whose users are on. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -117,6 +118,7 @@ final class HttpUsersTest {
         double hashes = node.metric("auth_password_hashes_total");
         assertEquals(401, node.http("127.0.0.2", SIGN_IN, "", "user=root&password=wrong").status());
         assertEquals(hashes + 1, node.metric("auth_password_hashes_total"));
+        var guesses = new AtomicInteger();
         // At once, so that no attempt comes back while a slow machine hashes.
         Await.until(
                 "the address is slowed",
@@ -124,7 +126,11 @@ final class HttpUsersTest {
                     List<Socket> attempts = new ArrayList<>();
                     for (int i = 0; i < 12; i++)
                         attempts.add(
-                                node.send("127.0.0.2", SIGN_IN, "", "user=root&password=wrong"));
+                                node.send(
+                                        "127.0.0.2",
+                                        SIGN_IN,
+                                        "",
+                                        "user=root&password=wrong" + guesses.incrementAndGet()));
                     boolean isSlowed = false;
                     for (Socket attempt : attempts) {
                         try (attempt) {

@@ -22,6 +22,7 @@ import static io.quorate.v1.Right.RIGHT_READ;
 import static io.quorate.v1.Right.RIGHT_WRITE;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.CallOptions;
@@ -42,6 +43,7 @@ import io.quorate.v1.ClusterGrpc;
 import io.quorate.v1.Compare;
 import io.quorate.v1.DeleteKeyspaceRequest;
 import io.quorate.v1.DescribeKeyspaceRequest;
+import io.quorate.v1.ElectionsGrpc;
 import io.quorate.v1.ErrorDetail;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.Event;
@@ -64,6 +66,7 @@ import io.quorate.v1.MaintenanceGrpc;
 import io.quorate.v1.OperationOutcome;
 import io.quorate.v1.PipelineOperation;
 import io.quorate.v1.PipelineRequest;
+import io.quorate.v1.ProclaimRequest;
 import io.quorate.v1.RangeRequest;
 import io.quorate.v1.ReadSnapshotRequest;
 import io.quorate.v1.RegisterClientRequest;
@@ -509,6 +512,48 @@ final class RightsTest {
 
         assertUnauthenticated(watch::read);
         assertUnauthenticated(() -> KvGrpc.newBlockingV2Stub(channel).get(get("", "k").build()));
+        Channel twin =
+                cluster.nodes.secure(
+                        cluster.clientPort(1), certificate.withOtherSignature().keyManagers());
+        cluster.awaitRights();
+        assertUnauthenticated(() -> KvGrpc.newBlockingV2Stub(twin).get(get("", "k").build()));
+    }
+
+    /** It may be a removed member, or a node that wants to join. */
+    @Test
+    void aNodeThatIsNoMemberGetsTheStatusOfAUserWithoutRights() throws Exception {
+        Channel node =
+                cluster.nodes.secure(
+                        cluster.clientPort(1), cluster.nodes.ca.node("n9").keyManagers());
+        var status =
+                done(
+                        () ->
+                                ClusterGrpc.newBlockingV2Stub(node)
+                                        .status(StatusRequest.getDefaultInstance()));
+        assertEquals("n1", status.getHeader().getNode());
+        assertTrue(status.getDigest().isEmpty());
+        var groups =
+                done(
+                        () ->
+                                GroupsGrpc.newBlockingV2Stub(node)
+                                        .list(ListGroupsRequest.getDefaultInstance()));
+        assertFalse(groups.toString().contains("orders"), groups::toString);
+    }
+
+    @Test
+    void theRightToLockChangesNoKeyThatOnlyLooksLikeAPlace() throws Exception {
+        Account locker = cluster.add(onKey(RIGHT_LOCK, "", "record"), right(RIGHT_LEASE));
+        String key = "record/" + Long.toHexString(leaseOf(locker));
+        var root = KvGrpc.newBlockingV2Stub(cluster.root(1));
+        long created = done(() -> root.put(put("", key).build())).getHeader().getRevision();
+        var proclaim =
+                ProclaimRequest.newBuilder()
+                        .setFence(Fence.newBuilder().setKey(bytes(key)).setCreateRevision(created))
+                        .setValue(bytes("changed"));
+
+        var elections = ElectionsGrpc.newBlockingV2Stub(cluster.as(1, locker));
+        assertEquals(ErrorReason.FENCE_STALE, reason(() -> elections.proclaim(proclaim.build())));
+        assertEquals(created, done(() -> root.get(get("", key).build())).getKv().getModRevision());
     }
 
     @Test

@@ -117,17 +117,20 @@ public final class TestNodes implements AutoCloseable {
     String https(int node, TestCertificate trusted, String request) throws Exception {
         Address to = config(node).addresses().httpListen();
         return exchange(
-                trusted.client().getSocketFactory().createSocket(to.host(), to.port()), request);
+                trusted.client().getSocketFactory().createSocket(to.host(), to.port()),
+                "kv.example",
+                request);
     }
 
     String http(int node, String request) throws IOException {
         Address to = config(node).addresses().httpListen();
-        return exchange(new Socket(to.host(), to.port()), request);
+        return exchange(new Socket(to.host(), to.port()), "localhost", request);
     }
 
-    private static String exchange(Socket connected, String request) throws IOException {
+    private static String exchange(Socket connected, String host, String request)
+            throws IOException {
         try (var socket = connected) {
-            String end = "\r\nHost: kv.example\r\nConnection: close\r\n\r\n";
+            String end = "\r\nHost: " + host + "\r\nConnection: close\r\n\r\n";
             socket.getOutputStream().write((request + end).getBytes(UTF_8));
             return new String(socket.getInputStream().readAllBytes(), UTF_8);
         }

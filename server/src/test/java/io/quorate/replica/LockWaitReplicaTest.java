@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.access.AccountChange;
 import io.quorate.core.access.Caller;
+import io.quorate.core.access.TestAccounts;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Keys;
@@ -204,5 +206,19 @@ final class LockWaitReplicaTest {
         long last = older.leader().status().engine().lastIndex();
         assertTrue(older.write(prepare(put("k", "txn"))).failure().isPresent());
         assertEquals(last, older.leader().status().engine().lastIndex());
+    }
+
+    /** Apply refuses the part, so its keys must not count as locked on its way there. */
+    @Test
+    void aTransactionThatTheRightsDenyHoldsNoWriteUp() {
+        for (AccountChange change : TestAccounts.SET_UP)
+            assertTrue(cluster.write(new Command.ChangeAccounts(change)).isDone());
+        cluster.settle();
+
+        RecordedWrite denied = submit(prepare(put("k", "txn")));
+        RecordedWrite ofRoot = submit(TestAccounts.by(TestAccounts.ROOT, put("k", "root")));
+        cluster.runUntil("the part is applied", denied::isDone);
+
+        assertTrue(ofRoot.isDone());
     }
 }

@@ -106,7 +106,7 @@ final class GroupServices implements GroupCalls {
         var groups = new GroupsService(links, node.localGroups());
         var surveyor = new ClusterSurveyor(node, channels, groups, failures);
         var checks = new MembershipSafetyChecks(context, group, node.localGroups(), surveyor);
-        leases = new LeasesService(context);
+        leases = new LeasesService(context, group.state());
         services.addAll(
                 List.of(
                         new KvService(

@@ -42,13 +42,15 @@ import java.util.function.BiFunction;
 /** Grants, renews, describes, revokes and lists leases. */
 final class LeasesService extends LeasesGrpc.LeasesImplBase {
 
+    private final KeyValueMachine state;
     private final ReplicaMailbox mailbox;
     private final WriteSubmitter writes;
     private final ResponseHeaders headers;
     private final GrpcErrors failures;
     private final Set<KeepAliveStream> streams = new LinkedHashSet<>();
 
-    LeasesService(GroupContext context) {
+    LeasesService(GroupContext context, KeyValueMachine state) {
+        this.state = state;
         this.mailbox = context.mailbox();
         this.writes = context.writes();
         this.headers = context.headers();
@@ -85,6 +87,11 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
 
     @Override
     public void revoke(RevokeLeaseRequest request, StreamObserver<RevokeLeaseResponse> responses) {
+        Access access = Permit.ofCall().revoking(state, request.getLease());
+        if (access != Access.ALLOWED) {
+            Responses.fail(responses, AccessErrors.of(access));
+            return;
+        }
         command(
                 Permit.ofCall(),
                 new Command.RevokeLease(request.getLease()),

@@ -3,13 +3,10 @@ package io.quorate.adapter.tls;
 import io.netty.util.NetUtil;
 import io.quorate.core.NodeId;
 
-import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -43,7 +40,7 @@ record CertificateNames(String cluster, TlsSettings.CertNames users) {
 
     Identity identity(X509Certificate certificate) {
         Optional<String> user = isOfNode(certificate) ? Optional.empty() : user(certificate);
-        return new Identity(node(certificate), user, fingerprint(certificate));
+        return new Identity(node(certificate), user, Fingerprints.ofAllForms(certificate));
     }
 
     /** Whether it claims to be a node's, of whatever cluster. */
@@ -116,15 +113,6 @@ record CertificateNames(String cluster, TlsSettings.CertNames users) {
                     .toList();
         } catch (CertificateParsingException _) {
             return List.of();
-        }
-    }
-
-    static String fingerprint(X509Certificate certificate) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded());
-            return HexFormat.of().formatHex(digest);
-        } catch (GeneralSecurityException everyPlatformHasIt) {
-            throw new IllegalStateException(everyPlatformHasIt);
         }
     }
 }

@@ -72,6 +72,6 @@ final class CertificateStore {
                 "certificates reloaded: file={} expires={} sha256={}",
                 next.files().certificate().path(),
                 next.certificate().getNotAfter().toInstant(),
-                CertificateNames.fingerprint(next.certificate()));
+                Fingerprints.of(next.certificate()));
     }
 }

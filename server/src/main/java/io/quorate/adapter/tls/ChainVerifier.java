@@ -20,10 +20,9 @@ record ChainVerifier(TrustedCas nodes, TrustedCas users) implements X509TrustMan
         }
     }
 
-    /** It may be an intermediate CA under the root of the nodes. */
+    /** It may be an intermediate CA under the root of the nodes, also a renewed one. */
     private boolean signsOnlyUsers(X509Certificate ca) {
-        return List.of(users.verifier().getAcceptedIssuers()).contains(ca)
-                && !List.of(nodes.verifier().getAcceptedIssuers()).contains(ca);
+        return users.hasKeyOf(ca) && !nodes.hasKeyOf(ca);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.quorate.adapter.tls;
 
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -7,6 +8,6 @@ import java.util.Optional;
  *
  * @param node the id of a node of this cluster, which need not be a member
  * @param user has no control characters
- * @param fingerprint the SHA-256 of the certificate, in lower-case hex
+ * @param fingerprints those of all forms in which its CA may have issued the certificate
  */
-public record Identity(Optional<String> node, Optional<String> user, String fingerprint) {}
+public record Identity(Optional<String> node, Optional<String> user, List<String> fingerprints) {}

@@ -13,6 +13,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
@@ -41,6 +42,12 @@ record TrustedCas(Path file, X509TrustManager verifier) {
         } catch (GeneralSecurityException | IOException refused) {
             throw file.problem("cannot be used: " + refused.getMessage());
         }
+    }
+
+    /** Whether one of these CAs has the key of a certificate. */
+    boolean hasKeyOf(X509Certificate certificate) {
+        return Stream.of(verifier.getAcceptedIssuers())
+                .anyMatch(ca -> ca.getPublicKey().equals(certificate.getPublicKey()));
     }
 
     /** Throws unless the chain is valid now, and leads to one of these CAs. */

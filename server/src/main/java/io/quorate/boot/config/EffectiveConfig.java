@@ -116,6 +116,7 @@ final class EffectiveConfig {
             case CLIENT_CA -> config.tls().clientCa().map(Path::toString).orElse("");
             case CLIENT_CERTS -> SettingParsers.lowerCaseName(config.tls().clientCerts());
             case CERT_NAMES -> SettingParsers.lowerCaseName(config.tls().certNames());
+            case REQUIRE_USERS -> config.users().areRequired() ? "on" : "off";
             case RIGHTS_STALE_MAX ->
                     config.users().rightsStaleMax().map(Quantities::format).orElse("off");
             case PASSWORD_ROUNDS -> Integer.toString(config.users().passwordRounds());

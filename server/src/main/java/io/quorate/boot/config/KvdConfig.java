@@ -159,6 +159,7 @@ public record KvdConfig(
     /**
      * How this node treats users.
      *
+     * @param areRequired whether it refuses anonymous callers, also while users are off
      * @param rightsStaleMax how long it goes on by the rights that it knows, without a leader of
      *     group 1; empty for no limit
      * @param passwordRounds of the hash of each password that is set through this node
@@ -168,6 +169,7 @@ public record KvdConfig(
      * @param limits what each user may take of this node
      */
     public record Users(
+            boolean areRequired,
             Optional<Duration> rightsStaleMax,
             int passwordRounds,
             boolean areMetricsOpen,

@@ -159,6 +159,12 @@ enum Setting {
             fixed("uri"),
             "Where a certificate names its user: in the URI quorate://CLUSTER-NAME/user/NAME, or in"
                     + " its common name."),
+    REQUIRE_USERS(
+            Group.USERS,
+            "on|off",
+            fixed("off"),
+            "Whether this member refuses anonymous callers, whatever their rights. While users are"
+                    + " off, it then serves only its status and 'kvctl auth enable'."),
     RIGHTS_STALE_MAX(
             Group.USERS,
             "DURATION|off",

@@ -190,6 +190,7 @@ final class SettingsReader {
     /** The result means nothing if there are problems. */
     private KvdConfig.Users readUsers() {
         return new KvdConfig.Users(
+                read(Setting.REQUIRE_USERS, SettingParsers::isOn).orElse(false),
                 read(Setting.RIGHTS_STALE_MAX, SettingParsers::rightsStaleMax)
                         .flatMap(limit -> limit),
                 read(Setting.PASSWORD_ROUNDS, SettingParsers::passwordRounds).orElse(0),

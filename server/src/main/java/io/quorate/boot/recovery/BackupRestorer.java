@@ -185,6 +185,11 @@ final class BackupRestorer {
                                 + " passwords and rights that were revoked since are valid again."
                                 + " Revoke them once more");
             }
+            if (!first.accounts().isEnabled()) {
+                LOG.warn(
+                        "users are off in the backup, so the cluster is open, unless its members"
+                                + " have --require-users on: run 'kvctl auth enable' if it had users");
+            }
             return new RosterFile(first.directory(), first.epoch());
         }
     }

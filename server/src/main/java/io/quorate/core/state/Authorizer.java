@@ -74,6 +74,12 @@ final class Authorizer {
                 : new Verdict.Execute(request.command(), owner);
     }
 
+    /** A group votes on its part of a transaction by the rights of that one's caller. */
+    Verdict judgePart(Command.Prepare prepare) {
+        return judge(
+                new Command.By(prepare.caller(), Command.Purpose.DIRECT, prepare.part().txn()));
+    }
+
     private static boolean isDone(Outcome outcome) {
         return !(outcome instanceof Outcome.Refused(Rejection why))
                 || why instanceof Rejection.ResponseNotCached;

@@ -279,6 +279,20 @@ public final class KeyValueMachine {
         return leases.all(owner);
     }
 
+    /** Whether the present rights refuse a command, or its part of a transaction. */
+    public boolean denies(Command command) {
+        Authorizer.Verdict verdict =
+                command instanceof Command.Prepare prepare
+                        ? authorizer.judgePart(prepare)
+                        : authorizer.judge(command);
+        return verdict instanceof Authorizer.Verdict.Refuse;
+    }
+
+    /** Whether a lease was granted without a user, so that every user finds it. */
+    public boolean isEverybodysLease(long lease) {
+        return leases.isEverybodys(lease);
+    }
+
     /** The first keys that are attached to a lease. */
     public List<KeySpan> keysOfLease(long lease, int max) {
         List<KeySpan> keys = new ArrayList<>();

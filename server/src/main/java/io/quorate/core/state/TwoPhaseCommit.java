@@ -89,10 +89,8 @@ final class TwoPhaseCommit {
     private Outcome prepare(Command.Prepare prepare) {
         if (txns.hasReleased(prepare.id()) || txns.part(prepare.id()).isPresent()) return NOTHING;
         if (txns.blocks(prepare)) return CommandExecutor.KEY_LOCKED;
-        var request =
-                new Command.By(prepare.caller(), Command.Purpose.DIRECT, prepare.part().txn());
         PartState vote =
-                authorizer.judge(request) instanceof Authorizer.Verdict.Refuse(Rejection why)
+                authorizer.judgePart(prepare) instanceof Authorizer.Verdict.Refuse(Rejection why)
                         ? new PartState.Refused(new Outcome.Refused(why))
                         : vote(prepare.part(), prepare.writers());
         if (vote.equals(new PartState.Refused(CommandExecutor.KEY_LOCKED)))

@@ -111,7 +111,9 @@ public final class LockWaitQueue {
         return scan.admitted;
     }
 
+    /** A command that apply will refuse takes no lock, and must not keep others waiting. */
     private Footprint footprint(Command command) {
+        if (state.denies(command)) return new Footprint(List.of(), List.of(), false);
         return command.withoutUser() instanceof Command.RevokeLease revoke
                 ? new Footprint(List.of(), state.keysOfLease(revoke.lease(), LEASE_KEYS_MAX), false)
                 : Footprint.of(command);

@@ -30,7 +30,7 @@ import java.util.List;
 final class LeasesServiceTest {
 
     private final ServiceFixture served = new ServiceFixture();
-    private final LeasesService service = new LeasesService(served.context);
+    private final LeasesService service = new LeasesService(served.context, served.state);
     private final FakeCall<LeaseResponse> call = new FakeCall<>();
     private final StreamObserver<KeepLeaseRequest> requests = service.keepAlive(call);
 

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
+import java.util.List;
 
 final class ChainVerifierTest {
 
@@ -25,12 +26,16 @@ final class ChainVerifierTest {
 
         verifier.verify(root.node("n1").chain(), TrustedCas.Usage.CLIENT);
         verifier.verify(ofUsers.user("app").chain(), TrustedCas.Usage.CLIENT);
-        var refused =
-                assertThrows(
-                        CertificateException.class,
-                        () -> verifier.verify(ofUsers.node("n2").chain(), TrustedCas.Usage.CLIENT));
-
-        assertTrue(refused.getMessage().endsWith("which signs only users"), refused::getMessage);
+        TestCertificate renewed =
+                root.issue(new TestCertificate.Request("CN=users").asCa().withKeyOf(ofUsers));
+        for (TestCertificate ca : List.of(ofUsers, renewed)) {
+            var refused =
+                    assertThrows(
+                            CertificateException.class,
+                            () -> verifier.verify(ca.node("n2").chain(), TrustedCas.Usage.CLIENT));
+            assertTrue(
+                    refused.getMessage().endsWith("which signs only users"), refused::getMessage);
+        }
     }
 
     private static TrustedCas trusted(Path file, TestCertificate ca) throws Exception {

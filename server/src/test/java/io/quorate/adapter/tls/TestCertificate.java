@@ -1,5 +1,10 @@
 package io.quorate.adapter.tls;
 
+import org.bouncycastle.asn1.ASN1Encodable;
+import org.bouncycastle.asn1.ASN1Integer;
+import org.bouncycastle.asn1.ASN1Sequence;
+import org.bouncycastle.asn1.DERBitString;
+import org.bouncycastle.asn1.DERSequence;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
@@ -7,6 +12,7 @@ import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.cert.X509CertificateHolder;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
@@ -21,6 +27,7 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPublicKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -64,12 +71,32 @@ public record TestCertificate(List<X509Certificate> chain, KeyPair keys) {
         return request.sign(Optional.of(this));
     }
 
+    /** The same certificate with the other valid form of its signature, which needs no key. */
+    public TestCertificate withOtherSignature() throws GeneralSecurityException, IOException {
+        var whole = ASN1Sequence.getInstance(certificate().getEncoded());
+        var pair = ASN1Sequence.getInstance(certificate().getSignature());
+        BigInteger n = ((ECPublicKey) keys.getPublic()).getParams().getOrder();
+        var s =
+                new ASN1Integer(
+                        n.subtract(ASN1Integer.getInstance(pair.getObjectAt(1)).getValue()));
+        var signature =
+                new DERBitString(new DERSequence(new ASN1Encodable[] {pair.getObjectAt(0), s}));
+        var twin =
+                new DERSequence(
+                        new ASN1Encodable[] {
+                            whole.getObjectAt(0), whole.getObjectAt(1), signature
+                        });
+        var holder = new X509CertificateHolder(twin.getEncoded());
+        return new TestCertificate(
+                List.of(new JcaX509CertificateConverter().getCertificate(holder)), keys);
+    }
+
     public X509Certificate certificate() {
         return chain.getFirst();
     }
 
     public String fingerprint() {
-        return CertificateNames.fingerprint(certificate());
+        return Fingerprints.of(certificate());
     }
 
     /** Writes tls.crt and tls.key, and the CAs as ca.crt. Returns the directory. */
@@ -142,6 +169,7 @@ public record TestCertificate(List<X509Certificate> chain, KeyPair keys) {
             KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth
         };
         private boolean isCa;
+        private Optional<KeyPair> oldKeys = Optional.empty();
 
         public Request(String subject) {
             this.subject = subject;
@@ -182,6 +210,11 @@ public record TestCertificate(List<X509Certificate> chain, KeyPair keys) {
             return this;
         }
 
+        Request withKeyOf(TestCertificate old) {
+            oldKeys = Optional.of(old.keys());
+            return this;
+        }
+
         Request asCa() {
             isCa = true;
             return this;
@@ -193,7 +226,7 @@ public record TestCertificate(List<X509Certificate> chain, KeyPair keys) {
                 var generator = KeyPairGenerator.getInstance(algorithm);
                 if (algorithm.equals("EC")) generator.initialize(256);
                 if (algorithm.equals("RSA")) generator.initialize(2048);
-                KeyPair keys = generator.generateKeyPair();
+                KeyPair keys = oldKeys.orElseGet(generator::generateKeyPair);
                 var name = new X500Name(subject);
                 var builder =
                         new JcaX509v3CertificateBuilder(

@@ -179,7 +179,11 @@ final class TlsPortTest {
         assertEquals(new Negotiated(Protocol.HTTP_1, true, Optional.empty()), accepted.take());
         echo(secure(CA.client(app.keyManagers())), "hello");
         assertEquals(
-                Optional.of(new Identity(Optional.empty(), Optional.of("app"), app.fingerprint())),
+                Optional.of(
+                        new Identity(
+                                Optional.empty(),
+                                Optional.of("app"),
+                                Fingerprints.ofAllForms(app.certificate()))),
                 accepted.take().identity());
     }
 

@@ -17,6 +17,7 @@ import io.quorate.client.KvClient;
 import io.quorate.client.NotDoneException;
 import io.quorate.client.Pipeline;
 import io.quorate.client.PutResult;
+import io.quorate.client.QuorumSettings;
 import io.quorate.client.RangePages;
 import io.quorate.client.RangeQuery;
 import io.quorate.client.Right;
@@ -40,6 +41,7 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -257,9 +259,28 @@ final class ClientWithUsersIT {
 
     @Test
     void aBackupNeedsNoRightToRead() throws IOException {
-        user("backups", Grant.of(Right.BACKUP)).close();
+        root.keyspaces().createQuorum("carts", KeyspaceLimits.NONE, QuorumSettings.of(1, 1, 1));
+        root.keyspace("carts").put(VALUE, VALUE);
+        try (KvClient backups = user("backups", Grant.of(Right.BACKUP))) {
+            assertNotDone(Reason.PERMISSION_DENIED, () -> backups.keyspace("carts").get(VALUE));
+        }
         String login = "--user backups --password-file " + secret(PASSWORD);
         ProgramResult saved = kvctl(0, login + " snapshot save " + directory.resolve("backup.qs"));
         assertEquals("", saved.err());
+    }
+
+    @Test
+    void anExportCallsNoKeyEndedWhoseLeaseIsAnotherUsers() throws IOException {
+        root.put(Bytes.utf8("shop/web"), VALUE, root.leases().grant(Duration.ofHours(1)).lease());
+        user("exports", below("shop/", Right.READ, "default"), Grant.of(Right.LEASE)).close();
+        Path file = directory.resolve("shop.jsonl");
+        String login = "--user exports --password-file " + secret(PASSWORD);
+
+        String warning = kvctl(0, login + " export --prefix shop/ " + file).err();
+
+        assertTrue(warning.contains("the time to live of 1 key is not known"), warning);
+        assertTrue(kvctl(1, "import --keyspace orders " + file).err().contains("shop/web"));
+        kvctl(0, "import --keyspace orders --fallback-ttl 1h " + file);
+        assertTrue(root.keyspace("orders").get(Bytes.utf8("shop/web")).kv().isPresent());
     }
 }

@@ -489,4 +489,25 @@ class HttpApiIT {
                     outcomes::toString);
         }
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "400, PUT, Content-Range, bytes 3-4/5",
+        "400, DELETE, Range, bytes=3-",
+        "415, PUT, Content-Encoding, gzip",
+        "400, PUT, If-Unmodified-Since, 'Thu, 01 Jan 1970 00:00:00 GMT'",
+        "400, PUT, X-HTTP-Method-Override, PATCH",
+        "400, GET, If-Match, 1"
+    })
+    void aHeaderThatWouldChangeTheMeaningIsRefused(
+            int status, String method, String name, String value) {
+        call(200, "PUT /v1/kv/default/whole", "whole");
+        call(
+                status,
+                method + " /v1/kv/default/whole",
+                method.equals("PUT") ? "le" : "",
+                name,
+                value);
+        assertEquals("whole", call(200, "GET /v1/kv/default/whole", "").body());
+    }
 }

@@ -63,11 +63,25 @@ public final class WriteSubmitter {
             Command command,
             StreamObserver<T> responses,
             BiFunction<Outcome, ReplicaPosition, T> response) {
+        command(permit, command, responses, UnaryOperator.identity(), response);
+    }
+
+    /**
+     * The same for a command whose outcome may mean a refusal.
+     *
+     * @param validate turns such an outcome into that refusal
+     */
+    public <T> void command(
+            Permit permit,
+            Command command,
+            StreamObserver<T> responses,
+            UnaryOperator<Outcome> validate,
+            BiFunction<Outcome, ReplicaPosition, T> response) {
         Requests.check(Limits.whyInvalid(command));
         post(
                 permit.bind(command),
                 responses,
-                UnaryOperator.identity(),
+                validate,
                 response,
                 (objection, _) -> RejectionErrors.status(objection, calls),
                 () -> true);

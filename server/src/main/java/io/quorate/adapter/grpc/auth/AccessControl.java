@@ -68,6 +68,7 @@ public final class AccessControl {
     private Optional<UserLimiter> limiter = Optional.empty();
     private volatile boolean areUsersOn;
     private boolean isOpen;
+    private boolean requiresUsers;
     private long judgedVersion;
     private long ticks;
     private long awaitedIndex;
@@ -264,6 +265,15 @@ public final class AccessControl {
     /** Whether users were on at the last tick. Any thread may call this. */
     public boolean areUsersOn() {
         return areUsersOn;
+    }
+
+    /** Refuses anonymous callers at the client port. To be called before the first call. */
+    public void requireUsers() {
+        requiresUsers = true;
+    }
+
+    boolean requiresUsers() {
+        return requiresUsers;
     }
 
     /** Writes all calls to an audit log. To be called before the first call. */

@@ -12,7 +12,9 @@ import io.quorate.core.access.User;
 import io.quorate.core.command.Demands;
 import io.quorate.wire.AuthorizationHeader;
 
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -84,9 +86,9 @@ final class Authenticator {
     }
 
     static Credential certificate(RemoteEnd remote) {
-        return remote.fingerprint()
-                .<Credential>map(its -> new Credential.Certificate(remote.user(), its))
-                .orElseGet(Credential.None::new);
+        return remote.fingerprints().isEmpty()
+                ? new Credential.None()
+                : new Credential.Certificate(remote.user(), remote.fingerprints());
     }
 
     private void verify(
@@ -122,9 +124,9 @@ final class Authenticator {
                 index();
                 yield Optional.ofNullable(byApiKey.get(sha256)).map(User::caller);
             }
-            case Credential.Certificate(Optional<String> user, String fingerprint) -> {
+            case Credential.Certificate(Optional<String> user, List<String> fingerprints) -> {
                 index();
-                yield indexed.revokedCertificates().contains(fingerprint)
+                yield !Collections.disjoint(indexed.revokedCertificates(), fingerprints)
                         ? Optional.empty()
                         : Optional.of(
                                 user.map(byName::get).map(User::caller).orElse(Caller.ANONYMOUS));

@@ -15,6 +15,7 @@ import io.quorate.v1.AccessPolicy;
 import io.quorate.v1.PipelineRequest;
 import io.quorate.v1.SetPasswordRequest;
 
+import java.util.Collections;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -164,7 +165,7 @@ final class CallJudge {
         boolean isForwarded = credential instanceof Credential.Forwarded;
         boolean isAlwaysJudged =
                 policy == AccessPolicy.ACCESS_MEMBER || policy == AccessPolicy.ACCESS_FIRST_USER;
-        if (!isAlwaysJudged && !areUsersOn()) return ALLOWED;
+        if (!isAlwaysJudged && !areUsersOn()) return whileUsersAreOff();
         if (isOfPeer && !node.isMember(remote))
             return new Verdict.Refused(AccessErrors.notMember());
         if (isOfPeer && !isForwarded) return ofNode();
@@ -175,7 +176,7 @@ final class CallJudge {
                             ? ALLOWED
                             : rejected(Access.DENIED);
             case ACCESS_SIGNED_IN_OR_NODE ->
-                    hasOnlyNodeCertificate() ? ofNode() : ofUser(Demands::isSignedIn);
+                    hasOnlyNodeCertificate() ? ofNodeAsClient() : ofUser(Demands::isSignedIn);
             case ACCESS_SIGNED_IN -> ofUser(Demands::isSignedIn);
             case ACCESS_KEYS, ACCESS_ROOT_OR_SELF ->
                     request.map(this::ofRequest).orElseGet(() -> ofUser(Demands::isSignedIn));
@@ -196,16 +197,40 @@ final class CallJudge {
         return areUsersOn() ? identify().orElse(ALLOWED) : ALLOWED;
     }
 
+    /** The status stays open, because nodes that join and kvctl ask for it. */
+    private Verdict whileUsersAreOff() {
+        boolean isOpen =
+                policy == AccessPolicy.ACCESS_OPEN
+                        || policy == AccessPolicy.ACCESS_SIGNED_IN_OR_NODE;
+        return isOpen || !refusesAnonymous()
+                ? ALLOWED
+                : new Verdict.Refused(AccessErrors.usersRequired());
+    }
+
+    private boolean refusesAnonymous() {
+        return port == AccessControl.Port.CLIENTS && node.requiresUsers();
+    }
+
     private boolean isLocalOrRoot() {
         return remote.address().getAddress().isLoopbackAddress()
                 || (remote.user().equals(Optional.of(User.ROOT))
-                        && remote.fingerprint()
-                                .filter(node.rights().first().revokedCertificates()::contains)
-                                .isEmpty());
+                        && Collections.disjoint(
+                                node.rights().first().revokedCertificates(),
+                                remote.fingerprints()));
     }
 
     private boolean hasOnlyNodeCertificate() {
         return remote.node().isPresent() && credential instanceof Credential.Certificate;
+    }
+
+    /**
+     * A node that wants to join has to ask for the status. Neither it nor a removed one learns more
+     * than anonymous.
+     */
+    private Verdict ofNodeAsClient() {
+        if (node.isMember(remote)) return ofNode();
+        permit.setCaller(Optional.of(Caller.ANONYMOUS));
+        return group.isFirst() ? ALLOWED : refused(Access.DENIED);
     }
 
     /** A node is never a user. */
@@ -262,6 +287,7 @@ final class CallJudge {
         if (node.sync().isTooStale() && !isOfRecovery())
             return Optional.of(new Verdict.Rejected(AccessErrors.notConfirmed()));
         Optional<Caller> caller = node.authenticator().caller(credential);
+        if (refusesAnonymous()) caller = caller.filter(its -> !its.isAnonymous());
         if (caller.isEmpty() || (isBound && !caller.equals(permit.caller())))
             return Optional.of(refused(Access.UNAUTHENTICATED));
         setCaller(caller.get());

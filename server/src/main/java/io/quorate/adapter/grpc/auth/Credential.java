@@ -5,6 +5,7 @@ import io.quorate.core.Bytes;
 import io.quorate.core.access.Caller;
 
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 
 /** What a call shows to prove who it is. It is checked again as long as the call lasts. */
@@ -22,7 +23,7 @@ sealed interface Credential {
     /**
      * A verified certificate with a user's name. If there is no such user, the caller is anonymous.
      */
-    record Certificate(Optional<String> user, String fingerprint) implements Credential {}
+    record Certificate(Optional<String> user, List<String> fingerprints) implements Credential {}
 
     /**
      * @param sha256 in hex, because a string computes its hash code only once

@@ -14,15 +14,22 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
-/** Hashes and checks passwords off the loop, and remembers the right ones. On the loop. */
+/** Hashes and checks passwords off the loop, and remembers the results. On the loop. */
 public final class Passwords {
 
     /** About a quarter of a minute of work. */
     private static final int WAITING_MAX = 64;
 
+    /** So one address cannot fill the queue. */
+    static final int WAITING_PER_ADDRESS_MAX = WAITING_MAX / 2;
+
     private static final int REMEMBERED_MAX = 4_096;
+
+    private static final long BUSY_MILLIS = 1_000;
+
+    /** One attempt that needs the slow hash. */
+    private record Guess(Bytes hmac, String password, String hash, String address) {}
 
     private final int rounds;
     private final CryptoWorker worker;
@@ -30,6 +37,12 @@ public final class Passwords {
 
     /** The right passwords, as HMACs under a key of this process, by their stored hashes. */
     private final RecentlyUsed<String, Bytes> remembered = new RecentlyUsed<>(REMEMBERED_MAX);
+
+    /** The HMACs of wrong attempts. To repeat one tells nothing new, so that is not charged. */
+    private final RecentlyUsed<Bytes, Boolean> wrong = new RecentlyUsed<>(REMEMBERED_MAX);
+
+    /** How many checks each network waits for. */
+    private final Map<String, Integer> waiting = new HashMap<>();
 
     /** The callers that wait for the same check, so that many clients of one user cost one hash. */
     private final Map<Bytes, List<Consumer<Boolean>>> checks = new HashMap<>();
@@ -60,7 +73,8 @@ public final class Passwords {
 
     /**
      * Checks a password. An unknown user costs as much as a wrong password, and gets the same
-     * refusal. Each attempt is charged before it waits, so a full queue tells nothing for free.
+     * refusal. Each new guess that does not get in is charged to its address, also if the queue is
+     * full, so that tells nothing for free. Right passwords are never charged.
      */
     public void check(
             Optional<User> user,
@@ -69,7 +83,7 @@ public final class Passwords {
             String address,
             Consumer<StatusRuntimeException> refused,
             Consumer<User> then) {
-        Optional<StatusRuntimeException> throttled = throttle.take(address);
+        Optional<StatusRuntimeException> throttled = throttle.whyNot(address);
         if (throttled.isPresent()) {
             refused.accept(throttled.get());
             return;
@@ -82,36 +96,50 @@ public final class Passwords {
         Bytes attempt = Secrets.hmac(key, name.length() + " " + name + hash + password);
         Consumer<Boolean> checked =
                 isRight -> {
-                    if (!isRight) {
-                        refused.accept(AccessErrors.wrongPassword());
-                        return;
-                    }
-                    throttle.refund(address);
-                    remembered.put(hash, attempt);
-                    then.accept(user.orElseThrow());
+                    if (isRight) then.accept(user.orElseThrow());
+                    else refused.accept(AccessErrors.wrongPassword());
                 };
         if (remembered.get(hash).filter(attempt::equals).isPresent()) checked.accept(true);
-        else await(attempt, () -> Secrets.matches(password, hash), refused, checked);
+        else if (wrong.get(attempt).isPresent()) checked.accept(false);
+        else if (checks.containsKey(attempt)) checks.get(attempt).add(checked);
+        else begin(new Guess(attempt, password, hash, address), refused, checked);
     }
 
-    private void await(
-            Bytes attempt,
-            Supplier<Boolean> check,
-            Consumer<StatusRuntimeException> refused,
-            Consumer<Boolean> then) {
-        List<Consumer<Boolean>> waiting = checks.computeIfAbsent(attempt, _ -> new ArrayList<>());
-        waiting.add(then);
-        if (waiting.size() > 1) return;
+    private void begin(
+            Guess guess, Consumer<StatusRuntimeException> refused, Consumer<Boolean> then) {
+        String network = Throttle.network(guess.address);
+        if (waiting.getOrDefault(network, 0) >= WAITING_PER_ADDRESS_MAX) {
+            throttle.charge(guess.address);
+            refused.accept(
+                    AccessErrors.tooMany("attempts to sign in from this address", BUSY_MILLIS));
+            return;
+        }
+        waiting.merge(network, 1, Integer::sum);
+        checks.put(guess.hmac, new ArrayList<>(List.of(then)));
         worker.run(
-                check,
+                () -> Secrets.matches(guess.password, guess.hash),
                 full -> {
-                    checks.remove(attempt);
+                    end(guess);
+                    throttle.charge(guess.address);
                     refused.accept(full);
                 },
                 isRight -> {
                     hashes = hashes + 1;
-                    checks.remove(attempt).forEach(each -> each.accept(isRight));
+                    if (isRight) {
+                        remembered.put(guess.hash, guess.hmac);
+                    } else {
+                        wrong.put(guess.hmac, true);
+                        throttle.charge(guess.address);
+                    }
+                    end(guess).forEach(each -> each.accept(isRight));
                 });
+    }
+
+    /** Returns the callers that wait for a check. */
+    private List<Consumer<Boolean>> end(Guess guess) {
+        waiting.compute(
+                Throttle.network(guess.address), (_, count) -> count == 1 ? null : count - 1);
+        return checks.remove(guess.hmac);
     }
 
     /** How many passwords were checked by their slow hash. Any thread may call this. */

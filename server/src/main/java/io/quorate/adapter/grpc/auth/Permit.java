@@ -6,6 +6,7 @@ import io.quorate.core.Bytes;
 import io.quorate.core.access.Access;
 import io.quorate.core.access.Accounts;
 import io.quorate.core.access.Caller;
+import io.quorate.core.access.Grant;
 import io.quorate.core.access.Owner;
 import io.quorate.core.access.Privileges;
 import io.quorate.core.access.Right;
@@ -16,8 +17,10 @@ import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.mvcc.KeySpan;
+import io.quorate.core.state.row.RowLayout;
 import io.quorate.v1.PipelineOperation;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
@@ -27,6 +30,9 @@ import java.util.function.Predicate;
  * its user into the log, and reads are judged by it in the state that serves them. On the loop.
  */
 public final class Permit {
+
+    /** How many keys of a lease the loop reads to judge its revoke. */
+    private static final int LEASE_KEYS_MAX = 1_000;
 
     private static final KnownRights NO_RIGHTS = new KnownRights(() -> Directory.EMPTY);
 
@@ -127,6 +133,29 @@ public final class Permit {
     /** The second judgement of a look at one's place in the queue of a lock. */
     public ReadGuard locking(Bytes name) {
         return (state, keyspace) -> judge(state, user -> user.covers(Right.LOCK, keyspace, name));
+    }
+
+    /**
+     * Whether the caller may delete the keys of a lease by its revoke. A user may always end its
+     * own lease. One that is everybody's may hold the keys of anybody.
+     */
+    public Access revoking(KeyValueMachine state, long lease) {
+        if (!state.isEverybodysLease(lease)) return Access.ALLOWED;
+        return judge(
+                state,
+                user -> {
+                    if (user.covers(Right.WRITE, Grant.ALL_KEYSPACES, Bytes.EMPTY, Bytes.EMPTY))
+                        return true;
+                    List<KeySpan> keys = state.keysOfLease(lease, LEASE_KEYS_MAX + 1);
+                    return keys.size() <= LEASE_KEYS_MAX
+                            && keys.stream().allMatch(key -> mayDelete(user, key));
+                });
+    }
+
+    private static boolean mayDelete(Privileges user, KeySpan row) {
+        Bytes key = RowLayout.key(row.from());
+        return user.covers(Right.WRITE, row.keyspace(), key)
+                || user.coversLockOf(row.keyspace(), key);
     }
 
     /** The first judgement of one operation of a pipeline. */

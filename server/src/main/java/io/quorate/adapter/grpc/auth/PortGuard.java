@@ -85,7 +85,7 @@ final class PortGuard implements ServerInterceptor {
             ServerCall<?, ?> call,
             Metadata headers,
             Object request) {
-        if (!node.rights().newest(group).isEnabled()) {
+        if (!node.rights().newest(group).isEnabled() && !node.requiresUsers()) {
             if (headers.containsKey(AuthorizationHeader.KEY)) return Optional.empty();
             if (group.isFirst() && isServedHere(call, headers))
                 return Optional.of(Permit.ANONYMOUS);

@@ -52,6 +52,8 @@ record RequestDemands(Privileges user, KnownRights known, GroupId group) {
 
     boolean areMet(Object request) {
         return switch (request) {
+            case GetRequest get when isOfBackup(get.getContext()) -> true;
+            case RangeRequest range when isOfBackup(range.getContext()) -> true;
             case GetRequest get -> covers(Right.READ, keyspace(get.getContext()), get.getKey());
             case RangeRequest range ->
                     user.covers(
@@ -117,6 +119,11 @@ record RequestDemands(Privileges user, KnownRights known, GroupId group) {
             case PipelineOperation _ -> true; // It is empty, and fails as invalid.
             default -> false;
         };
+    }
+
+    /** A backup reads a ring to find a complete replica. Its snapshot shows all keys anyway. */
+    private boolean isOfBackup(RequestContext read) {
+        return read.getQuorum().getForBackup() && user.has(Right.BACKUP) && !known.hasLog(group);
     }
 
     /** The request in an operation of a pipeline, or the operation if it has none. */

@@ -58,11 +58,6 @@ final class Throttle {
         paidNanos.put(network(source), clock.getAsLong() + debtNanos(source) + NANOS_PER_ATTEMPT);
     }
 
-    /** An attempt that was charged in advance has not failed. */
-    void refund(String source) {
-        paidNanos.put(network(source), clock.getAsLong() + debtNanos(source) - NANOS_PER_ATTEMPT);
-    }
-
     private long debtNanos(String source) {
         return paidNanos
                 .get(network(source))
@@ -71,7 +66,7 @@ final class Throttle {
     }
 
     /** One host may have all IPv6 addresses with the same first four groups. */
-    private static String network(String source) {
+    static String network(String source) {
         return source.indexOf(':') < 0
                 ? source
                 : String.join(":", Stream.of(source.split(":", -1)).limit(4).toList());

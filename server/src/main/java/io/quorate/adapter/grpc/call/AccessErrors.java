@@ -79,6 +79,13 @@ public final class AccessErrors {
                 GrpcErrors.notDone(ErrorReason.OVERLOADED).setRetryAfterMs(retryAfterMs));
     }
 
+    public static StatusRuntimeException usersRequired() {
+        return GrpcErrors.status(
+                Code.FAILED_PRECONDITION,
+                "this member has --require-users, and users are off: run 'kvctl auth enable'; not done",
+                GrpcErrors.notDone(ErrorReason.USERS_OFF));
+    }
+
     static StatusRuntimeException of(Rejection.OfUsers rejection) {
         return switch (rejection) {
             case Rejection.Forbidden(Access why) -> of(why);

@@ -111,7 +111,7 @@ final class EtcdCall {
     }
 
     boolean hasCertificate() {
-        return RemoteEnd.of(connection).fingerprint().isPresent();
+        return !RemoteEnd.of(connection).fingerprints().isEmpty();
     }
 
     /** The client has left, or has its last response. */

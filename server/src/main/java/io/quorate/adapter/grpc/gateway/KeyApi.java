@@ -101,6 +101,7 @@ final class KeyApi implements HttpApi {
                     HttpResponseStatus.FORBIDDEN,
                     "without TLS, the Host header must be an IP address,"
                             + " localhost, or this member's name");
+        UnsupportedHeaders.refuse(request);
         boolean isOfKey = path.group(1) != null;
         var translation = new Translation(request, query, isOfKey ? path.group(1) : path.group(4));
         Call call =

@@ -77,6 +77,9 @@ public final class ElectionsService extends ElectionsGrpc.ElectionsImplBase {
                                                         place,
                                                         Requests.bytes(request.getValue())),
                                                 responses,
+                                                outcome ->
+                                                        LockCommands.refuseUnlessProclaimed(
+                                                                place, outcome),
                                                 this::proclaimed));
     }
 

@@ -13,6 +13,7 @@ import io.quorate.core.command.Operation;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Previous;
 import io.quorate.core.command.Query;
+import io.quorate.core.command.Rejection;
 
 import java.util.List;
 import java.util.Optional;
@@ -92,11 +93,8 @@ final class LockCommands {
 
     /** The revision that a command for a place made, or the current one if it changed nothing. */
     static long revision(Outcome outcome) {
-        return switch (outcome) {
-            case Outcome.Txn txn -> txn.revision();
-            case Outcome.Put put -> put.revision();
-            default -> throw new InvariantViolation("a place in a queue came out as " + outcome);
-        };
+        if (outcome instanceof Outcome.Txn txn) return txn.revision();
+        throw new InvariantViolation("a place in a queue came out as " + outcome);
     }
 
     /** Changes the value of a place. Throws the call's status if the fence cannot name a place. */
@@ -108,9 +106,18 @@ final class LockCommands {
                                 () ->
                                         GrpcErrors.invalid(
                                                 "the fence's key belongs to no candidate"));
+        var put = new Command.Put(place.keyspace(), place.key(), value, lease, Previous.LEFT_OUT);
+        // An ordinary key may have the name of a place, and the right to lock must not change it.
+        Compare isPlace = attached(new Keys.One(place.keyspace(), place.key()), lease);
         return new Command.Fenced(
-                place,
-                new Command.Put(place.keyspace(), place.key(), value, lease, Previous.LEFT_OUT));
+                place, new Command.Txn(List.of(isPlace), List.of(put), List.of()));
+    }
+
+    /** A key that is no place is refused like a place that is gone. */
+    static Outcome refuseUnlessProclaimed(io.quorate.v1.Fence place, Outcome outcome) {
+        return outcome instanceof Outcome.Txn txn && txn.branch() != Outcome.Branch.SUCCESS
+                ? new Outcome.Refused(new Rejection.StaleFence(place.getCreateRevision(), 0))
+                : outcome;
     }
 
     private static Fence fence(int keyspace, io.quorate.v1.Fence wireFence) {

@@ -9,6 +9,7 @@ import io.quorate.adapter.tls.Negotiated;
 
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -20,7 +21,7 @@ import java.util.Optional;
  *     not be a member
  * @param user from a verified certificate: {@code quorate://CLUSTER-NAME/user/NAME}, or its common
  *     name with {@code --cert-names cn}; never present for a node's certificate
- * @param fingerprint the SHA-256 of the certificate, in lower-case hex
+ * @param fingerprints see {@link Identity}; empty without a certificate
  */
 public record RemoteEnd(
         InetSocketAddress address,
@@ -28,7 +29,7 @@ public record RemoteEnd(
         boolean isEncrypted,
         Optional<String> node,
         Optional<String> user,
-        Optional<String> fingerprint) {
+        List<String> fingerprints) {
 
     static final Attributes.Key<RemoteEnd> KEY = Attributes.Key.create("quorate-remote-end");
 
@@ -60,12 +61,7 @@ public record RemoteEnd(
     /** The other end of a connection without TLS. */
     public static RemoteEnd plain(InetSocketAddress address) {
         return new RemoteEnd(
-                address,
-                ipAddress(address),
-                false,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty());
+                address, ipAddress(address), false, Optional.empty(), Optional.empty(), List.of());
     }
 
     static RemoteEnd of(InetSocketAddress address, Negotiated connection) {
@@ -76,6 +72,6 @@ public record RemoteEnd(
                 connection.isEncrypted(),
                 identity.flatMap(Identity::node),
                 identity.flatMap(Identity::user),
-                identity.map(Identity::fingerprint));
+                identity.map(Identity::fingerprints).orElse(List.of()));
     }
 }

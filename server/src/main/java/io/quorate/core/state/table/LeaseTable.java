@@ -145,6 +145,11 @@ public final class LeaseTable implements StateTable {
         return find(id).filter(lease -> !owner.sees(lease.user())).isPresent();
     }
 
+    /** Whether the lease exists, and was granted without a user. */
+    public boolean isEverybodys(long id) {
+        return find(id).filter(lease -> lease.user() == 0).isPresent();
+    }
+
     private Optional<LeaseRecord> live(long id, Owner owner) {
         return find(id).filter(lease -> lease.isLive() && owner.sees(lease.user()));
     }

@@ -551,7 +551,7 @@ final class AccessControlTest {
                         GroupId.FIRST,
                         remote,
                         AFAR);
-        judge.setCredential(new Credential.Certificate(Optional.of(user), ""));
+        judge.setCredential(new Credential.Certificate(Optional.of(user), List.of()));
         assertEquals(new CallJudge.Verdict.Allowed(), judge.judgeCredential());
         return Stream.generate(judge::chargeOwnChange)
                 .limit(1_000)
@@ -607,6 +607,34 @@ final class AccessControlTest {
                 signIn(passwords, "root", "right", "2001:db8:0:0:0:0:0:1"));
         nanos[0] += TimeUnit.SECONDS.toNanos(1);
         assertEquals(Status.Code.OK, signIn(passwords, "root", "right", "2001:db8:0:0:0:0:0:1"));
+        passwords.stop();
+    }
+
+    @Test
+    void neitherABurstNorAnOldPasswordLocksAnAddressOut() throws InterruptedException {
+        change(new AccountChange.Enable(HASH));
+        var passwords = new Passwords(loop::add, () -> 0, 1);
+        Optional<User> root =
+                state.accounts().users().values().stream()
+                        .filter(user -> user.name().equals("root"))
+                        .findAny();
+
+        List<Status.Code> answers = new ArrayList<>();
+        for (int i = 0; i < 30; i++) {
+            passwords.check(
+                    root,
+                    "root",
+                    "right",
+                    AFAR,
+                    why -> answers.add(why.getStatus().getCode()),
+                    _ -> answers.add(Status.Code.OK));
+        }
+        for (int i = 0; i < 100; i++)
+            assertEquals(Status.Code.UNAUTHENTICATED, signIn(passwords, "root", "old", AFAR));
+
+        assertEquals(Collections.nCopies(30, Status.Code.OK), answers);
+        assertEquals(Status.Code.OK, signIn(passwords, "root", "right", AFAR));
+        assertEquals(2, passwords.hashes());
         passwords.stop();
     }
 

@@ -1,0 +1,141 @@
+package io.quorate.adapter.tls;
+
+import java.io.ByteArrayOutputStream;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.security.AlgorithmParameters;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.cert.X509Certificate;
+import java.security.spec.ECGenParameterSpec;
+import java.security.spec.ECParameterSpec;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The fingerprints of certificates: their SHA-256, in lower-case hex. A CA signs only the body of a
+ * certificate. Anybody can encode the rest in another way, or turn an ECDSA signature (r, s) into
+ * the equally valid (r, n - s). So a revocation has to know a certificate in all these forms.
+ */
+final class Fingerprints {
+
+    /** The tags of DER (X.690). */
+    private static final int INTEGER = 0x02;
+
+    private static final int BIT_STRING = 0x03;
+    private static final int SEQUENCE = 0x30;
+    private static final byte VERSION = (byte) 0xA0;
+
+    /** Those of ECDSA with any hash begin so. */
+    private static final String ECDSA_OIDS = "1.2.840.10045.4.";
+
+    /** The orders n of the curves that the JDK verifies. A certificate does not name its CA's. */
+    private static final List<BigInteger> ORDERS =
+            Stream.of("secp256r1", "secp384r1", "secp521r1").map(Fingerprints::order).toList();
+
+    private Fingerprints() {}
+
+    private static BigInteger order(String curve) {
+        try {
+            var parameters = AlgorithmParameters.getInstance("EC");
+            parameters.init(new ECGenParameterSpec(curve));
+            return parameters.getParameterSpec(ECParameterSpec.class).getOrder();
+        } catch (GeneralSecurityException everyPlatformHasIt) {
+            throw new IllegalStateException(everyPlatformHasIt);
+        }
+    }
+
+    /** That of the certificate as it is encoded. */
+    static String of(X509Certificate certificate) {
+        try {
+            return sha256(certificate.getEncoded());
+        } catch (GeneralSecurityException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    /**
+     * That of a verified certificate, and those of the forms in which its CA may have issued it.
+     */
+    static List<String> ofAllForms(X509Certificate certificate) {
+        try {
+            byte[] body = certificate.getTBSCertificate();
+            byte[] algorithm = signatureAlgorithm(body);
+            List<String> all = new ArrayList<>(List.of(of(certificate)));
+            for (byte[] signature : signatures(certificate)) {
+                all.add(
+                        sha256(
+                                encode(
+                                        SEQUENCE,
+                                        body,
+                                        algorithm,
+                                        encode(BIT_STRING, new byte[1], signature))));
+            }
+            return all.stream().distinct().toList();
+        } catch (GeneralSecurityException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    /** The signed copy of it, which follows the version, if any, and the serial number. */
+    private static byte[] signatureAlgorithm(byte[] body) {
+        ByteBuffer fields = content(ByteBuffer.wrap(body));
+        if (fields.get(0) == VERSION) content(fields);
+        content(fields);
+        return encode(SEQUENCE, bytes(content(fields)));
+    }
+
+    private static List<byte[]> signatures(X509Certificate certificate) {
+        byte[] shown = certificate.getSignature();
+        if (!certificate.getSigAlgOID().startsWith(ECDSA_OIDS)) return List.of(shown);
+        ByteBuffer pair = content(ByteBuffer.wrap(shown));
+        var r = new BigInteger(1, bytes(content(pair)));
+        var s = new BigInteger(1, bytes(content(pair)));
+        return Stream.concat(Stream.of(s), ORDERS.stream().map(n -> n.subtract(s)))
+                .filter(each -> each.signum() > 0)
+                .map(
+                        each ->
+                                encode(
+                                        SEQUENCE,
+                                        encode(INTEGER, r.toByteArray()),
+                                        encode(INTEGER, each.toByteArray())))
+                .toList();
+    }
+
+    /** Takes the next element, and returns what follows its tag and length. */
+    private static ByteBuffer content(ByteBuffer from) {
+        from.get();
+        int length = Byte.toUnsignedInt(from.get());
+        if (length >= 0x80) {
+            int digits = length - 0x80;
+            length = 0;
+            for (int i = 0; i < digits; i++) length = length << 8 | Byte.toUnsignedInt(from.get());
+        }
+        ByteBuffer content = from.slice(from.position(), length);
+        from.position(from.position() + length);
+        return content;
+    }
+
+    private static byte[] bytes(ByteBuffer content) {
+        byte[] bytes = new byte[content.remaining()];
+        content.get(bytes);
+        return bytes;
+    }
+
+    private static byte[] encode(int tag, byte[]... parts) {
+        int length = Stream.of(parts).mapToInt(part -> part.length).sum();
+        var out = new ByteArrayOutputStream();
+        out.write(tag);
+        int digits = length < 0x80 ? 0 : Integer.BYTES - Integer.numberOfLeadingZeros(length) / 8;
+        out.write(digits == 0 ? length : 0x80 + digits);
+        for (int i = digits - 1; i >= 0; i--) out.write(length >> (8 * i));
+        for (byte[] part : parts) out.writeBytes(part);
+        return out.toByteArray();
+    }
+
+    private static String sha256(byte[] encoded) throws GeneralSecurityException {
+        return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(encoded));
+    }
+}
