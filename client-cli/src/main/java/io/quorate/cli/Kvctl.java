@@ -300,6 +300,7 @@ public final class Kvctl implements Callable<Integer>, CommandContext {
         return line.setOut(new PrintWriter(help, true))
                 .setErr(streams.err())
                 .setExpandAtFiles(false)
+                .setAllowSubcommandsAsOptionParameters(true)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setUsageHelpWidth(100)
                 .setColorScheme(

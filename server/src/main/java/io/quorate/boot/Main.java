@@ -20,6 +20,8 @@ public final class Main {
     /** Ends the process with an {@link ExitCode}. */
     public static void main(String[] arguments) {
         DnsCache.shortenTtl();
+        // A node has no use for the name that a client sends, and the JDK refuses many such names.
+        System.setProperty("jdk.tls.server.disableExtensions", "server_name");
         switch (KvdCommandLine.read(List.of(arguments), System.getenv())) {
             case KvdCommandLine.Action.Print print -> {
                 System.out.print(print.text());

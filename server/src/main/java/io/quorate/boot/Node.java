@@ -37,7 +37,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -316,10 +315,7 @@ public final class Node implements AutoCloseable {
                 probes::readinessForAnyKeyspace,
                 metrics::scrape,
                 console.pages(),
-                List.of(
-                        config.addresses().httpListen().host(),
-                        config.addresses().advertiseClient().host(),
-                        config.advertisePeer().host()),
+                config.httpHosts(config.addresses().httpListen()),
                 console.authority(),
                 config.users().areMetricsOpen());
     }

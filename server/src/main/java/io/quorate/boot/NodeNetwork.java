@@ -29,7 +29,6 @@ import io.quorate.replica.node.GroupReconciler;
 import io.quorate.replica.node.GroupScheduler;
 
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -122,11 +121,7 @@ record NodeNetwork(
                         tls,
                         standby.driver().intercept(reconciler.rings().intercept(loop, peers)),
                         storage.budgets().descriptors().clientConnections(1),
-                        new OriginPolicy(
-                                        List.of(
-                                                config.addresses().clientListen().host(),
-                                                config.addresses().advertiseClient().host(),
-                                                config.advertisePeer().host()))
+                        new OriginPolicy(config.httpHosts(config.addresses().clientListen()))
                                 ::isOwnHost,
                         config.operation().etcdVersion());
         servers.limitUsers(config.users().limits());

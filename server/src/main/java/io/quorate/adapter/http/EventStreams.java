@@ -73,6 +73,7 @@ final class EventStreams {
                 .set(HttpHeaderNames.CONTENT_TYPE, "text/event-stream; charset=utf-8")
                 .set(HttpHeaderNames.CACHE_CONTROL, "no-store")
                 .set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED)
+                .set("x-accel-buffering", "no") // Or nginx holds the events back.
                 .set("x-content-type-options", "nosniff");
         return response;
     }

@@ -55,6 +55,7 @@ final class EffectiveConfig {
     private static boolean isUnset(Setting setting, KvdConfig config) {
         return switch (setting) {
             case CONFIG -> true;
+            case HTTP_HOSTS -> config.operation().httpHosts().isEmpty();
             case AUDIT -> config.users().audit().isEmpty();
             case RESET_ROOT -> config.users().resetRoot().isEmpty();
             case ZONE -> config.node().zone().isEmpty();
@@ -144,6 +145,7 @@ final class EffectiveConfig {
             case STORE_CACHE_SIZE -> Quantities.format(config.storage().storeCacheBytes());
             case STORE_MEMTABLE_SIZE -> Quantities.format(config.storage().storeMemtableBytes());
             case CONSOLE_WRITES -> SettingParsers.lowerCaseName(config.operation().consoleWrites());
+            case HTTP_HOSTS -> String.join(",", config.operation().httpHosts());
             case ETCD_VERSION -> config.operation().etcdVersion();
             case LOG_LEVEL -> SettingParsers.lowerCaseName(config.operation().logLevel());
             case CONFIG -> "";

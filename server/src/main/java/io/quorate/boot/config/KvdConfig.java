@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The checked, complete and immutable configuration of a node, with one record for each {@link
@@ -153,8 +154,13 @@ public record KvdConfig(
      * @param consoleWrites whether the console may change keys
      * @param logLevel how much is logged
      * @param etcdVersion the version that etcd's API reports
+     * @param httpHosts the names of this node in plain HTTP, beside those of its addresses
      */
-    public record Operation(ConsoleWrites consoleWrites, LogLevel logLevel, String etcdVersion) {}
+    public record Operation(
+            ConsoleWrites consoleWrites,
+            LogLevel logLevel,
+            String etcdVersion,
+            List<String> httpHosts) {}
 
     /**
      * How this node treats users.
@@ -206,6 +212,14 @@ public record KvdConfig(
     /** The address at which the other members reach this one. */
     public Address advertisePeer() {
         return addresses.movedTo().getOrDefault(id(), cluster.initialMembers().get(id()));
+    }
+
+    /** The host names by which plain HTTP may ask this node at one of its listeners. */
+    public List<String> httpHosts(Address listener) {
+        var own =
+                Stream.of(listener, addresses.advertiseClient(), advertisePeer())
+                        .map(Address::host);
+        return Stream.concat(own, operation.httpHosts().stream()).toList();
     }
 
     /** Whom this node's certificate must name. */

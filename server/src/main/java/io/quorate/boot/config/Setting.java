@@ -91,6 +91,12 @@ enum Setting {
             fixed("127.0.0.1:7301"),
             "The address that serves /console, /livez, /readyz and /metrics. While users are off,"
                     + " anyone who can reach it sees all. Port 0 lets the system choose."),
+    HTTP_HOSTS(
+            Group.ADDRESSES,
+            "NAME,...",
+            derived(),
+            "More host names by which the HTTP API and the console may be asked without TLS, such"
+                    + " as that of a load balancer. Default: none."),
     ADVERTISE_CLIENT(
             Group.ADDRESSES,
             "HOST:PORT",

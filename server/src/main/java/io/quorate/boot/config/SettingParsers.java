@@ -26,6 +26,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Parses the text of single settings. */
 final class SettingParsers {
@@ -166,6 +167,18 @@ final class SettingParsers {
                     "names " + addresses.size() + " addresses; the most is " + MEMBERS_MAX);
         }
         return List.copyOf(addresses);
+    }
+
+    /** Parses names with commas between them, into lower case. */
+    static List<String> hostNames(String text) throws InvalidSettingException {
+        List<String> names =
+                Stream.of(text.toLowerCase(Locale.ROOT).split(",", -1)).map(String::strip).toList();
+        for (String name : names) {
+            if (name.length() > HOST_CHARACTERS_MAX || !HOST_NAME.matcher(name).matches())
+                throw new InvalidSettingException(
+                        InvalidSettingException.quoted(name) + " is no host name");
+        }
+        return names;
     }
 
     static LeaderLease lease(String text) throws InvalidSettingException {

@@ -67,6 +67,8 @@ final class SettingsReader {
         var consoleWrites = read(Setting.CONSOLE_WRITES, SettingParsers::consoleWrites);
         var level = read(Setting.LOG_LEVEL, SettingParsers::logLevel);
         var etcdVersion = read(Setting.ETCD_VERSION, SettingParsers::version);
+        List<String> httpHosts =
+                read(Setting.HTTP_HOSTS, SettingParsers::hostNames).orElse(List.of());
         var dataDir = read(Setting.DATA_DIR, SettingParsers::directory);
         var zone = read(Setting.ZONE, SettingParsers::name);
         var site = read(Setting.SITE, SettingParsers::name);
@@ -134,7 +136,8 @@ final class SettingsReader {
                         new KvdConfig.Operation(
                                 consoleWrites.orElseThrow(),
                                 level.orElseThrow(),
-                                etcdVersion.orElseThrow())));
+                                etcdVersion.orElseThrow(),
+                                httpHosts)));
     }
 
     /** The value of a setting; empty if it has none, or if it is invalid and now a problem. */

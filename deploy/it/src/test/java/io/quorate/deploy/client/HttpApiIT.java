@@ -24,7 +24,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -509,5 +511,18 @@ class HttpApiIT {
                 name,
                 value);
         assertEquals("whole", call(200, "GET /v1/kv/default/whole", "").body());
+    }
+
+    @Test
+    void aWatchTellsProxiesNotToHoldItsEventsBack() throws IOException {
+        try (Socket watch =
+                connect("GET /v1/watch/default?key=k HTTP/1.1\r\nHost: localhost\r\n\r\n")) {
+            var lines =
+                    new BufferedReader(new InputStreamReader(watch.getInputStream(), ISO_8859_1));
+            assertTrue(
+                    lines.lines()
+                            .takeWhile(line -> !line.isEmpty())
+                            .anyMatch("x-accel-buffering: no"::equals));
+        }
     }
 }

@@ -47,6 +47,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
@@ -59,9 +60,8 @@ public final class EtcdApi {
 
     private static final Logger LOG = LoggerFactory.getLogger(EtcdApi.class);
 
-    /** With "true", a member without a leader refuses the call at once. */
-    private static final Metadata.Key<String> NEEDS_LEADER =
-            Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
+    /** So long after its start, a member may only have to hear from the leader yet. */
+    private static final long STARTING_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final List<ServiceDescriptor> SERVICES =
             List.of(
@@ -107,6 +107,7 @@ public final class EtcdApi {
     private final Function<FirstGroup, EtcdNode> newNode;
     private final Map<String, ServerCallHandler<?, ?>> handlers = new HashMap<>();
     private Optional<EtcdNode> node = Optional.empty();
+    private long servedNanos;
 
     /**
      * @param own the services of Quorate's API behind their guard
@@ -157,10 +158,7 @@ public final class EtcdApi {
                         ServerCalls.asyncBidiStreamingCall(
                                 responses ->
                                         new EtcdWatchStream(
-                                                call,
-                                                stream(responses),
-                                                EtcdErrors.unauthenticated(headers),
-                                                partial)));
+                                                call, stream(responses), headers, partial)));
     }
 
     private void addLeasesAndLocks() {
@@ -250,6 +248,15 @@ public final class EtcdApi {
     /** Serves calls from now on. */
     public void serve(FirstGroup first) {
         node = Optional.of(newNode.apply(first));
+        servedNanos = System.nanoTime();
+    }
+
+    /** Clients resume no stream after "no leader", and an orderly restart must not end theirs. */
+    private EtcdError withoutLeader(MethodDescriptor<?, ?> method) {
+        boolean isStarting = node.isEmpty() || System.nanoTime() - servedNanos < STARTING_NANOS;
+        return isStarting && !method.getType().serverSendsOneMessage()
+                ? EtcdError.TIMED_OUT
+                : EtcdError.NO_LEADER;
     }
 
     /**
@@ -333,9 +340,9 @@ public final class EtcdApi {
             BiFunction<EtcdCall, Metadata, ServerCallHandler<Q, A>> handler) {
         ServerCallHandler<Q, A> start =
                 (client, headers) -> {
-                    boolean needsLeader = "true".equals(headers.get(NEEDS_LEADER));
-                    if (node.isEmpty() || (needsLeader && !node.get().first().hasLeader()))
-                        return refuse(client, EtcdError.NO_LEADER.status());
+                    if (node.isEmpty()
+                            || (EtcdCall.needsLeader(headers) && !node.get().first().hasLeader()))
+                        return refuse(client, withoutLeader(method).status());
                     var call = new EtcdCall(node.get(), client, headers);
                     return new SimpleForwardingServerCallListener<>(
                             handler.apply(call, headers).startCall(client, headers)) {

@@ -70,6 +70,9 @@ final class EtcdCall {
     private static final Metadata.Key<String> TOKEN =
             Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
+    private static final Metadata.Key<String> NEEDS_LEADER =
+            Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
+
     private final EtcdNode node;
     private final Attributes connection;
     private final Optional<String> authorization;
@@ -319,6 +322,11 @@ final class EtcdCall {
                         default -> false;
                     };
         }
+    }
+
+    /** Whether a client wants its call to fail while this member has no leader. */
+    static boolean needsLeader(Metadata headers) {
+        return "true".equals(headers.get(NEEDS_LEADER));
     }
 
     /** Whether something that began then may be tried again. */

@@ -91,13 +91,21 @@ final class EtcdCluster {
     static CompletableFuture<Etcd.MembersResponse> promote(
             EtcdCall call, Etcd.MemberRequest request) {
         return status(call)
-                .thenApply(status -> name(status, request.getID(), EtcdError.MEMBER_NOT_FOUND))
+                .thenApply(status -> learner(status, request.getID()))
                 .thenCompose(
                         name ->
                                 call.ask(
                                         ClusterGrpc.getPromoteMembersMethod(),
                                         PromoteMembersRequest.newBuilder().addIds(name).build()))
                 .thenCompose(_ -> members(call));
+    }
+
+    private static String learner(StatusResponse status, long id) {
+        String name = name(status, id, EtcdError.MEMBER_NOT_FOUND);
+        if (status.getMembersList().stream()
+                .noneMatch(its -> its.getId().equals(name) && its.getLearner()))
+            throw EtcdError.NOT_LEARNER.exception();
+        return name;
     }
 
     static CompletableFuture<Etcd.HeaderResponse> moveLeader(

@@ -20,6 +20,7 @@ enum EtcdError {
     LEASE_EXISTS(Status.Code.FAILED_PRECONDITION, "lease already exists"),
     MEMBER_NOT_FOUND(Status.Code.NOT_FOUND, "member not found"),
     NOT_LEADER(Status.Code.FAILED_PRECONDITION, "not leader"),
+    NOT_LEARNER(Status.Code.FAILED_PRECONDITION, "can only promote a learner member"),
     BAD_TRANSFEREE(Status.Code.FAILED_PRECONDITION, "bad leader transferee"),
     NO_SPACE(Status.Code.RESOURCE_EXHAUSTED, "mvcc: database space exceeded"),
     TOO_MANY_REQUESTS(Status.Code.RESOURCE_EXHAUSTED, "too many requests"),
@@ -50,6 +51,10 @@ enum EtcdError {
 
     Status status() {
         return code.toStatus().withDescription("etcdserver: " + text);
+    }
+
+    boolean is(Status status) {
+        return status().getDescription().equals(status.getDescription());
     }
 
     StatusRuntimeException exception() {

@@ -94,7 +94,15 @@ final class EtcdErrors implements ServerInterceptor {
                                     .filter(_ -> "etcdserverpb.KV".equals(method.getServiceName()));
                     default -> of(detail.getReason());
                 };
-        return error.map(EtcdError::status).orElse(status);
+        Status ofEtcd = error.map(EtcdError::status).orElse(status);
+        // Clients take "no leader" as the end of a stream, and resume it after other failures.
+        boolean mayEnd =
+                EtcdCall.needsLeader(headers) && detail.getReason() != ErrorReason.SHUTTING_DOWN;
+        return !method.getType().serverSendsOneMessage()
+                        && !mayEnd
+                        && EtcdError.NO_LEADER.is(ofEtcd)
+                ? EtcdError.TIMED_OUT.status()
+                : ofEtcd;
     }
 
     static EtcdError unauthenticated(Metadata headers) {

@@ -44,18 +44,22 @@ final class EtcdLeases {
 
     private EtcdLeases() {}
 
-    /** Throws the call's status unless a client may grant this lease and attach keys to it. */
-    static void checkId(long lease) {
-        if (lease < 0 || lease > Limits.LEASE_ID_MAX)
-            throw Status.INVALID_ARGUMENT
-                    .withDescription("a lease's id is 1 to 2^62 - 1")
-                    .asRuntimeException();
+    /** Throws the call's status if no lease of a client can have this id. 0 stands for none. */
+    static void requirePossible(long lease) {
+        if (isImpossible(lease)) throw EtcdError.LEASE_NOT_FOUND.exception();
+    }
+
+    private static boolean isImpossible(long lease) {
+        return lease < 0 || lease > Limits.LEASE_ID_MAX;
     }
 
     static CompletableFuture<Etcd.LeaseGrantResponse> grant(
             EtcdCall call, Etcd.LeaseGrantRequest request) {
         if (request.getTTL() > TTL_SECONDS_MAX) throw EtcdError.TTL_TOO_LARGE.exception();
-        checkId(request.getID());
+        if (isImpossible(request.getID()))
+            throw Status.INVALID_ARGUMENT
+                    .withDescription("a lease's id is 1 to 2^62 - 1")
+                    .asRuntimeException();
         long ttl = Math.max(TTL_SECONDS_MIN, request.getTTL());
         var grant =
                 GrantLeaseRequest.newBuilder()

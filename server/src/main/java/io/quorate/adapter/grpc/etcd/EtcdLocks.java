@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.quorate.core.command.Limits;
 import io.quorate.etcd.Etcd;
 import io.quorate.etcd.EtcdElection;
 import io.quorate.etcd.EtcdLock;
@@ -125,7 +126,7 @@ final class EtcdLocks {
     /** The first attempt neither waits nor ends with the caller, so that its place is known. */
     private static CompletableFuture<Place> acquire(
             EtcdCall call, long requested, Attempt attempt) {
-        EtcdLeases.checkId(requested);
+        EtcdLeases.requirePossible(requested);
         CompletableFuture<Long> lease =
                 requested != 0
                         ? completedFuture(requested)
@@ -226,11 +227,12 @@ final class EtcdLocks {
                         .setFence(fence(request.getLeader()))
                         .setValue(request.getValue())
                         .build();
-        return EtcdErrors.replace(
-                        call.ask(ElectionsGrpc.getProclaimMethod(), proclaim),
-                        ErrorReason.FENCE_STALE,
-                        NOT_LEADER)
-                .thenCompose(done -> call.applied(done.getHeader()))
+        var done = call.ask(ElectionsGrpc.getProclaimMethod(), proclaim);
+        // Then only the key can be invalid, and such a key does not lead.
+        if (request.getValue().size() <= Limits.VALUE_BYTES_MAX)
+            done = EtcdErrors.replace(done, ErrorReason.INVALID, NOT_LEADER);
+        return EtcdErrors.replace(done, ErrorReason.FENCE_STALE, NOT_LEADER)
+                .thenCompose(its -> call.applied(its.getHeader()))
                 .thenApply(EtcdApi::response);
     }
 

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.quorate.adapter.grpc.memory.ResponseBudget;
 import io.quorate.etcd.Etcd;
+import io.quorate.v1.ErrorReason;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.KeyValue;
 import io.quorate.v1.KvGrpc;
@@ -31,7 +32,7 @@ final class EtcdRanges {
                 query.isOfPast() && !request.getSerializable()
                         ? call.caughtUp()
                         : completedFuture(null);
-        return current.thenCompose(_ -> read(call, query))
+        return current.thenCompose(_ -> readUncompacted(call, query, System.nanoTime()))
                 .thenApply(
                         response -> {
                             long revision =
@@ -40,6 +41,20 @@ final class EtcdRanges {
                                             : response.getHeader().getRevision();
                             return response.setHeader(call.node().header(revision)).build();
                         });
+    }
+
+    /** A compaction may pass the current revision between the keys and their count. */
+    private CompletableFuture<Etcd.RangeResponse.Builder> readUncompacted(
+            EtcdCall call, RangeQuery query, long startNanos) {
+        return read(call, query)
+                .exceptionallyCompose(
+                        why ->
+                                !query.isOfPast()
+                                                && EtcdErrors.detail(why).getReason()
+                                                        == ErrorReason.COMPACTED
+                                                && call.isPatient(startNanos)
+                                        ? readUncompacted(call, query, startNanos)
+                                        : CompletableFuture.failedFuture(why));
     }
 
     private CompletableFuture<Etcd.RangeResponse.Builder> read(EtcdCall call, RangeQuery query) {

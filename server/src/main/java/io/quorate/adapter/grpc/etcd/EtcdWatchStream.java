@@ -2,6 +2,7 @@ package io.quorate.adapter.grpc.etcd;
 
 import com.google.protobuf.ByteString;
 
+import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -31,6 +32,7 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
     private final EtcdNode node;
     private final ServerCallStreamObserver<Etcd.WatchResponse> responses;
     private final EtcdError unauthenticated;
+    private final boolean needsLeader;
 
     private final PartialRevisions partial;
 
@@ -58,12 +60,13 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
     EtcdWatchStream(
             EtcdCall call,
             ServerCallStreamObserver<Etcd.WatchResponse> responses,
-            EtcdError unauthenticated,
+            Metadata headers,
             PartialRevisions partial) {
         this.call = call;
         this.node = call.node();
         this.responses = responses;
-        this.unauthenticated = unauthenticated;
+        this.unauthenticated = EtcdErrors.unauthenticated(headers);
+        this.needsLeader = EtcdCall.needsLeader(headers);
         this.partial = partial;
         responses.disableAutoRequest();
         responses.setOnReadyHandler(this::ready);
@@ -170,7 +173,9 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
      * reached would lose events, and a lower one than it has sent would repeat them.
      */
     private void checkProgress(boolean asksAtOnce) {
-        if (watches.isEmpty()) progressTarget = 0;
+        // An answer below the start of a watch would make its client resume too early.
+        if (watches.isEmpty() || watches.values().stream().anyMatch(EtcdWatch::startsInFuture))
+            progressTarget = 0;
         if (progressTarget == 0 || !awaited.isEmpty() || call.hasEnded()) return;
         long reached = watches.values().stream().mapToLong(EtcdWatch::through).min().orElseThrow();
         long needed =
@@ -245,6 +250,10 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
                         .setWatchId(NO_WATCH)
                         .setCanceled(true)
                         .setCancelReason(reason));
+    }
+
+    boolean needsLeader() {
+        return needsLeader;
     }
 
     EtcdError unauthenticated() {

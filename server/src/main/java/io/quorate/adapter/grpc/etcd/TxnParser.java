@@ -73,7 +73,7 @@ final class TxnParser {
         if (put.getIgnoreValue() && !put.getValue().isEmpty())
             throw EtcdError.VALUE_PROVIDED.exception();
         if (put.getIgnoreLease() && put.getLease() != 0) throw EtcdError.LEASE_PROVIDED.exception();
-        EtcdLeases.checkId(put.getLease());
+        EtcdLeases.requirePossible(put.getLease());
         return put;
     }
 

@@ -122,7 +122,7 @@ final class EtcdJsonApi implements HttpApi {
                     HealthGrpc.getCheckMethod(),
                     List.of(HealthCheckRequest.getDefaultInstance()),
                     Map.of(),
-                    new Probe(path.equals("/version"), version));
+                    new Probe(path.equals("/version"), isSerializable(request), version));
         MethodDescriptor<?, ?> method = METHODS.get(PREFIX.matcher(path).replaceFirst(""));
         if (method == null)
             throw new HttpRefusal(HttpResponseStatus.NOT_FOUND, "etcd has no such call");
@@ -222,14 +222,24 @@ final class EtcdJsonApi implements HttpApi {
         }
     }
 
-    /** {@code /version} and {@code /health}. Like gRPC's health check, they need no credential. */
-    private record Probe(boolean isVersion, String version) implements Responder {
+    private static boolean isSerializable(HttpRequest request) {
+        return request.uri().matches(".*[?&]serializable=true(&.*)?");
+    }
+
+    /**
+     * {@code /version} and {@code /health}. Like gRPC's health check, they need no credential.
+     *
+     * @param isSerializable whether it only asks if this member answers, with or without a leader
+     */
+    private record Probe(boolean isVersion, boolean isSerializable, String version)
+            implements Responder {
 
         @Override
         public void respond(InputStream message, ResponseWriter out) throws IOException {
             boolean isServing =
-                    HealthCheckResponse.parseFrom(message).getStatus()
-                            == HealthCheckResponse.ServingStatus.SERVING;
+                    isSerializable
+                            || HealthCheckResponse.parseFrom(message).getStatus()
+                                    == HealthCheckResponse.ServingStatus.SERVING;
             out.begin(
                     isVersion || isServing
                             ? HttpResponseStatus.OK

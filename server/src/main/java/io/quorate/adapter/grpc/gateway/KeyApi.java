@@ -100,7 +100,7 @@ final class KeyApi implements HttpApi {
             throw new HttpRefusal(
                     HttpResponseStatus.FORBIDDEN,
                     "without TLS, the Host header must be an IP address,"
-                            + " localhost, or this member's name");
+                            + " localhost, this member's name, or one of its --http-hosts");
         UnsupportedHeaders.refuse(request);
         boolean isOfKey = path.group(1) != null;
         var translation = new Translation(request, query, isOfKey ? path.group(1) : path.group(4));

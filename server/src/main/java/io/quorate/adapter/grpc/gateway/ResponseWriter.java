@@ -66,6 +66,7 @@ final class ResponseWriter {
                 .set("x-content-type-options", "nosniff")
                 .set("content-security-policy", "default-src 'none'; sandbox")
                 .set("cross-origin-resource-policy", "same-origin")
+                .set("x-accel-buffering", "no") // Or nginx holds the events of a watch back.
                 .set("cache-control", "no-store");
     }
 

@@ -1,0 +1,150 @@
+package io.quorate.deploy.etcd;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorate.client.Bytes;
+import io.quorate.deploy.harness.EmbeddedNodes;
+import io.quorate.deploy.harness.KvdNode;
+import io.quorate.deploy.harness.LocalCluster;
+import io.quorate.deploy.harness.LongTimeoutClient;
+import io.quorate.deploy.operations.Eventually;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.Base64;
+import java.util.Iterator;
+import java.util.stream.Stream;
+
+/**
+ * What etcd's clients are told while members are away, in the words by which they go on or give up.
+ */
+@Timeout(300)
+@EmbeddedNodes
+class EtcdOutageIT {
+
+    private static final String KEY = Base64.getEncoder().encodeToString("k".getBytes(UTF_8));
+    private static final String WATCH = "{\"create_request\":{\"key\":\"" + KEY + "\"}}";
+
+    private final HttpClient http = HttpClient.newHttpClient();
+    private LocalCluster cluster;
+    private KvdNode node;
+
+    @BeforeEach
+    void start() {
+        cluster = LocalCluster.started("etcd-outage", 2);
+        node = cluster.node("n1");
+    }
+
+    @AfterEach
+    void stop() {
+        http.shutdownNow();
+        cluster.close();
+    }
+
+    private HttpRequest.Builder request(String path) {
+        return HttpRequest.newBuilder(URI.create("http://" + node.clientAddress() + path));
+    }
+
+    private HttpResponse<Stream<String>> send(HttpRequest.Builder request) {
+        return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofLines()).join();
+    }
+
+    private Iterator<String> post(String path, String json, boolean needsLeader) {
+        var request = request(path).POST(HttpRequest.BodyPublishers.ofString(json));
+        return send(request.header("Grpc-Metadata-hasleader", Boolean.toString(needsLeader)))
+                .body()
+                .iterator();
+    }
+
+    private Iterator<String> watch(boolean needsLeader) {
+        return Eventually.get(
+                () -> {
+                    Iterator<String> lines = post("/v3/watch", WATCH, needsLeader);
+                    assertNext("\"created\":true", lines);
+                    return lines;
+                });
+    }
+
+    private static void assertNext(String words, Iterator<String> lines) {
+        String line = lines.next();
+        assertTrue(line.contains(words), line);
+    }
+
+    private void put() {
+        try (var client = LongTimeoutClient.of(cluster.endpoints())) {
+            client.exactlyOnce().put(Bytes.utf8("k"), Bytes.EMPTY);
+        }
+    }
+
+    @Test
+    void onlyAWatchThatAsksForALeaderEndsWithoutOne() {
+        Iterator<String> patient = watch(false);
+        Iterator<String> impatient = watch(true);
+
+        cluster.node("n2").terminate();
+        assertNext("etcdserver: no leader", impatient);
+        assertEquals(503, send(request("/health")).statusCode());
+        assertEquals(200, send(request("/health?serializable=true")).statusCode());
+
+        cluster.startAll();
+        put();
+        assertNext("\"events\"", patient);
+    }
+
+    @Test
+    void aMemberThatStopsDoesNotSayThatThereIsNoLeader() {
+        Iterator<String> lines = watch(true);
+        node.terminate();
+        String last = lines.next();
+        assertFalse(last.contains("no leader"), last);
+    }
+
+    @Test
+    void aWatchFromAFutureRevisionGetsNoProgressBelowIt() {
+        long next;
+        try (var client = LongTimeoutClient.of(cluster.endpoints())) {
+            next =
+                    client.exactlyOnce().put(Bytes.utf8("other"), Bytes.EMPTY).header().revision()
+                            + 1;
+        }
+        String create =
+                "{\"create_request\":{\"key\":\"%s\",\"start_revision\":%d}}"
+                        .formatted(KEY, next + 1);
+        Iterator<String> lines =
+                post("/v3/watch", create + " {\"progress_request\":{}} " + create, false);
+        assertNext("\"created\":true", lines);
+        assertNext("\"created\":true", lines);
+        put();
+        put();
+        assertNext("\"events\"", lines);
+    }
+
+    @Test
+    void wrongCallsGetTheWordsOfEtcd() {
+        put();
+        String leader =
+                "{\"leader\":{\"name\":\"%s\",\"key\":\"%1$s\",\"rev\":1,\"lease\":1}}"
+                        .formatted(KEY);
+        assertNext("election: not leader", post("/v3/election/proclaim", leader, false));
+        String put = "{\"key\":\"%s\",\"lease\":\"7587000000000000001\"}".formatted(KEY);
+        assertNext("requested lease not found", post("/v3/kv/put", put, false));
+        String id =
+                post("/v3/maintenance/status", "{}", false)
+                        .next()
+                        .replaceFirst(".*\"member_id\":(\"\\d+\").*", "$1");
+        assertNext(
+                "can only promote a learner member",
+                post("/v3/cluster/member/promote", "{\"ID\":" + id + "}", false));
+    }
+}
