@@ -42,6 +42,13 @@ final class CommandLineTest {
     }
 
     @Test
+    void aKeyspaceMayHaveTheNameOfACommand() {
+        KvctlRun ran = KvctlRun.kvctl("--keyspace", "transactions", "get", "--help");
+        assertEquals(0, ran.code(), ran.err());
+        assertTrue(ran.out().contains("Usage: kvctl get"), ran.out());
+    }
+
+    @Test
     void everyOptionMayComeBeforeItsCommand() {
         CommandLine whole = Kvctl.whole(KvctlRun.streams());
         int tried = 0;

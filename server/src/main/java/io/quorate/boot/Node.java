@@ -229,10 +229,12 @@ public final class Node implements AutoCloseable {
     /** Whoever reaches a peer port in plain text can pose as a member, and so as any user. */
     private static void requireClosedPeerPort(KvdConfig config, NodeStorage storage)
             throws StartupException {
-        if (storage.first().state().accounts().isEnabled()
+        boolean areUsersOn = storage.first().state().accounts().isEnabled();
+        if ((areUsersOn || config.users().areRequired())
                 && PlainTextPorts.exposed(config).contains(Port.PEER)) {
             throw new StartupException(
-                    "users are on in this cluster, and the peer port would take plain text beyond"
+                    (areUsersOn ? "users are on in this cluster" : "--require-users is on")
+                            + ", and the peer port would take plain text beyond"
                             + " loopback: start with --tls-dir and --peer-tls only");
         }
     }

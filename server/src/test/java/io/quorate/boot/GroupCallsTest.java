@@ -199,8 +199,7 @@ final class GroupCallsTest {
         put(2, to("orders"));
         KeyspacesGrpc.newBlockingStub(in("2"))
                 .delete(DeleteKeyspaceRequest.newBuilder().setName("orders").build());
-        while (Files.exists(
-                RosterFile.statePath(dataDir(), new GroupId(2)))) {
+        while (Files.exists(RosterFile.statePath(dataDir(), new GroupId(2)))) {
             assertRefused(ErrorReason.KEYSPACE_NOT_FOUND, () -> get(2, "orders"));
         }
         assertEquals(3, create("orders", "raft").getGroup());

@@ -7,6 +7,7 @@ import static io.quorate.boot.UserCluster.done;
 import static io.quorate.boot.UserCluster.get;
 import static io.quorate.boot.UserCluster.onKey;
 import static io.quorate.boot.UserCluster.put;
+import static io.quorate.boot.UserCluster.reason;
 import static io.quorate.boot.UserCluster.right;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -63,14 +64,20 @@ final class OpenClusterTest {
                             () -> anonymous.range(RangeRequest.getDefaultInstance()).read());
             for (var call : calls)
                 assertRefused(Status.Code.FAILED_PRECONDITION, ErrorReason.USERS_OFF, call);
+            var asPeer =
+                    KvGrpc.newBlockingV2Stub(nodes.plain(nodes.config(1).addresses().peerListen()));
+            var asEtcdctl = EnableAuthRequest.newBuilder().setOpen(true).build();
+            assertEquals(ErrorReason.USERS_OFF, reason(() -> asPeer.get(get("", "k").build())));
+            assertEquals(
+                    ErrorReason.USERS_OFF,
+                    reason(() -> AuthGrpc.newBlockingV2Stub(member).enable(asEtcdctl)));
             assertFalse(nodes.http(1, CONSOLE_KEYS).startsWith("HTTP/1.1 200"));
 
             var enable = EnableAuthRequest.newBuilder().setRootPassword("secret").build();
             Await.until(
                     "users are on",
                     () ->
-                            UserCluster.reason(
-                                            () -> AuthGrpc.newBlockingV2Stub(member).enable(enable))
+                            reason(() -> AuthGrpc.newBlockingV2Stub(member).enable(enable))
                                     == ErrorReason.ERROR_REASON_UNSPECIFIED);
             for (var call : calls) assertUnauthenticated(call);
             var root =

@@ -2,6 +2,7 @@ package io.quorate.cli.move;
 
 import io.quorate.cli.move.source.KeyTtl;
 import io.quorate.cli.move.source.TtlLookup;
+import io.quorate.client.Auth;
 import io.quorate.client.Bytes;
 import io.quorate.client.KeyValue;
 import io.quorate.client.KvClient;
@@ -14,7 +15,14 @@ import java.util.Optional;
 /**
  * Asks a Quorate cluster for the time to live of keys, through a client that reads linearizably.
  */
-record ClusterTtlLookup(KvClient client) implements TtlLookup {
+final class ClusterTtlLookup implements TtlLookup {
+
+    private final KvClient client;
+    private Optional<Boolean> seesAllLeases = Optional.empty();
+
+    ClusterTtlLookup(KvClient client) {
+        this.client = client;
+    }
 
     @Override
     public Optional<KeyTtl> ofLease(long lease) {
@@ -29,10 +37,25 @@ record ClusterTtlLookup(KvClient client) implements TtlLookup {
         }
     }
 
-    /** The lease is another user's, which does not exist for this one. */
+    /** The lease has ended and its keys are about to go, or it is another user's. */
     @Override
     public KeyTtl ofHiddenLease(long lease) {
-        return new KeyTtl.Unknown(Long.toString(lease));
+        return seesAllLeases() ? new KeyTtl.Left(0, "") : new KeyTtl.Unknown(Long.toString(lease));
+    }
+
+    private synchronized boolean seesAllLeases() {
+        if (seesAllLeases.isEmpty()) seesAllLeases = Optional.of(isRootOrWithoutUsers());
+        return seesAllLeases.get();
+    }
+
+    private boolean isRootOrWithoutUsers() {
+        try {
+            Auth.Status status = client.auth().status();
+            return !status.enabled() || status.roles().contains("root");
+        } catch (KvException why) {
+            if (why.reason() == Reason.UNSUPPORTED) return true;
+            throw why;
+        }
     }
 
     @Override

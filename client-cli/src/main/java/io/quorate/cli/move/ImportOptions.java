@@ -55,8 +55,7 @@ final class ImportOptions {
 
     Source open(Streams streams, Bytes prefix, Duration timeout) throws IOException {
         if (etcd.isPresent()) return new EtcdSource(etcd.get(), prefix, timeout);
-        String named = streams.environment().getOrDefault("TMPDIR", "");
-        Path temporary = Path.of(named.isEmpty() ? System.getProperty("java.io.tmpdir") : named);
+        Path temporary = streams.temporaryDirectory();
         Path path = file.orElse(MoveCommand.STANDARD_STREAM);
         if (path.equals(MoveCommand.STANDARD_STREAM)) {
             return DumpFile.copyOf("standard input", streams.in(), format, temporary);

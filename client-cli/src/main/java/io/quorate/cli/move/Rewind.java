@@ -11,6 +11,7 @@ import io.quorate.client.core.Outcome;
 import io.quorate.client.core.Reason;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -103,13 +104,13 @@ final class Rewind {
      * revision out of the history. Changes that free space come first, so that a keyspace at its
      * limit can go back.
      */
-    void run() throws IOException {
+    void run(Path temporaryDirectory) throws IOException {
         if (isDry) {
             compare(difference -> done(difference.action(), difference.key()));
             return;
         }
-        try (var freeing = new RewindPlan();
-                var growing = new RewindPlan()) {
+        try (var freeing = new RewindPlan(temporaryDirectory);
+                var growing = new RewindPlan(temporaryDirectory)) {
             compare(
                     difference -> {
                         if (difference.action() == Action.LEASED)

@@ -91,10 +91,10 @@ public final class RewindCommand extends MoveCommand {
         var run = new Rewind(client, span, isDry, (action, key) -> print(action, key, streams));
         try {
             if (isDry) {
-                run.run();
+                run.run(streams.temporaryDirectory());
             } else {
                 try (var _ = ProgressLine.show(streams, "rewind", run::progress)) {
-                    run.run();
+                    run.run(streams.temporaryDirectory());
                 }
             }
         } catch (UncheckedIOException broken) {

@@ -18,10 +18,16 @@ import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Writes that a rewind is going to make. They wait in a temporary file, so they take no memory. */
+/**
+ * Writes that a rewind is going to make. They wait in memory, because a container may have no place
+ * for a file. What does not fit there waits in a temporary file.
+ */
 final class RewindPlan implements Closeable {
 
     /**
@@ -32,6 +38,14 @@ final class RewindPlan implements Closeable {
 
         int bytes() {
             return 2 * key.size() + value.map(its -> key.size() + its.size()).orElse(0);
+        }
+
+        /** Keeps no page of a response alive. */
+        private Write copy() {
+            return new Write(
+                    Bytes.wrap(key.toArray()),
+                    value.map(its -> Bytes.wrap(its.toArray())),
+                    modRevision);
         }
 
         Txn txn() {
@@ -45,40 +59,71 @@ final class RewindPlan implements Closeable {
         }
     }
 
-    private final FileChannel file;
-    private final DataOutputStream out;
-    private long count;
+    /** A rewind has two plans, and kvctl a heap of 512 MiB. */
+    static final long MEMORY_BYTES_MAX = 64 << 20;
 
-    RewindPlan() throws IOException {
-        file =
-                FileChannel.open(
-                        Files.createTempFile("kvctl-rewind", ""), READ, WRITE, DELETE_ON_CLOSE);
-        out = new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(file)));
+    /** What the objects of a write take beside its bytes. */
+    private static final int WRITE_OVERHEAD_BYTES = 150;
+
+    private record Overflow(FileChannel file, DataOutputStream out) {}
+
+    private final Path temporaryDirectory;
+    private final List<Write> inMemory = new ArrayList<>();
+    private long bytes;
+    private Optional<Overflow> overflow = Optional.empty();
+    private long inFile;
+
+    RewindPlan(Path temporaryDirectory) {
+        this.temporaryDirectory = temporaryDirectory;
     }
 
     void add(Write write) throws IOException {
-        write(write.key());
+        bytes += write.bytes() + WRITE_OVERHEAD_BYTES;
+        if (bytes <= MEMORY_BYTES_MAX) {
+            inMemory.add(write.copy());
+            return;
+        }
+        if (overflow.isEmpty()) overflow = Optional.of(open());
+        DataOutputStream out = overflow.get().out();
+        write(write.key(), out);
         out.writeBoolean(write.value().isPresent());
-        if (write.value().isPresent()) write(write.value().get());
+        if (write.value().isPresent()) write(write.value().get(), out);
         out.writeLong(write.modRevision());
-        count++;
+        inFile++;
     }
 
-    private void write(Bytes bytes) throws IOException {
+    private Overflow open() throws IOException {
+        try {
+            Path path = Files.createTempFile(temporaryDirectory, "kvctl-rewind", "");
+            var file = FileChannel.open(path, READ, WRITE, DELETE_ON_CLOSE);
+            return new Overflow(
+                    file,
+                    new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(file))));
+        } catch (IOException refused) {
+            throw new IOException(
+                    "so large a rewind needs a temporary file, and "
+                            + temporaryDirectory
+                            + " takes none: set TMPDIR; nothing was changed",
+                    refused);
+        }
+    }
+
+    private static void write(Bytes bytes, DataOutputStream out) throws IOException {
         out.writeInt(bytes.size());
         out.write(bytes.toArray());
     }
 
     /** Ends the plan. A lack of space shows here at the latest. */
     void finish() throws IOException {
-        out.flush();
+        if (overflow.isPresent()) overflow.get().out().flush();
     }
 
     void forEach(Consumer<Write> action) throws IOException {
-        var in =
-                new DataInputStream(
-                        new BufferedInputStream(Channels.newInputStream(file.position(0))));
-        for (long i = 0; i < count; i++) {
+        inMemory.forEach(action);
+        if (overflow.isEmpty()) return;
+        FileChannel file = overflow.get().file().position(0);
+        var in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(file)));
+        for (long i = 0; i < inFile; i++) {
             Bytes key = read(in);
             Optional<Bytes> value = in.readBoolean() ? Optional.of(read(in)) : Optional.empty();
             action.accept(new Write(key, value, in.readLong()));
@@ -91,6 +136,6 @@ final class RewindPlan implements Closeable {
 
     @Override
     public void close() throws IOException {
-        file.close();
+        if (overflow.isPresent()) overflow.get().file().close();
     }
 }

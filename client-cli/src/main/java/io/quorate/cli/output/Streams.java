@@ -49,6 +49,12 @@ public record Streams(
                 System.getenv());
     }
 
+    /** Where temporary files go: {@code TMPDIR}, or else the JVM's directory for them. */
+    public Path temporaryDirectory() {
+        String named = environment.getOrDefault("TMPDIR", "");
+        return Path.of(named.isEmpty() ? System.getProperty("java.io.tmpdir") : named);
+    }
+
     /** Asks the kernel if it can: {@code System.console} is slow to load. */
     @SuppressWarnings("SystemConsoleNull") // it may be null again since Java 25
     private static boolean isTerminal(int descriptor) {

@@ -54,6 +54,7 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
     protected int run(KvClient client, Streams streams) throws IOException {
         if (isDryRun) rejectOptions("with --dry-run", "--allow-torn", "--confirm");
         if (wantsJson()) rejectOptions("with -o json", "--confirm");
+        if (streams.in() instanceof Streams.NoInput) rejectOptions("in the shell", "--confirm");
         Standby.Status status = client.standby().status();
         Standby.Member coordinator = coordinator(status);
         Duration timeout =
@@ -94,7 +95,6 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
         return ExitCode.DONE;
     }
 
-    /** Reads no further than the answer, because a script of the shell may follow it. */
     private boolean isConfirmed(Streams streams) throws IOException {
         streams.err().print("Promote " + site + "? Type yes: ");
         streams.err().flush();

@@ -188,7 +188,8 @@ final class BackupRestorer {
             if (!first.accounts().isEnabled()) {
                 LOG.warn(
                         "users are off in the backup, so the cluster is open, unless its members"
-                                + " have --require-users on: run 'kvctl auth enable' if it had users");
+                                + " have --require-users on: run 'kvctl auth enable' if it had"
+                                + " users");
             }
             return new RosterFile(first.directory(), first.epoch());
         }

@@ -267,7 +267,7 @@ public final class AccessControl {
         return areUsersOn;
     }
 
-    /** Refuses anonymous callers at the client port. To be called before the first call. */
+    /** Refuses anonymous callers. To be called before the first call. */
     public void requireUsers() {
         requiresUsers = true;
     }

@@ -12,6 +12,7 @@ import io.quorate.core.command.Command;
 import io.quorate.core.command.Demands;
 import io.quorate.core.engine.GroupId;
 import io.quorate.v1.AccessPolicy;
+import io.quorate.v1.EnableAuthRequest;
 import io.quorate.v1.PipelineRequest;
 import io.quorate.v1.SetPasswordRequest;
 
@@ -166,6 +167,10 @@ final class CallJudge {
         boolean isAlwaysJudged =
                 policy == AccessPolicy.ACCESS_MEMBER || policy == AccessPolicy.ACCESS_FIRST_USER;
         if (!isAlwaysJudged && !areUsersOn()) return whileUsersAreOff();
+        // Only anonymous could go on after that, and this node would refuse it.
+        if (node.requiresUsers()
+                && request.orElse(null) instanceof EnableAuthRequest enable
+                && enable.getOpen()) return new Verdict.Rejected(AccessErrors.usersRequired());
         if (isOfPeer && !node.isMember(remote))
             return new Verdict.Refused(AccessErrors.notMember());
         if (isOfPeer && !isForwarded) return ofNode();
@@ -202,13 +207,9 @@ final class CallJudge {
         boolean isOpen =
                 policy == AccessPolicy.ACCESS_OPEN
                         || policy == AccessPolicy.ACCESS_SIGNED_IN_OR_NODE;
-        return isOpen || !refusesAnonymous()
+        return isOpen || !node.requiresUsers()
                 ? ALLOWED
                 : new Verdict.Refused(AccessErrors.usersRequired());
-    }
-
-    private boolean refusesAnonymous() {
-        return port == AccessControl.Port.CLIENTS && node.requiresUsers();
     }
 
     private boolean isLocalOrRoot() {
@@ -287,7 +288,7 @@ final class CallJudge {
         if (node.sync().isTooStale() && !isOfRecovery())
             return Optional.of(new Verdict.Rejected(AccessErrors.notConfirmed()));
         Optional<Caller> caller = node.authenticator().caller(credential);
-        if (refusesAnonymous()) caller = caller.filter(its -> !its.isAnonymous());
+        if (node.requiresUsers()) caller = caller.filter(its -> !its.isAnonymous());
         if (caller.isEmpty() || (isBound && !caller.equals(permit.caller())))
             return Optional.of(refused(Access.UNAUTHENTICATED));
         setCaller(caller.get());

@@ -82,7 +82,8 @@ public final class AccessErrors {
     public static StatusRuntimeException usersRequired() {
         return GrpcErrors.status(
                 Code.FAILED_PRECONDITION,
-                "this member has --require-users, and users are off: run 'kvctl auth enable'; not done",
+                "this member has --require-users, and users are off:"
+                        + " run 'kvctl auth enable'; not done",
                 GrpcErrors.notDone(ErrorReason.USERS_OFF));
     }
 
