@@ -89,10 +89,9 @@ class RewindIT {
         long good = putMany(app, "c/old/", 100, "good");
         Map<Bytes, Bytes> before = all(app);
         kvctl(0, "delete --keyspace outrun --prefix c/old/");
-        putMany(app, "c/new/", 5_000, "bad");
+        long bad = putMany(app, "c/new/", 5_000, "bad");
 
-        try (Watch watch = app.watch(WatchQuery.prefix(Bytes.utf8("c/new/")))) {
-            watch.next();
+        try (Watch watch = app.watch(WatchQuery.prefix(Bytes.utf8("c/new/")).from(bad + 1))) {
             var compaction =
                     CompletableFuture.runAsync(
                             () -> {

@@ -81,6 +81,10 @@ class EtcdOutageIT {
         assertTrue(line.contains(words), line);
     }
 
+    private void awaitAnswer(String words, String path, String json) {
+        Eventually.holds(() -> assertNext(words, post(path, json, false)));
+    }
+
     private void put() {
         try (var client = LongTimeoutClient.of(cluster.endpoints())) {
             client.exactlyOnce().put(Bytes.utf8("k"), Bytes.EMPTY);
@@ -93,8 +97,9 @@ class EtcdOutageIT {
         Iterator<String> impatient = watch(true);
 
         cluster.node("n2").terminate();
+        cluster.node("n2").awaitEnd();
         assertNext("etcdserver: no leader", impatient);
-        assertEquals(503, send(request("/health")).statusCode());
+        Eventually.holds(() -> assertEquals(503, send(request("/health")).statusCode()));
         assertEquals(200, send(request("/health?serializable=true")).statusCode());
 
         cluster.startAll();
@@ -136,15 +141,16 @@ class EtcdOutageIT {
         String leader =
                 "{\"leader\":{\"name\":\"%s\",\"key\":\"%1$s\",\"rev\":1,\"lease\":1}}"
                         .formatted(KEY);
-        assertNext("election: not leader", post("/v3/election/proclaim", leader, false));
+        awaitAnswer("election: not leader", "/v3/election/proclaim", leader);
         String put = "{\"key\":\"%s\",\"lease\":\"7587000000000000001\"}".formatted(KEY);
-        assertNext("requested lease not found", post("/v3/kv/put", put, false));
+        awaitAnswer("requested lease not found", "/v3/kv/put", put);
         String id =
                 post("/v3/maintenance/status", "{}", false)
                         .next()
                         .replaceFirst(".*\"member_id\":(\"\\d+\").*", "$1");
-        assertNext(
+        awaitAnswer(
                 "can only promote a learner member",
-                post("/v3/cluster/member/promote", "{\"ID\":" + id + "}", false));
+                "/v3/cluster/member/promote",
+                "{\"ID\":" + id + "}");
     }
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.client.Bytes;
+import io.quorate.client.KeyValue;
 import io.quorate.client.KeyspaceLimits;
 import io.quorate.client.KvCache;
 import io.quorate.client.QuorumOptions;
@@ -37,6 +38,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -110,8 +112,8 @@ class LostMajorityIT {
                 () -> {
                     long hits = cache.stats().hits();
                     assertEquals(
-                            value,
-                            assertDoesNotThrow(() -> cache.get(KEPT)).kv().orElseThrow().value());
+                            Optional.of(value),
+                            assertDoesNotThrow(() -> cache.get(KEPT)).kv().map(KeyValue::value));
                     assertEquals(hits + 1, cache.stats().hits());
                 });
     }
