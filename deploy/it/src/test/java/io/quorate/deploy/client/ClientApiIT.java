@@ -65,7 +65,8 @@ class ClientApiIT {
             PipelineMachine.isStuck Routing.UNUSED_NANOS_MAX Routing.alsoGiven Routing.clusterId
             Routing.epoch Routing.forAnotherGroup Routing.isHandedOn Routing.isSilent
             Routing.isTroubled Routing.learnMembers Routing.markAsRing Routing.mayBeBalanced
-            Routing.met Routing.met Routing.missesMember Routing.new Tenure.againNanos
+            Routing.met Routing.met Routing.missesMember Routing.new Routing.useTokens
+            Tenure.againNanos
             WatchInput$NotSignedIn WatchInput$Refused.clusterId WatchInput$Refused.new
             WatchMachine.clusterId
             """;
