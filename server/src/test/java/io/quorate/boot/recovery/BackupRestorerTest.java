@@ -146,11 +146,12 @@ class BackupRestorerTest {
     }
 
     @Test
-    void onlyABackupWithUsersWarnsOfWhatWasRevokedSince() throws Exception {
+    void aBackupWarnsOfAnOpenClusterOrOfWhatWasRevokedSince() throws Exception {
         try (var log = new RecordedLog(BackupRestorer.class);
                 StateDirectories shelf = shelf("users")) {
             ClusterIdResolver.resolve(restoring("without"));
-            assertEquals(List.of(), log.warnings());
+            assertEquals(1, log.warnings().size());
+            assertTrue(log.warnings().getFirst().contains("the cluster is open"));
 
             Bytes enable =
                     CommandCodec.encode(new Command.ChangeAccounts(new AccountChange.Enable("")));
@@ -160,7 +161,8 @@ class BackupRestorerTest {
                             .isPresent());
             Files.write(file, BackupFiles.backup(shelf, shelf.takeSnapshot().orElseThrow()));
             ClusterIdResolver.resolve(restoring("with"));
-            assertTrue(log.warnings().getFirst().contains("revoked since are valid again"));
+            assertEquals(2, log.warnings().size());
+            assertTrue(log.warnings().getLast().contains("revoked since are valid again"));
         }
     }
 

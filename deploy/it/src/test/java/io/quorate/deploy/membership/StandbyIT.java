@@ -261,8 +261,10 @@ class StandbyIT {
         assertTrue(warning.contains("without disk space: w3"), warning);
         cluster.rejoin(sites.west().getLast());
         awaitJsonOfThePage(sites.west(), "standby promote -o json west --dry-run");
-        assertTrue(promoteWest("no\n").expect(1).err().contains("nothing was changed"));
-        promoteWest("yes\n").expect(0);
+        String promote = "standby promote west --confirm";
+        assertTrue(
+                answerInTheWest(promote, "no\n").expect(1).err().contains("nothing was changed"));
+        answerInTheWest(promote, "yes\n").expect(0);
 
         try (var west = LongTimeoutClient.of(TwoSites.endpoints(sites.west()));
                 Watch watch = west.watch(WatchQuery.key(KEY).from(lost + 1))) {
@@ -304,10 +306,9 @@ class StandbyIT {
         assertEquals("next", kvctl(sites.west(), "get key").expect(0).text().strip());
     }
 
-    private static ProgramResult promoteWest(String answer) {
+    private static ProgramResult answerInTheWest(String command, String answer) {
         var variables = Map.of("KVCTL_ENDPOINTS", TwoSites.endpoints(sites.west()));
-        return InProcessKvctl.kvctl(
-                variables, answer, new StringWriter(), "standby", "promote", "west", "--confirm");
+        return InProcessKvctl.kvctl(variables, answer, new StringWriter(), command.split(" "));
     }
 
     @Test
