@@ -112,7 +112,7 @@ spec:
               value: $(KVD_ID).quorate.$(POD_NAMESPACE).svc:7101
             # Without TLS, the HTTP API answers only to names that it knows.
             - name: KVD_HTTP_HOSTS
-              value: quorate-client,quorate-client.$(POD_NAMESPACE),quorate-client.$(POD_NAMESPACE).svc
+              value: quorate-client,quorate-client.$(POD_NAMESPACE),quorate-client.$(POD_NAMESPACE).svc,quorate-client.$(POD_NAMESPACE).svc.cluster.local
             # Past versions of keys stay this long. Without a limit they fill the volume.
             - name: KVD_HISTORY_KEEP
               value: 24h

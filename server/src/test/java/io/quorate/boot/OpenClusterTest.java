@@ -14,10 +14,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
+
 import io.grpc.Channel;
 import io.grpc.Status;
 import io.quorate.adapter.tls.Await;
 import io.quorate.v1.AuthGrpc;
+import io.quorate.v1.DisableAuthRequest;
 import io.quorate.v1.EnableAuthRequest;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.GrantLeaseRequest;
@@ -27,6 +30,8 @@ import io.quorate.v1.LeasesGrpc;
 import io.quorate.v1.RangeRequest;
 import io.quorate.v1.RevokeLeaseRequest;
 import io.quorate.v1.Right;
+import io.quorate.v1.WatchGrpc;
+import io.quorate.v1.WatchRequest;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -80,10 +85,15 @@ final class OpenClusterTest {
                             reason(() -> AuthGrpc.newBlockingV2Stub(member).enable(enable))
                                     == ErrorReason.ERROR_REASON_UNSPECIFIED);
             for (var call : calls) assertUnauthenticated(call);
-            var root =
-                    KvGrpc.newBlockingV2Stub(
-                            NodeWithUsers.as(member, UserCluster.signIn(member, "root", "secret")));
+            Channel asRoot = NodeWithUsers.as(member, UserCluster.signIn(member, "root", "secret"));
+            var root = KvGrpc.newBlockingV2Stub(asRoot);
             assertEquals(1, done(() -> root.get(get("", "k").build())).getKv().getVersion());
+
+            var ofKey = WatchRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
+            var watch = WatchGrpc.newBlockingV2Stub(asRoot).watch(ofKey);
+            watch.read();
+            AuthGrpc.newBlockingV2Stub(asRoot).disable(DisableAuthRequest.getDefaultInstance());
+            assertEquals(ErrorReason.USERS_OFF, reason(watch::read));
         }
     }
 

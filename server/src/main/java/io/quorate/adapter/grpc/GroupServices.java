@@ -36,6 +36,7 @@ import java.util.function.Supplier;
 /** All services of one consensus group. */
 final class GroupServices implements GroupCalls {
 
+    private final GrpcPeers peers;
     private final Pipelines pipelines;
     private final MaintenanceService maintenance;
     private final KeyspacePlacement placement;
@@ -54,6 +55,7 @@ final class GroupServices implements GroupCalls {
             ServedGroup group) {
         EventLoop loop = node.loop();
         GrpcPeers links = node.links();
+        this.peers = links;
         ReplicaMailbox mailbox = group.mailbox();
 
         var failures = new GrpcErrors(links.directory(), group.id());
@@ -162,7 +164,8 @@ final class GroupServices implements GroupCalls {
                 first.mailbox(),
                 reads,
                 description::clientAddresses,
-                () -> localGroups.standby().fence().isPresent());
+                () -> localGroups.standby().fence().isPresent(),
+                peers::isRemoved);
     }
 
     /** Only group 1 has it. */

@@ -31,6 +31,9 @@ import java.util.function.Predicate;
  */
 public final class WatchHub {
 
+    /** How often watches that wait for a leader are asked whether they still do. */
+    private static final long LEADERLESS_CHECK_NANOS = 1_000_000_000;
+
     private final KeyValueMachine state;
     private final WatchPorts ports;
     private final WatchLimits limits;
@@ -50,6 +53,7 @@ public final class WatchHub {
     private long nowNanos;
     private long term;
     private Optional<Long> leaderlessSinceNanos = Optional.empty();
+    private long leaderlessCheckNanos;
     private boolean isStopping;
     private boolean isQuarantined;
 
@@ -84,7 +88,7 @@ public final class WatchHub {
                 "a watch from %d, and %d is the newest",
                 first,
                 state.revision());
-        Optional<WatchEnd> error = whyNotOpen(first);
+        Optional<WatchEnd> error = whyNotOpen(first, sink);
         if (error.isPresent()) {
             sink.end(error.get());
             return Optional.empty();
@@ -100,10 +104,11 @@ public final class WatchHub {
         return Optional.of(watcher.id);
     }
 
-    private Optional<WatchEnd> whyNotOpen(long first) {
+    private Optional<WatchEnd> whyNotOpen(long first, WatchSink sink) {
         if (isStopping) return Optional.of(new WatchEnd.Stopping());
         if (isQuarantined) return Optional.of(new WatchEnd.Corrupt());
-        if (isLeaderlessForLong()) return Optional.of(new WatchEnd.NoLeader());
+        if (isLeaderlessForLong() && !sink.waitsForLeader())
+            return Optional.of(new WatchEnd.NoLeader());
         if (weight >= open.capacity()) return Optional.of(new WatchEnd.TooMany());
         long visible = Math.max(state.compactedRevision(), state.jumps().watchableFrom(first));
         return first >= visible
@@ -177,7 +182,7 @@ public final class WatchHub {
      */
     public void quarantined() {
         isQuarantined = true;
-        while (!watchers.isEmpty()) endSome(new WatchEnd.Corrupt());
+        while (!watchers.isEmpty()) endSome(new WatchEnd.Corrupt(), _ -> true);
     }
 
     /** The state may be served again. */
@@ -248,10 +253,20 @@ public final class WatchHub {
     public void tick(long now, boolean hasLeader) {
         nowNanos = now;
         if (hasLeader) leaderlessSinceNanos = Optional.empty();
-        else if (leaderlessSinceNanos.isEmpty()) leaderlessSinceNanos = Optional.of(now);
+        else if (leaderlessSinceNanos.isEmpty()) loseLeader();
         if (weight == 0) return;
-        if (isLeaderlessForLong()) endSome(new WatchEnd.NoLeader());
+        if (!hasLeader && now - leaderlessCheckNanos >= 0) endThoseThatNeedALeader();
         marks.due(nowNanos, this::progressDue);
+    }
+
+    private void loseLeader() {
+        leaderlessSinceNanos = Optional.of(nowNanos);
+        leaderlessCheckNanos = nowNanos + limits.leaderlessNanos();
+    }
+
+    private void endThoseThatNeedALeader() {
+        int ended = endSome(new WatchEnd.NoLeader(), watcher -> !watcher.sink.waitsForLeader());
+        if (ended == 0) leaderlessCheckNanos = nowNanos + LEADERLESS_CHECK_NANOS;
     }
 
     /**
@@ -261,7 +276,7 @@ public final class WatchHub {
         if (hasLeader == leaderlessSinceNanos.isPresent()) alarm.atOnce();
         if (weight == 0) return;
         marks.arm(alarm);
-        leaderlessSinceNanos.ifPresent(since -> alarm.at(since + limits.leaderlessNanos()));
+        if (leaderlessSinceNanos.isPresent()) alarm.at(leaderlessCheckNanos);
     }
 
     private boolean isLeaderlessForLong() {
@@ -277,17 +292,18 @@ public final class WatchHub {
     /** Ends all watches, and refuses new ones. */
     public void stop() {
         isStopping = true;
-        while (!watchers.isEmpty()) endSome(new WatchEnd.Stopping());
+        while (!watchers.isEmpty()) endSome(new WatchEnd.Stopping(), _ -> true);
     }
 
-    /** Ends only some watches at a time, so that the loop is not held up. */
-    private void endSome(WatchEnd why) {
+    /** Ends only some watches at a time, so that the loop is not held up. Says how many. */
+    private int endSome(WatchEnd why, Predicate<Watcher> ends) {
         List<Watcher> some = new ArrayList<>();
         for (Watcher watcher : watchers.values()) {
             if (some.size() == limits.batchesPerTurn()) break;
-            some.add(watcher);
+            if (ends.test(watcher)) some.add(watcher);
         }
         for (Watcher watcher : some) end(watcher, why);
+        return some.size();
     }
 
     private void end(Watcher watcher, WatchEnd why) {

@@ -17,6 +17,11 @@ public interface WatchSink {
         return Access.ALLOWED;
     }
 
+    /** Whether the watch stays while the node has no leader. The hub asks again each second. */
+    default boolean waitsForLeader() {
+        return false;
+    }
+
     /** Takes the next events. */
     void send(WatchBatch batch);
 

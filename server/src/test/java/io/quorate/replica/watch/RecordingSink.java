@@ -12,6 +12,7 @@ public final class RecordingSink implements WatchSink {
     private final List<WatchBatch> batches = new ArrayList<>();
     private Optional<WatchEnd> end = Optional.empty();
     private int capacity;
+    boolean waitsForLeader;
 
     public RecordingSink(int capacity) {
         this.capacity = capacity;
@@ -30,6 +31,11 @@ public final class RecordingSink implements WatchSink {
     @Override
     public boolean isReady() {
         return capacity > 0;
+    }
+
+    @Override
+    public boolean waitsForLeader() {
+        return waitsForLeader;
     }
 
     @Override

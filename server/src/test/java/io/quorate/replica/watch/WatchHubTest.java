@@ -226,6 +226,21 @@ class WatchHubTest {
     }
 
     @Test
+    void aWatchStaysWithoutALeaderForAsLongAsItWaitsForOne() {
+        var patient = RecordingSink.endless();
+        patient.waitsForLeader = true;
+        machine.hub.tick(0, false);
+        machine.hub.tick(5 * SECOND, false);
+        machine.hub.open(key("a"), 0, SELDOM, patient);
+        machine.hub.tick(6 * SECOND, false);
+        assertEquals(Optional.empty(), patient.end());
+
+        patient.waitsForLeader = false;
+        machine.hub.tick(7 * SECOND, false);
+        assertEquals(Optional.of(new WatchEnd.NoLeader()), patient.end());
+    }
+
+    @Test
     void aDeletedKeyspacesWatchersAreToldWhateverTheyWaitFor() {
         machine.apply(WatchedMachine.makeKeyspace("a"), WatchedMachine.makeKeyspace("b"));
         var ofA = RecordingSink.endless();

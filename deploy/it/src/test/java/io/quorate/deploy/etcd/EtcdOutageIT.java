@@ -95,6 +95,7 @@ class EtcdOutageIT {
     void onlyAWatchThatAsksForALeaderEndsWithoutOne() {
         Iterator<String> patient = watch(false);
         Iterator<String> impatient = watch(true);
+        compactPastOtherKeys();
 
         cluster.node("n2").terminate();
         cluster.node("n2").awaitEnd();
@@ -102,9 +103,32 @@ class EtcdOutageIT {
         Eventually.holds(() -> assertEquals(503, send(request("/health")).statusCode()));
         assertEquals(200, send(request("/health?serializable=true")).statusCode());
 
+        Iterator<String> late = watch(false);
+
         cluster.startAll();
         put();
         assertNext("\"events\"", patient);
+        assertNext("\"events\"", late);
+    }
+
+    private void compactPastOtherKeys() {
+        try (var client = LongTimeoutClient.of(cluster.endpoints())) {
+            long revision = 0;
+            for (int i = 0; i < 3; i++)
+                revision =
+                        client.exactlyOnce()
+                                .put(Bytes.utf8("other"), Bytes.EMPTY)
+                                .header()
+                                .revision();
+            cluster.kvctl(0, "compact", Long.toString(revision));
+        }
+    }
+
+    @Test
+    void aRemovedMemberEndsItsWatches() {
+        Iterator<String> lines = watch(false);
+        cluster.changeMembers("member", "remove", "--force", "n1");
+        assertNext("request timed out", lines);
     }
 
     @Test

@@ -199,7 +199,7 @@ final class CallJudge {
      * revision.
      */
     Verdict judgeCredential() {
-        return areUsersOn() ? identify().orElse(ALLOWED) : ALLOWED;
+        return areUsersOn() ? identify().orElse(ALLOWED) : whileUsersAreOff();
     }
 
     /** The status stays open, because nodes that join and kvctl ask for it. */

@@ -90,6 +90,7 @@ public final class EtcdApi {
      * The parts of group 1 that the API reads by itself.
      *
      * @param isFenced whether the node's site has stopped, so that no election will help
+     * @param isRemoved whether the node was removed from the cluster
      */
     public record FirstGroup(
             KeyValueMachine state,
@@ -97,7 +98,12 @@ public final class EtcdApi {
             ReplicaMailbox mailbox,
             ViewReads reads,
             Supplier<List<Member>> members,
-            BooleanSupplier isFenced) {
+            BooleanSupplier isFenced,
+            BooleanSupplier isRemoved) {
+
+        boolean mayGetLeader() {
+            return !isFenced.getAsBoolean() && !isRemoved.getAsBoolean();
+        }
 
         boolean hasLeader() {
             return engine.leader().isPresent() && !isFenced.getAsBoolean();

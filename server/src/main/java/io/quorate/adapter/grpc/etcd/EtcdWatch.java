@@ -6,7 +6,6 @@ import io.quorate.adapter.grpc.watch.WatchService;
 import io.quorate.etcd.Etcd;
 import io.quorate.etcd.Mvcc;
 import io.quorate.v1.ErrorDetail;
-import io.quorate.v1.ErrorReason;
 import io.quorate.v1.Event;
 import io.quorate.v1.WatchFilter;
 import io.quorate.v1.WatchGrpc;
@@ -31,9 +30,6 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
     /** Only a bulk delete makes a larger revision. It comes in fragments, asked for or not. */
     private static final int REVISION_BYTES_MAX = 12 << 20;
 
-    /** How long a watch pauses while its member has no leader. */
-    private static final long RESUME_MILLIS = 1_000;
-
     /** What an event takes on the heap beside its bytes. */
     private static final int EVENT_OVERHEAD_BYTES = 200;
 
@@ -43,9 +39,7 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
     private final long id;
     private final Etcd.WatchCreateRequest request;
     private final long createdAt;
-    private final EtcdCall call;
-    private EtcdCall.Exchange<WatchRequest, WatchResponse> exchange;
-    private WatchRequest started = WatchRequest.getDefaultInstance();
+    private final EtcdCall.Exchange<WatchRequest, WatchResponse> exchange;
 
     /** The events of a revision that has not arrived whole. */
     private final List<Mvcc.Event> held = new ArrayList<>();
@@ -60,7 +54,6 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
     private long lastSent;
     private boolean isCreated;
     private boolean isInFragments;
-    private boolean isCancelled;
 
     EtcdWatch(EtcdWatchStream stream, EtcdCall call, long id, Etcd.WatchCreateRequest request) {
         this.stream = stream;
@@ -69,16 +62,17 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
         this.id = id;
         this.request = request;
         this.createdAt = node.revision();
-        this.call = call;
-        this.exchange = newExchange();
-    }
-
-    private EtcdCall.Exchange<WatchRequest, WatchResponse> newExchange() {
         Consumer<Runnable> opened = trigger -> requestProgress = trigger;
-        return call.exchange(
-                WatchGrpc.getWatchMethod(),
-                context -> context.withValue(WatchService.PROGRESS_TRIGGER, opened),
-                this);
+        this.exchange =
+                call.exchange(
+                        WatchGrpc.getWatchMethod(),
+                        context ->
+                                context.withValues(
+                                        WatchService.PROGRESS_TRIGGER,
+                                        opened,
+                                        WatchService.WAITS_FOR_LEADER,
+                                        stream::waitsForLeader),
+                        this);
     }
 
     /** A watch from a future revision begins at the next one, and leaves out what is earlier. */
@@ -96,15 +90,7 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
         if (leavesOut(Etcd.WatchCreateRequest.FilterType.NOPUT))
             watch.addFilters(WatchFilter.NO_PUT);
         else if (leavesOutDeletes()) watch.addFilters(WatchFilter.NO_DELETE);
-        started = watch.build();
-        exchange.start(started);
-    }
-
-    /** Goes on after the last revision that it has sent whole. */
-    private void resume() {
-        if (isCancelled || call.hasEnded()) return;
-        exchange = newExchange();
-        exchange.start(started.toBuilder().setFromRevision(through + 1).build());
+        exchange.start(watch.build());
     }
 
     /** Whether this member has not reached the revision before its first one. */
@@ -144,16 +130,9 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
     }
 
     void cancel() {
-        isCancelled = true;
-        dropExchange();
-    }
-
-    private void dropExchange() {
         exchange.cancel();
         partial.release(this);
         held.clear();
-        heldBytes = 0;
-        requestProgress = () -> {};
     }
 
     @Override
@@ -247,11 +226,6 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
     public void ended(Optional<StatusRuntimeException> failure) {
         StatusRuntimeException why = failure.orElseGet(EtcdError.TIMED_OUT::exception);
         ErrorDetail detail = EtcdErrors.detail(why);
-        if (waitsForLeader(detail.getReason())) {
-            dropExchange();
-            var _ = call.pause(RESUME_MILLIS).thenRun(this::resume);
-            return;
-        }
         stream.remove(this);
         switch (detail.getReason()) {
             case COMPACTED -> {
@@ -269,15 +243,6 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
             }
             default -> stream.fail(why);
         }
-    }
-
-    /** As in etcd, a watch outlasts an outage, unless its client has asked for a leader. */
-    private boolean waitsForLeader(ErrorReason reason) {
-        return (reason == ErrorReason.NO_LEADER || reason == ErrorReason.NOT_CONFIRMED)
-                && isCreated
-                && !isInFragments
-                && !stream.needsLeader()
-                && !node.first().isFenced().getAsBoolean();
     }
 
     /** etcd's Go client knows these reasons in the form in which Go prints a status. */

@@ -252,8 +252,9 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
                         .setCancelReason(reason));
     }
 
-    boolean needsLeader() {
-        return needsLeader;
+    /** As in etcd, watches outlast an outage, unless their client has asked for a leader. */
+    boolean waitsForLeader() {
+        return !needsLeader && node.first().mayGetLeader();
     }
 
     EtcdError unauthenticated() {

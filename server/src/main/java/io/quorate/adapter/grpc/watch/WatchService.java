@@ -28,6 +28,7 @@ import io.quorate.v1.WatchRequest;
 import io.quorate.v1.WatchResponse;
 
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Serves watches. It checks requests, and the hub sends the changes. */
@@ -38,6 +39,10 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
      */
     public static final Context.Key<Consumer<Runnable>> PROGRESS_TRIGGER =
             Context.keyWithDefault("progress-trigger", _ -> {});
+
+    /** A caller within the process may say here that its watch stays while there is no leader. */
+    public static final Context.Key<BooleanSupplier> WAITS_FOR_LEADER =
+            Context.keyWithDefault("waits-for-leader", () -> false);
 
     /** The least time between two responses without events that a client may ask for. */
     private static final long PROGRESS_MS_MIN = 100;
@@ -94,7 +99,8 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
                         request.getFromRevision(),
                         TimeUnit.MILLISECONDS.toNanos(progressMs(request)),
                         responseBudget,
-                        events);
+                        events,
+                        WAITS_FOR_LEADER.get());
         ReadGuard guard = Permit.ofCall().reading(keyspace -> keys(request, keyspace));
         PROGRESS_TRIGGER.get().accept(stream::requestProgress);
         stream.begin(level, request.getContext().getKeyspace(), guard, names);

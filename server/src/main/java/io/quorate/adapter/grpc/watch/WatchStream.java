@@ -27,6 +27,7 @@ import io.quorate.replica.watch.WatchSink;
 import io.quorate.v1.WatchResponse;
 
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.function.LongFunction;
 
@@ -49,6 +50,7 @@ final class WatchStream implements WatchSink {
     private final long progressNanos;
     private final ResponseBudget responseBudget;
     private final WireEventCache events;
+    private final BooleanSupplier waitsForLeader;
     private Optional<Long> watch = Optional.empty();
     private long epoch;
     private ReadGuard guard = (_, _) -> Access.DENIED;
@@ -66,7 +68,8 @@ final class WatchStream implements WatchSink {
             long from,
             long progressNanos,
             ResponseBudget responseBudget,
-            WireEventCache events) {
+            WireEventCache events,
+            BooleanSupplier waitsForLeader) {
         this.call = call;
         this.mailbox = mailbox;
         this.headers = headers;
@@ -77,6 +80,7 @@ final class WatchStream implements WatchSink {
         this.progressNanos = progressNanos;
         this.responseBudget = responseBudget;
         this.events = events;
+        this.waitsForLeader = waitsForLeader;
     }
 
     /**
@@ -130,6 +134,11 @@ final class WatchStream implements WatchSink {
     @Override
     public Access judge(KeyValueMachine state) {
         return guard.judge(state, keyspaceId);
+    }
+
+    @Override
+    public boolean waitsForLeader() {
+        return waitsForLeader.getAsBoolean();
     }
 
     @Override

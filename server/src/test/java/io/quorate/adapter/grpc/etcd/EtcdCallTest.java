@@ -69,7 +69,8 @@ final class EtcdCallTest {
                         follower.turns,
                         follower.reads,
                         List::of,
-                        () -> isFenced);
+                        () -> isFenced,
+                        () -> false);
         var sync =
                 new RightsSync(
                         loop.eventLoop(), follower.turns::post, System::nanoTime, Optional.empty());
