@@ -173,10 +173,13 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
      * reached would lose events, and a lower one than it has sent would repeat them.
      */
     private void checkProgress(boolean asksAtOnce) {
-        // An answer below the start of a watch would make its client resume too early.
-        if (watches.isEmpty() || watches.values().stream().anyMatch(EtcdWatch::startsInFuture))
-            progressTarget = 0;
+        if (watches.isEmpty()) progressTarget = 0;
         if (progressTarget == 0 || !awaited.isEmpty() || call.hasEnded()) return;
+        // An answer below the start of a watch would make its client resume too early.
+        if (watches.values().stream().anyMatch(EtcdWatch::startsInFuture)) {
+            progressTarget = 0;
+            return;
+        }
         long reached = watches.values().stream().mapToLong(EtcdWatch::through).min().orElseThrow();
         long needed =
                 Math.max(
