@@ -86,13 +86,13 @@ final class SettingParsers {
      */
     static final Duration NEW_CLUSTER_WAIT_MAX = Duration.ofDays(100 * 365);
 
-    /** The longest DNS name, in characters (RFC 1035, section 2.3.4). */
     /** The least that RFC 8018 recommends. */
     private static final int PASSWORD_ROUNDS_MIN = 1_000;
 
     /** A sign-in then takes some seconds, and must end before the client's timeout. */
     private static final int PASSWORD_ROUNDS_MAX = 10_000_000;
 
+    /** The longest DNS name, in characters (RFC 1035, section 2.3.4). */
     private static final int HOST_CHARACTERS_MAX = 253;
 
     private static final Pattern HOST_NAME =

@@ -65,7 +65,7 @@ public final class PipelineMachine<O> {
     private boolean isStuck;
     private boolean isClosed;
 
-    /** Whether the last stream ended for its credential, and no result has come since. */
+    /** How many streams in a row have ended for their credential, without a result between. */
     private int credentialRetries;
 
     private Reason lastReason = Reason.DEADLINE_PASSED;
