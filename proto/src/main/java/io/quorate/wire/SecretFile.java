@@ -15,10 +15,13 @@ import java.nio.file.Path;
 /** Reads a file that holds one password or API key, in UTF-8. No message shows the secret. */
 public final class SecretFile {
 
+    /** A byte order mark and a line end. */
+    private static final int DRESSING_BYTES_MAX = 5;
+
     private SecretFile() {}
 
     /**
-     * The secret, without the line end that editors and {@code echo} add.
+     * The secret, without the byte order mark and the line end that editors and {@code echo} add.
      *
      * @param what names the secret in a message, such as "a password"
      * @throws IllegalArgumentException if the file cannot be read, is not UTF-8, or holds nothing
@@ -27,9 +30,10 @@ public final class SecretFile {
     public static String read(Path file, String what, int bytesMax) {
         String secret;
         try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(bytesMax + "\r\n".length() + 1);
+            byte[] bytes = in.readNBytes(bytesMax + DRESSING_BYTES_MAX + 1);
             String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-            secret = text.replaceFirst("\r?\n\\z", "");
+            if (text.indexOf('\0') >= 0) throw new CharacterCodingException();
+            secret = text.replaceFirst("\\A\uFEFF", "").replaceFirst("\r?\n\\z", "");
         } catch (CharacterCodingException notText) {
             throw new IllegalArgumentException(file + " is not UTF-8", notText);
         } catch (IOException failed) {

@@ -22,8 +22,8 @@ final class CredentialsTest {
     }
 
     @Test
-    void onlyOneFinalLineEndIsNoPartOfASecret() throws IOException {
-        for (String content : List.of(" pä ss ", " pä ss \n", " pä ss \r\n")) {
+    void onlyAByteOrderMarkAndOneFinalLineEndAreNoPartOfASecret() throws IOException {
+        for (String content : List.of(" pä ss ", " pä ss \n", " pä ss \r\n", "\uFEFF pä ss ")) {
             assertEquals(" pä ss ", Credentials.passwordFile("a", file(content)).secret());
         }
         assertEquals("a\n", Credentials.passwordFile("a", file("a\n\n")).secret());
@@ -46,6 +46,7 @@ final class CredentialsTest {
         assertRefused(
                 file("two\nlines\n"), ": an API key is one word of printable ASCII characters");
         assertRefused(Files.write(directory.resolve("bytes"), new byte[] {-1}), " is not UTF-8");
+        assertRefused(file("k\0e\0y\0"), " is not UTF-8");
     }
 
     @Test

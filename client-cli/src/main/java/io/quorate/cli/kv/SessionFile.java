@@ -1,5 +1,6 @@
 package io.quorate.cli.kv;
 
+import io.quorate.cli.base.ByteOrderMark;
 import io.quorate.cli.base.TempFileName;
 import io.quorate.cli.output.FileErrors;
 import io.quorate.client.KvClient;
@@ -131,7 +132,8 @@ final class SessionFile {
         try {
             if (Files.size(path) == 0) return Token.NONE;
             if (Files.size(path) > BYTES_MAX) throw new IllegalArgumentException("it is too long");
-            return Token.parse(Files.readString(path, StandardCharsets.ISO_8859_1));
+            byte[] text = ByteOrderMark.strip(path.toString(), Files.readAllBytes(path));
+            return Token.parse(new String(text, StandardCharsets.ISO_8859_1));
         } catch (NoSuchFileException begins) {
             return Token.NONE;
         } catch (IllegalArgumentException mangled) {
