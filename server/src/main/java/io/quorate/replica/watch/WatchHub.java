@@ -6,6 +6,7 @@ import io.quorate.core.InvariantViolation;
 import io.quorate.core.access.Access;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.mvcc.FeedPage;
+import io.quorate.core.state.mvcc.FeedReader;
 import io.quorate.core.state.mvcc.KeyEvent;
 import io.quorate.core.state.mvcc.WatchSelector;
 import io.quorate.core.state.row.ChangeId;
@@ -43,13 +44,14 @@ public final class WatchHub {
     private final ProgressNotifier marks = new ProgressNotifier();
     private final Map<Long, Watcher> watchers = new LinkedHashMap<>();
     private final ArrayDeque<Watcher> due = new ArrayDeque<>();
-    private final ArrayDeque<Watcher> behind = new ArrayDeque<>();
+    private final LaggingWatchers behind = new LaggingWatchers();
 
     private long lastId;
     private int weight;
     private long revision;
     private long rightsVersion;
     private int reading;
+    private int readingWatches;
     private long nowNanos;
     private long term;
     private Optional<Long> leaderlessSinceNanos = Optional.empty();
@@ -123,7 +125,7 @@ public final class WatchHub {
 
     /** The number of watches that have fallen behind the buffer of recent changes. */
     public int behind() {
-        return behind.size() + reading;
+        return behind.size() + readingWatches;
     }
 
     /** Starts keeping events. Without watches they cost nothing. */
@@ -233,16 +235,24 @@ public final class WatchHub {
                             .ifPresent(this::queue);
             case WatchSignal.ProgressWanted(long id) -> watcher(id).ifPresent(this::progressDue);
             case WatchSignal.Closed(long id) -> watcher(id).ifPresent(this::remove);
-            case WatchSignal.PageRead(long id, FeedPage page) -> {
-                reading--;
-                watcher(id).ifPresent(watcher -> handlePage(watcher, page));
+            case WatchSignal.PageRead(List<Long> ids, List<FeedPage> pages) -> {
+                readEnded(ids);
+                for (int i = 0; i < ids.size(); i++) {
+                    FeedPage page = pages.get(i);
+                    watcher(ids.get(i)).ifPresent(watcher -> handlePage(watcher, page));
+                }
             }
-            case WatchSignal.PageLost(long id) -> {
-                reading--;
-                watcher(id).ifPresent(this::queue);
+            case WatchSignal.PageLost(List<Long> ids) -> {
+                readEnded(ids);
+                ids.forEach(id -> watcher(id).ifPresent(this::queue));
             }
             case WatchSignal.Resume() -> {}
         }
+    }
+
+    private void readEnded(List<Long> ids) {
+        reading--;
+        readingWatches -= ids.size();
     }
 
     private Optional<Watcher> watcher(long id) {
@@ -330,8 +340,10 @@ public final class WatchHub {
     /** Only watches that wait for changes can be found, so a batch pays for each at most once. */
     private void await(Watcher watcher, WaitState what) {
         if (watcher.waits == WaitState.FOR_CHANGES) index.remove(watcher);
+        if (watcher.waits == WaitState.FOR_A_READ) behind.remove(watcher);
         watcher.waits = what;
         if (what == WaitState.FOR_CHANGES) index.add(watcher);
+        if (what == WaitState.FOR_A_READ) behind.add(watcher);
     }
 
     /**
@@ -349,7 +361,8 @@ public final class WatchHub {
             batches++;
             bytes += serve(due.poll());
         }
-        while (!behind.isEmpty() && reading < limits.readsMax()) read(behind.poll());
+        while (behind.size() > 0 && reading < limits.readsMax())
+            read(behind.takeNext(limits.rowsMax()));
         recent.shrinkToShare();
         if (!due.isEmpty()) ports.requestTurn();
     }
@@ -367,8 +380,7 @@ public final class WatchHub {
         }
         if (recent.covers(watcher.next)) return sendRecent(watcher);
         if (watcher.needsProgress) send(watcher, List.of());
-        watcher.waits = WaitState.FOR_A_READ;
-        behind.add(watcher);
+        await(watcher, WaitState.FOR_A_READ);
         return 0;
     }
 
@@ -391,34 +403,39 @@ public final class WatchHub {
         return bytes;
     }
 
-    private void read(Watcher watcher) {
-        if (watcher.waits != WaitState.FOR_A_READ) return;
-        if (isDeleted(watcher)) {
-            end(watcher, new WatchEnd.KeyspaceDeleted());
-            return;
-        }
-        if (!watcher.sink.isReady()) {
-            watcher.waits = WaitState.FOR_ITS_SINK;
-            return;
-        }
+    /** Ends a watch or lets it wait for its sink, unless it can take a page now. */
+    private boolean awaitsPage(Watcher watcher) {
         long compacted = state.compactedRevision();
-        if (watcher.next.revision() < compacted) {
+        if (isDeleted(watcher)) end(watcher, new WatchEnd.KeyspaceDeleted());
+        else if (!watcher.sink.isReady()) watcher.waits = WaitState.FOR_ITS_SINK;
+        else if (watcher.next.revision() < compacted)
             end(watcher, new WatchEnd.Compacted(watcher.next.revision(), compacted));
-            return;
+        else watcher.waits = WaitState.FOR_A_PAGE;
+        return watcher.waits == WaitState.FOR_A_PAGE;
+    }
+
+    private void read(List<Watcher> sharing) {
+        List<Long> ids = new ArrayList<>();
+        List<FeedReader> readers = new ArrayList<>();
+        for (Watcher watcher : sharing) {
+            if (!awaitsPage(watcher)) continue;
+            ids.add(watcher.id);
+            readers.add(new FeedReader(watcher.filter, watcher.next));
         }
-        watcher.waits = WaitState.FOR_A_PAGE;
+        if (ids.isEmpty()) return;
         reading++;
+        readingWatches += ids.size();
         ports.read(
                 new WatchPageTask(
-                        watcher.id,
-                        state.view(),
-                        watcher.filter,
-                        watcher.next,
-                        limits.responseBytes(),
-                        limits.rowsMax()));
+                        ids, state.view(), readers, limits.responseBytes(), limits.rowsMax()));
     }
 
     private void handlePage(Watcher watcher, FeedPage page) {
+        // Watches may share a sink, which the page of an earlier one has filled.
+        if (!page.events().isEmpty() && !watcher.sink.isReady()) {
+            watcher.waits = WaitState.FOR_ITS_SINK;
+            return;
+        }
         watcher.next = page.next();
         deliver(watcher, page.events());
     }
@@ -431,6 +448,8 @@ public final class WatchHub {
         }
         if (!events.isEmpty() || watcher.needsProgress) send(watcher, events);
         if (watcher.next.revision() > revision) await(watcher, WaitState.FOR_CHANGES);
+        // It stays with the others of its page, which the turns of the queue would part.
+        else if (!recent.covers(watcher.next)) await(watcher, WaitState.FOR_A_READ);
         else queue(watcher);
     }
 

@@ -2,6 +2,8 @@ package io.quorate.replica.watch;
 
 import io.quorate.core.state.mvcc.FeedPage;
 
+import java.util.List;
+
 /** A signal that reaches a hub between two turns. */
 public sealed interface WatchSignal {
 
@@ -14,11 +16,11 @@ public sealed interface WatchSignal {
     /** The client closed its watch. */
     record Closed(long watch) implements WatchSignal {}
 
-    /** A page was read from the store. */
-    record PageRead(long watch, FeedPage page) implements WatchSignal {}
+    /** A page was read from the store for each of some watches. */
+    record PageRead(List<Long> watches, List<FeedPage> pages) implements WatchSignal {}
 
     /** The store was closed before the page was read. */
-    record PageLost(long watch) implements WatchSignal {}
+    record PageLost(List<Long> watches) implements WatchSignal {}
 
     /** The hub gets the turn that it requested. */
     record Resume() implements WatchSignal {}

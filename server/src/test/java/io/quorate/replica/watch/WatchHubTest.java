@@ -108,7 +108,7 @@ class WatchHubTest {
         RecordingSink a = watch("a", 1);
         machine.turn();
         machine.steps.read();
-        machine.hub.handle(new WatchSignal.PageLost(1));
+        machine.hub.handle(new WatchSignal.PageLost(List.of(1L)));
         machine.settle();
         assertEquals(machine.all(key("a"), 1), a.events());
     }
@@ -372,5 +372,24 @@ class WatchHubTest {
                         .toList();
         assertEquals(List.of(Optional.empty(), Optional.of(Bytes.utf8("1"))), previous);
         assertEquals(machine.all(asks, 1), sink.events());
+    }
+
+    @Test
+    void watchesThatResumeShareThePagesOfTheStore() {
+        for (int i = 0; i < 400; i++) machine.apply(put("k" + i % 100, "" + i));
+        List<RecordingSink> sinks = new ArrayList<>();
+        int pages = 0;
+        do {
+            // They arrive while the first ones read.
+            for (int i = 0; i < 3 && sinks.size() < 100; i++)
+                sinks.add(watch("k" + sinks.size(), 1));
+            machine.turn();
+            machine.steps.read().ifPresent(machine.hub::handle);
+            pages++;
+        } while (machine.hub.behind() > 0 && pages < 5_000);
+        machine.settle();
+        for (int i = 0; i < 100; i++)
+            assertEquals(machine.all(key("k" + i), 1), sinks.get(i).events());
+        assertTrue(pages < 150, pages + " pages, where one watch alone needs 50");
     }
 }

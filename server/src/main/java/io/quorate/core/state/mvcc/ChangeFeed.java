@@ -23,55 +23,117 @@ final class ChangeFeed {
     /** A page ends once it has read so many bytes of changes, wanted or not. */
     private static final int READ_BYTES_MAX = 4 << 20;
 
-    private final StoreView view;
-    private final WatchSelector filter;
+    /** A page ends once its events for all readers have so many bytes. */
+    private static final int EVENT_BYTES_MAX = 1 << 20;
 
-    ChangeFeed(StoreView view, WatchSelector filter) {
+    /** A reader, and what it has got so far. */
+    private static final class Share {
+        private final int number;
+        private final FeedReader reader;
+        private final List<KeyEvent> events = new ArrayList<>();
+        private long bytes;
+
+        /** The change that did not fit any more. */
+        private Optional<ChangeId> cut = Optional.empty();
+
+        Share(int number, FeedReader reader) {
+            this.number = number;
+            this.reader = reader;
+        }
+
+        FeedPage page(ChangeId end) {
+            ChangeId from = reader.from();
+            return new FeedPage(events, cut.orElse(from.compareTo(end) > 0 ? from : end));
+        }
+    }
+
+    private final StoreView view;
+    private final int bytesMax;
+    private final List<Share> shares = new ArrayList<>();
+
+    /** The readers that take more events. */
+    private final IntervalTree<Share> open = new IntervalTree<>();
+
+    private long eventBytes;
+
+    /**
+     * @param bytesMax the limit on the bytes of one reader's events; it gets at least one
+     */
+    ChangeFeed(StoreView view, List<FeedReader> readers, int bytesMax) {
         this.view = view;
-        this.filter = filter;
+        this.bytesMax = bytesMax;
+        for (FeedReader reader : readers) {
+            var share = new Share(shares.size(), reader);
+            shares.add(share);
+            open.add(reader.filter().span(), share.number, share);
+        }
     }
 
     /**
-     * Reads a page.
+     * Reads the changes once for all readers, and returns a page for each.
      *
-     * @param from the first change to look at
      * @param through the last revision to look at
-     * @param bytesMax the limit on the bytes of the page's events; a page has at least one event
      * @param rowsMax how many changes to look at
      */
-    FeedPage page(ChangeId from, long through, int bytesMax, int rowsMax) {
-        List<KeyEvent> events = new ArrayList<>();
-        long bytes = 0;
+    List<FeedPage> pages(long through, int rowsMax) {
+        ChangeId end = scan(ChangeId.first(through + 1), rowsMax);
+        return shares.stream().map(share -> share.page(end)).toList();
+    }
+
+    /** Returns the first change that it has not looked at. */
+    private ChangeId scan(ChangeId end, int rowsMax) {
+        ChangeId from =
+                shares.stream()
+                        .map(share -> share.reader.from())
+                        .min(ChangeId::compareTo)
+                        .orElse(end);
         long read = 0;
         int rows = 0;
-        ChangeId end = ChangeId.first(through + 1);
         try (StoreCursor changes =
                 view.cursor(ColumnFamily.CHANGES, RowLayout.change(from), RowLayout.change(end))) {
             for (; changes.isValid(); changes.next()) {
                 ChangeId change = RowLayout.changeId(changes.key());
-                if (rows++ == rowsMax || read > READ_BYTES_MAX) return new FeedPage(events, change);
-                read += changes.value().size();
-                Optional<KeyEvent> event = matchingEvent(change, changes.value());
-                if (event.isEmpty()) continue;
-                bytes += event.get().bytes();
-                if (bytes > bytesMax && !events.isEmpty()) return new FeedPage(events, change);
-                events.add(event.get());
+                if (rows++ == rowsMax || read > READ_BYTES_MAX || open.isEmpty()) return change;
+                if (shares.size() > 1 && eventBytes > EVENT_BYTES_MAX) return change;
+                Bytes value = changes.value();
+                read += value.size();
+                offer(change, value);
             }
         }
-        return new FeedPage(events, end);
+        return end;
     }
 
-    private Optional<KeyEvent> matchingEvent(ChangeId change, Bytes value) {
+    private void offer(ChangeId change, Bytes value) {
         Bytes row = RowLayout.changedKey(value);
         Bytes superseded = RowLayout.supersededVersion(value);
         boolean isDelete = !superseded.isEmpty() && VersionRow.headOf(superseded).deleted();
-        if (!filter.matches(row, isDelete)) return Optional.empty();
+        List<Share> wanting = new ArrayList<>();
+        open.find(row, wanting::add);
+        wanting.removeIf(
+                share ->
+                        change.compareTo(share.reader.from()) < 0
+                                || !share.reader.filter().matches(row, isDelete));
+        if (wanting.isEmpty()) return;
         Optional<Version> previous =
                 superseded.isEmpty()
                         ? Optional.empty()
                         : Optional.of(VersionRow.decode(superseded));
         Optional<Version> version =
                 isDelete ? Optional.empty() : Optional.of(VersionChain.madeBy(view, row, change));
-        return Optional.of(filter.project(new KeyEvent(change, row, version, previous)));
+        var event = new KeyEvent(change, row, version, previous);
+        for (Share share : wanting) add(share, share.reader.filter().project(event));
+    }
+
+    private void add(Share share, KeyEvent event) {
+        share.bytes += event.bytes();
+        // One change may be for all readers. Those that wait get it from the next page.
+        boolean isPageFull = shares.size() > 1 && eventBytes > EVENT_BYTES_MAX;
+        if (isPageFull || (share.bytes > bytesMax && !share.events.isEmpty())) {
+            share.cut = Optional.of(event.change());
+            open.remove(share.reader.filter().span(), share.number);
+        } else {
+            share.events.add(event);
+            eventBytes += event.bytes();
+        }
     }
 }

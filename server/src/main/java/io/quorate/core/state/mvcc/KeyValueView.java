@@ -14,6 +14,7 @@ import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.StoreCursor;
 import io.quorate.core.store.StoreView;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
@@ -170,7 +171,14 @@ public final class KeyValueView implements AutoCloseable {
      * @param rowsMax how many changes to look at, wanted or not
      */
     public FeedPage changes(WatchSelector filter, ChangeId from, int bytesMax, int rowsMax) {
-        return new ChangeFeed(view, filter).page(from, revision, bytesMax, rowsMax);
+        return changes(List.of(new FeedReader(filter, from)), bytesMax, rowsMax).getFirst();
+    }
+
+    /**
+     * The same for several watches in one scan, which begins with the one that is furthest behind.
+     */
+    public List<FeedPage> changes(List<FeedReader> readers, int bytesMax, int rowsMax) {
+        return new ChangeFeed(view, readers, bytesMax).pages(revision, rowsMax);
     }
 
     /**
