@@ -9,7 +9,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -53,6 +55,28 @@ public final class ClockOffsets {
 
     private final Map<NodeId, ArrayDeque<Sample>> peers = new TreeMap<>();
 
+    private final Set<NodeId> learners = new TreeSet<>();
+
+    /**
+     * Sets those of the peers that count only once they are read: a whole standby site may be down.
+     */
+    public void setLearners(Collection<NodeId> ids) {
+        learners.clear();
+        learners.addAll(ids);
+    }
+
+    /** How many clocks count, with this member's own. */
+    private int members() {
+        return 1
+                + (int)
+                        peers.entrySet().stream()
+                                .filter(
+                                        peer ->
+                                                !peer.getValue().isEmpty()
+                                                        || !learners.contains(peer.getKey()))
+                                .count();
+    }
+
     /** Sets the other members. Only their clocks count. */
     public void setPeers(Collection<NodeId> others) {
         peers.keySet().retainAll(others);
@@ -88,13 +112,13 @@ public final class ClockOffsets {
      * majority.
      */
     private Optional<Estimate> commonTime(long nowNanos, long wallMicros) {
-        return peers.size() + 1 < CLOCKS_MIN ? Optional.empty() : median(nowNanos, wallMicros);
+        return members() < CLOCKS_MIN ? Optional.empty() : median(nowNanos, wallMicros);
     }
 
     private Optional<Estimate> median(long nowNanos, long wallMicros) {
         List<Estimate> clocks = new ArrayList<>(List.of(Estimate.exactly(wallMicros)));
         peers.keySet().forEach(peer -> time(peer, nowNanos).ifPresent(clocks::add));
-        int members = peers.size() + 1;
+        int members = members();
         if (2 * clocks.size() <= members) return Optional.empty();
         long[] lows = clocks.stream().mapToLong(Estimate::low).sorted().toArray();
         long[] highs = clocks.stream().mapToLong(Estimate::high).sorted().toArray();
@@ -116,8 +140,7 @@ public final class ClockOffsets {
     /** The time, for one who needs to be sure in one direction or the other. */
     public ClockReading read(long nowNanos, long wallMicros) {
         Optional<Estimate> median = median(nowNanos, wallMicros);
-        long corrected =
-                correctedMicros(median.filter(_ -> peers.size() + 1 >= CLOCKS_MIN), wallMicros);
+        long corrected = correctedMicros(median.filter(_ -> members() >= CLOCKS_MIN), wallMicros);
         long latest =
                 median.map(Estimate::high)
                         .filter(high -> high > corrected + TOLERANCE_MICROS)

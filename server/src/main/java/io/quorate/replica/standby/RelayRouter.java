@@ -27,8 +27,13 @@ final class RelayRouter {
     /** A far node gets at most so many batches a period. */
     private static final int BATCHES_PER_PERIOD = 20;
 
-    /** A path that delivers nothing for so many periods is broken. */
+    /**
+     * A path is broken if it delivers nothing in so many periods after its relay has the messages.
+     */
     private static final int SILENT_PERIODS_MAX = 2;
+
+    /** A relay that gets nothing for so many periods, while its neighbours do, is given up. */
+    private static final int UNREACHED_PERIODS_MAX = 20;
 
     /** A broken path is not used for so many periods. */
     private static final int AVOIDED_PERIODS = 60;
@@ -101,6 +106,12 @@ final class RelayRouter {
 
     /** For each receiver, since when it has confirmed nothing of what was relayed to it. */
     private final SortedMap<NodeId, Long> unconfirmedNanos = new TreeMap<>();
+
+    /** For each of these, since when its relay is known to have what it has not confirmed. */
+    private final SortedMap<NodeId, Long> atRelayNanos = new TreeMap<>();
+
+    /** For each site, when no node of it was last found to get heartbeats in time. */
+    private final SortedMap<String, Long> stalledNanos = new TreeMap<>();
 
     private final Map<Path, Long> avoidedUntilNanos = new LinkedHashMap<>();
     private Sites sites = Sites.NONE;
@@ -179,6 +190,25 @@ final class RelayRouter {
     /** A receiver has got relayed messages. */
     void delivered(NodeId receiver) {
         unconfirmedNanos.remove(receiver);
+        atRelayNanos.remove(receiver);
+    }
+
+    /**
+     * A link that is slow or stalls breaks no path: other paths use the same link, and direct ones
+     * would send each entry over it several times.
+     */
+    private boolean isBroken(long nowNanos, Path path, long sinceNanos) {
+        long periodNanos = context.config.periodNanos();
+        if (monitor.hasEchoed(path.relay(), sinceNanos))
+            return nowNanos - atRelayNanos.computeIfAbsent(path.receiver(), _ -> nowNanos)
+                    >= SILENT_PERIODS_MAX * periodNanos;
+        long recentNanos = nowNanos - 2 * SILENT_PERIODS_MAX * periodNanos;
+        String site = sites.of(path.relay());
+        if (sites.members(site).stream().noneMatch(node -> monitor.hasEchoed(node, recentNanos))) {
+            stalledNanos.put(site, nowNanos);
+        }
+        return nowNanos - Math.max(sinceNanos, stalledNanos.getOrDefault(site, sinceNanos))
+                >= UNREACHED_PERIODS_MAX * periodNanos;
     }
 
     /** Finds broken paths, and chooses the relay of each site. */
@@ -186,21 +216,19 @@ final class RelayRouter {
         long periodNanos = context.config.periodNanos();
         sites = context.sites();
         avoidedUntilNanos.values().removeIf(until -> nowNanos >= until);
-        unconfirmedNanos.forEach(
-                (receiver, since) -> {
-                    NodeId relay = relays.get(sites.of(receiver));
-                    if (relay != null && nowNanos - since >= SILENT_PERIODS_MAX * periodNanos)
-                        avoidedUntilNanos.put(
-                                new Path(relay, receiver),
-                                nowNanos + AVOIDED_PERIODS * periodNanos);
-                });
-        unconfirmedNanos
-                .values()
-                .removeIf(since -> nowNanos - since >= SILENT_PERIODS_MAX * periodNanos);
+        unconfirmedNanos.keySet().removeIf(receiver -> !relays.containsKey(sites.of(receiver)));
+        atRelayNanos.keySet().retainAll(unconfirmedNanos.keySet());
+        stalledNanos.keySet().retainAll(relays.keySet());
+        for (NodeId receiver : List.copyOf(unconfirmedNanos.keySet())) {
+            var path = new Path(relays.get(sites.of(receiver)), receiver);
+            if (!isBroken(nowNanos, path, unconfirmedNanos.get(receiver))) continue;
+            avoidedUntilNanos.put(path, nowNanos + AVOIDED_PERIODS * periodNanos);
+            delivered(receiver);
+        }
         relays.entrySet().removeIf(relay -> !mayRelay(nowNanos, relay.getValue(), relay.getKey()));
         for (String site : sites.names()) {
             if (relays.containsKey(site)) continue;
-            unconfirmedNanos.keySet().removeAll(sites.members(site));
+            sites.members(site).forEach(this::delivered);
             sites.members(site).stream()
                     .filter(node -> mayRelay(nowNanos, node, site))
                     .findFirst()

@@ -28,6 +28,7 @@ final class SiteMonitor {
     /** What this node knows of another. Times are on this node's clock. */
     private static final class Peer {
         StandbyMessage.Heartbeat last;
+        long echoedNanos = Long.MIN_VALUE;
         long heardNanos;
         long leaseEndNanos = Long.MIN_VALUE;
         SortedMap<GroupId, Long> asOfNanos = new TreeMap<>();
@@ -88,6 +89,7 @@ final class SiteMonitor {
 
     private void confirmed(Peer peer, StandbyMessage.Echo echo) {
         long sentNanos = echo.sent().nanos();
+        peer.echoedNanos = Math.max(peer.echoedNanos, sentNanos);
         // The majority of a site that has changed since may be another.
         if (peer.last.sitesVersion() <= context.sites().version())
             peer.leaseEndNanos =
@@ -172,6 +174,13 @@ final class SiteMonitor {
     boolean isSilent(long nowNanos, NodeId node) {
         long heardNanos = peers.containsKey(node) ? peers.get(node).heardNanos : startNanos;
         return nowNanos - heardNanos > context.config.silenceNanos();
+    }
+
+    /**
+     * Whether a peer has got a heartbeat that left after a time, and so all that was sent before.
+     */
+    boolean hasEchoed(NodeId node, long sinceNanos) {
+        return peers.containsKey(node) && peers.get(node).echoedNanos > sinceNanos;
     }
 
     /** A peer's last heartbeat. */

@@ -172,4 +172,13 @@ final class ClockOffsetsTest {
                 corrected >= ofRight.getMin() - slack && corrected <= ofRight.getMax() + slack,
                 () -> "seed " + seed);
     }
+
+    @Test
+    void learnersThatWereNeverReadDoNotKeepTheTimeUnknown() {
+        offsets.setPeers(PEERS.subList(0, 5));
+        read(0, 0, 0);
+        assertEquals(0, offsets.read(0, NOW).earliestMillis());
+        offsets.setLearners(PEERS.subList(2, 5));
+        assertEquals(NOW / 1_000, offsets.read(0, NOW).earliestMillis(), 1);
+    }
 }

@@ -21,8 +21,12 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Rules of a promotion that few seeds of the simulator depend on. */
 class StandbyDriverTest {
@@ -154,5 +158,43 @@ class StandbyDriverTest {
         node.hasSpace = true;
         node.receive(W1, new StandbyMessage.Inspect(1));
         assertInstanceOf(StandbyMessage.Reply.class, node.sent.remove().message());
+    }
+
+    /** Lets periods pass in which e1 sends each standby a message. Returns who got one directly. */
+    private static Set<NodeId> sendFor(
+            int periods,
+            StandbyNode leader,
+            List<StandbyNode> standbys,
+            Predicate<NodeId> isReached) {
+        Set<NodeId> direct = new TreeSet<>();
+        for (int i = 0; i < periods; i++) {
+            for (StandbyNode standby : standbys) {
+                standby.tick();
+                deliver(standby, leader);
+                leader.driver.send(GroupId.FIRST, standby.id, new RaftMessage.TimeoutNow(1));
+            }
+            leader.tick();
+            for (StandbyNode.Sent sent : leader.sent) {
+                if (sent.message() instanceof RaftMessage) direct.add(sent.to());
+                for (StandbyNode standby : standbys) {
+                    if (standby.id.equals(sent.to()) && isReached.test(standby.id))
+                        standby.receive(E1, sent.message());
+                }
+            }
+            leader.sent.clear();
+        }
+        return direct;
+    }
+
+    /** The test passes nothing from one standby to another, so the paths through w1 are broken. */
+    @Test
+    void aStalledLinkBreaksNoPathAndARelayThatPassesNothingOnDoes() {
+        var leader = new StandbyNode(E1, PromotionState.NONE);
+        List<StandbyNode> standbys =
+                Stream.of(W1, W2, W3).map(id -> new StandbyNode(id, PromotionState.NONE)).toList();
+        sendFor(2, leader, standbys, _ -> false);
+
+        assertEquals(Set.of(), sendFor(40, leader, standbys, _ -> false));
+        assertEquals(Set.of(W2, W3), sendFor(8, leader, standbys, _ -> true));
     }
 }

@@ -151,7 +151,7 @@ public final class GrpcPeers implements Outbox {
         var others = new ArrayList<>(now.ids());
         boolean isMember = others.remove(self.node());
         otherMembers = isMember ? others : List.of();
-        directory.clocks().setPeers(otherMembers, isMember);
+        directory.clocks().setPeers(otherMembers, now.learners(), isMember);
         lostDiskGuard.members(now);
         for (Member member : now.members()) {
             if (!member.id().equals(self.node())) link(member.id(), member.address());

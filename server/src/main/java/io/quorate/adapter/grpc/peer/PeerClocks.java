@@ -34,9 +34,11 @@ public final class PeerClocks {
         return sinceBoot.getAsLong();
     }
 
-    synchronized void setPeers(Collection<NodeId> others, boolean isSelfAMember) {
+    synchronized void setPeers(
+            Collection<NodeId> others, Collection<NodeId> learners, boolean isSelfAMember) {
         isMember = isSelfAMember;
         offsets.setPeers(others);
+        offsets.setLearners(learners);
     }
 
     synchronized void add(NodeId peer, long sentNanos, long wallMicros) {
