@@ -221,4 +221,22 @@ final class LockWaitReplicaTest {
 
         assertTrue(ofRoot.isDone());
     }
+
+    @Test
+    void aWriteThatSharedLocksHaveOutlastedKeepsItsPlaceForAWhile() {
+        for (boolean comesAgain : new boolean[] {true, false}) {
+            Command.Finish finish = lock(TxnGroups.read(KEY));
+            RecordedWrite first = submit(put("k", "v"));
+            cluster.run(300);
+            assertEquals(LOCKED, first.failure());
+            RecordedWrite sharer = submit(prepare(TxnGroups.read(KEY)));
+            cluster.write(finish);
+            cluster.run(300);
+            assertEquals(LOCKED, sharer.failure());
+
+            if (comesAgain) assertTrue(cluster.write(put("k", "v")).isDone());
+            else cluster.run(1_500);
+            cluster.write(lock(TxnGroups.read(KEY)));
+        }
+    }
 }

@@ -13,8 +13,10 @@ import io.quorate.replica.api.ReplicaObserver;
 import io.quorate.replica.api.WriteCallback;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -26,6 +28,9 @@ import java.util.stream.Stream;
  * <p>A write that takes locks also waits behind earlier writes and read barriers that want its
  * keys, so none of them starves. That makes no deadlock: each of those waits only for transactions
  * that hold locks here, and these wait only for higher groups.
+ *
+ * <p>A write waits only briefly, so that its caller learns why. If shared locks were in its way, it
+ * keeps its place for its next attempt: they can overlap for ever.
  */
 public final class LockWaitQueue {
 
@@ -37,6 +42,9 @@ public final class LockWaitQueue {
 
     /** A group ends only when all its transactions are removed, which takes several rounds. */
     private static final long DELETE_KEYSPACE_WAIT_NANOS = 1_000_000_000;
+
+    /** How long a refused write keeps its place: longer than a client pauses between attempts. */
+    static final long PLACE_NANOS = 1_500_000_000;
 
     /**
      * @param write empty for a read barrier
@@ -53,6 +61,9 @@ public final class LockWaitQueue {
 
     /** The locks that proposed entries will take. */
     private final LockSet proposed = new LockSet();
+
+    /** The keys of the writes that keep their place, with its end. The oldest is the first. */
+    private final Map<Footprint, Long> places = new LinkedHashMap<>();
 
     private List<Waiting> waiting = new ArrayList<>();
     private int spans;
@@ -95,6 +106,8 @@ public final class LockWaitQueue {
             long nowNanos, List<ReplicaInput.Write> arrived, boolean knowsAllLocks) {
         boolean mayBeLocked = !knowsAllLocks && state.txns().wasUsed();
         if (!mayBeLocked && isQuiet() && !anyTakesLocks(arrived)) return arrived;
+        hasChanged = false;
+        places.values().removeIf(endNanos -> nowNanos - endNanos >= 0);
         var scan = new Scan(nowNanos, mayBeLocked);
         takeAll().forEach(scan::consider);
         for (ReplicaInput.Write write : arrived) {
@@ -107,7 +120,6 @@ public final class LockWaitQueue {
         }
         seenVersion = state.txns().version();
         knewAllLocks = knowsAllLocks;
-        hasChanged = false;
         return scan.admitted;
     }
 
@@ -120,7 +132,7 @@ public final class LockWaitQueue {
     }
 
     private boolean isQuiet() {
-        return waiting.isEmpty() && proposed.isEmpty() && state.txns().isIdle();
+        return waiting.isEmpty() && places.isEmpty() && proposed.isEmpty() && state.txns().isIdle();
     }
 
     private static boolean anyTakesLocks(List<ReplicaInput.Write> writes) {
@@ -155,6 +167,7 @@ public final class LockWaitQueue {
         if (hasChanged || seenVersion != state.txns().version() || knewAllLocks != knowsAllLocks)
             alarm.atOnce();
         for (Waiting each : waiting) alarm.at(each.untilNanos());
+        places.values().forEach(alarm::at);
     }
 
     /** One pass over all that wait, the oldest first. */
@@ -162,6 +175,7 @@ public final class LockWaitQueue {
 
         private final long nowNanos;
         private final boolean mayBeLocked;
+        private int placedSpans;
         private final List<ReplicaInput.Write> admitted = new ArrayList<>();
         private final LockSet wanted = new LockSet();
         private final Set<Object> waitingStreams = new LinkedHashSet<>();
@@ -169,6 +183,10 @@ public final class LockWaitQueue {
         Scan(long nowNanos, boolean mayBeLocked) {
             this.nowNanos = nowNanos;
             this.mayBeLocked = mayBeLocked;
+            for (Footprint keys : places.keySet()) {
+                wanted.add(keys);
+                placedSpans += keys.size();
+            }
         }
 
         void consider(Waiting next) {
@@ -182,15 +200,19 @@ public final class LockWaitQueue {
             boolean isBlocked =
                     isLocked(next.keys())
                             || waitingStreams.contains(write.callback().order())
-                            || (takesLocks && wanted.conflictsWith(next.keys()));
+                            || (takesLocks
+                                    && wanted.conflictsWith(next.keys())
+                                    && !places.containsKey(next.keys()));
             if (!write.callback().mayPropose()) {
                 refuse(write, new Failure.OutOfOrder());
             } else if (!isBlocked) {
+                if (!places.isEmpty() && places.remove(next.keys()) != null) hasChanged = true;
                 admitted.add(takesLocks ? holding(next.keys(), write) : write);
             } else if (mayWait) {
                 keep(next);
                 waitingStreams.add(write.callback().order());
             } else {
+                if (meetsOnlySharedLocks(next.keys())) keepPlace(next.keys());
                 refuse(write, new Failure.KeyLocked());
             }
         }
@@ -199,6 +221,26 @@ public final class LockWaitQueue {
             return (mayBeLocked && keys.size() > 0)
                     || state.txns().blocks(keys)
                     || proposed.conflictsWith(keys);
+        }
+
+        private boolean meetsOnlySharedLocks(Footprint keys) {
+            return state.txns().blocks(keys)
+                    && !keys.deletesKeyspace()
+                    && !state.txns()
+                            .blocks(
+                                    new Footprint(
+                                            Stream.concat(
+                                                            keys.reads().stream(),
+                                                            keys.writes().stream())
+                                                    .toList(),
+                                            List.of(),
+                                            false));
+        }
+
+        private void keepPlace(Footprint keys) {
+            if (!places.containsKey(keys) && placedSpans + keys.size() > SPANS_MAX) return;
+            if (places.put(keys, nowNanos + PLACE_NANOS) == null) placedSpans += keys.size();
+            wanted.add(keys);
         }
 
         private void keep(Waiting next) {
