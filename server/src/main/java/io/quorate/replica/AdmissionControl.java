@@ -1,12 +1,13 @@
 package io.quorate.replica;
 
+import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.CommandCodec;
-import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.MembershipChange;
 import io.quorate.core.engine.Refusal;
 import io.quorate.core.engine.TargetMembership;
+import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReadCallback;
 import io.quorate.replica.api.ReplicaInput;
@@ -14,7 +15,6 @@ import io.quorate.replica.api.SiteStatus;
 import io.quorate.replica.digest.CorruptionChecker;
 
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * Admission control: decides which client requests this node accepts, and how it refuses the others
@@ -36,7 +36,7 @@ final class AdmissionControl {
     private final LeaderHealth leaderHealth;
     private final Applier applier;
     private final CorruptionChecker corruptionChecker;
-    private final Supplier<Directory> directory;
+    private final KeyValueMachine state;
     private boolean stopping;
     private Optional<Failure> fence = Optional.empty();
     private boolean isIsolated;
@@ -46,12 +46,12 @@ final class AdmissionControl {
             LeaderHealth leaderHealth,
             Applier applier,
             CorruptionChecker corruptionChecker,
-            Supplier<Directory> directory) {
+            KeyValueMachine state) {
         this.engineView = engineView;
         this.leaderHealth = leaderHealth;
         this.applier = applier;
         this.corruptionChecker = corruptionChecker;
-        this.directory = directory;
+        this.state = state;
     }
 
     /** Refuses everything from now on. */
@@ -121,7 +121,7 @@ final class AdmissionControl {
             case MembershipChange.Result.Invalid(Refusal refusal) ->
                     new Decision.Refused(notLeader().orElse(Failure.of(refusal)));
             case MembershipChange.Result.Valid(TargetMembership target)
-                    when couldPlaceRingOnNewcomer(target) ->
+                    when couldPlaceRingOnNewcomer(target) || takesVotesTooEarly(target) ->
                     new Decision.Refused(notLeader().orElse(new Failure.ChangeInProgress()));
             case MembershipChange.Result.Valid(TargetMembership target) ->
                     corruptionChecker.allows(target)
@@ -131,6 +131,13 @@ final class AdmissionControl {
         };
     }
 
+    /** Members of older releases cannot read a membership that counts a switchover. */
+    private boolean takesVotesTooEarly(TargetMembership target) {
+        return target.switchovers() > engineView.members().switchovers()
+                && state.isOfFirstGroup()
+                && state.clusterVersion() < ClusterVersion.WITH_SITES;
+    }
+
     /**
      * Only the members that restored a backup have the rows of its rings. A ring that began on
      * newcomers would be empty.
@@ -138,7 +145,7 @@ final class AdmissionControl {
     private boolean couldPlaceRingOnNewcomer(TargetMembership target) {
         Members members = engineView.members();
         return !members.ids().containsAll(target.ids())
-                && directory.get().locations().stream()
+                && state.directory().locations().stream()
                         .flatMap(location -> location.ring().stream())
                         .anyMatch(ring -> ring.awaitsPlacement(members.voters()));
     }

@@ -2,6 +2,7 @@ package io.quorate.replica;
 
 import io.quorate.core.Alarm;
 import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Limits;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.state.KeyValueMachine;
@@ -23,10 +24,10 @@ final class Applier {
     private static final int BATCHES_PER_TURN_MAX = 8;
 
     /**
-     * A turn applies no further batch once its batches have read this many bytes of rows. A single
-     * entry may read twice as many.
+     * A turn applies no further batch once its batches have done the work of a full one: that is
+     * 30,000 small rows, or tens of milliseconds.
      */
-    private static final long WORK_PER_TURN_MAX = 32 << 20;
+    private static final long WORK_PER_TURN_MAX = Limits.APPLY_WORK_BYTES_MAX;
 
     /** How long entries wait before they are offered to a stalled store again. */
     private static final long STALL_NANOS = 5_000_000;

@@ -44,6 +44,11 @@ final class LogTimeProposer {
         isPaused = isFenced;
     }
 
+    /** The time goes on from the last {@link #update}. */
+    void skipPause() {
+        time.reset();
+    }
+
     /** Starts, advances or resets the log time, depending on whether this node leads. */
     void update(long nowNanos) {
         boolean hasAll = engineView.leads() && state.applied().term() == engineView.round();

@@ -12,6 +12,7 @@ import io.quorate.core.engine.Engine;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.Entry;
+import io.quorate.core.engine.Event;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Input;
 import io.quorate.core.engine.LogId;
@@ -87,6 +88,7 @@ public final class Replica implements GroupReplica {
     private boolean isNew;
     private boolean isInstalling;
     private boolean isCommitAwaited;
+    private long timedOutTerm;
     private long nowNanos;
 
     /** The version of the accounts for which a flush was last requested. */
@@ -137,8 +139,7 @@ public final class Replica implements GroupReplica {
                         quotas.scans(),
                         this.new CorruptionActions());
         this.admission =
-                new AdmissionControl(
-                        engineView, leaderHealth, applier, corruptionChecker, state::directory);
+                new AdmissionControl(engineView, leaderHealth, applier, corruptionChecker, state);
         this.health =
                 new HealthReports(
                         self, engineView, (to, report) -> ports.outbox().send(group, to, report));
@@ -202,6 +203,23 @@ public final class Replica implements GroupReplica {
     @Override
     public boolean leads() {
         return engine.view().leads();
+    }
+
+    @Override
+    public long timedOutTerm() {
+        return timedOutTerm;
+    }
+
+    /** No client could renew a lease meanwhile, so the log time leaves the pause out. */
+    @Override
+    public void wasPaused() {
+        logTime.skipPause();
+    }
+
+    @Override
+    public void setTimeoutSlack(long now, long slackNanos) {
+        nowNanos = now;
+        step(new Input.TimeoutSlack(slackNanos));
     }
 
     @Override
@@ -523,7 +541,11 @@ public final class Replica implements GroupReplica {
             case Effect.FetchEntries fetch -> ports.journal().fetch(group, fetch);
             case Effect.SendSnapshot send -> snapshots.begin(nowNanos, send.to());
             case Effect.Released released -> trimmer.released(released.index());
-            case Effect.Note note -> ports.observer().event(note.event());
+            case Effect.Note(Event event) -> {
+                if (event instanceof Event.CampaignBegan(long term, String why)
+                        && why.equals(Event.CampaignBegan.TIMED_OUT)) timedOutTerm = term;
+                ports.observer().event(event);
+            }
         }
     }
 

@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /** The replica and the journal under Paxos. */
-final class PaxosReplicaTest extends ReplicaContract {
+final class PaxosReplicaTest extends ElectingReplicaContract {
 
     @Override
     Engine engine(NodeId self, RecoveredState recovered) {

@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /** The replica and the journal under Raft. */
-final class RaftReplicaTest extends ReplicaContract {
+final class RaftReplicaTest extends ElectingReplicaContract {
 
     @Override
     Engine engine(NodeId self, RecoveredState recovered) {

@@ -159,6 +159,10 @@ final class ReplicaCluster {
         nowNanos += milliseconds * STEP_NANOS;
     }
 
+    void setTimeoutSlack(int milliseconds) {
+        members.forEach(member -> member.setTimeoutSlack(nowNanos, milliseconds * STEP_NANOS));
+    }
+
     void run(int milliseconds) {
         for (int i = 0; i < milliseconds; i++) step();
     }

@@ -213,6 +213,11 @@ final class ReplicaMember implements JournalPort, ReplicaObserver {
         if (!mailbox.isEmpty()) replica.turn(nowNanos, mailbox);
     }
 
+    void setTimeoutSlack(long nowNanos, long slackNanos) {
+        replica.wasPaused();
+        replica.setTimeoutSlack(nowNanos, slackNanos);
+    }
+
     void follow(SiteStatus site) {
         replica.follow(site);
     }

@@ -6,11 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.engine.EngineKind;
 import io.quorate.simulation.world.CoverageCounts;
+import io.quorate.simulation.world.Randomness;
 import io.quorate.simulation.world.Situation;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,6 +36,7 @@ final class SimulationTest {
     private static final int SEEDS = Integer.getInteger("sim.raftSeeds", 500);
 
     private static final int PAXOS_SEEDS = Integer.getInteger("sim.paxosSeeds", 250);
+    private static final int ADAPTING_SEEDS = Integer.getInteger("sim.adaptingSeeds", 30);
     private static final int SEEDS_WITH_USERS = 20;
     private static final int SEEDS_WITH_TXNS = 100;
     private static final int REPEATED_SEEDS = 100;
@@ -69,6 +73,24 @@ final class SimulationTest {
                 CampaignRunner.text(result.hashes().subList(0, REPEATED_SEEDS)),
                 Files.readString(hashes));
         requireEnough(result.counts());
+    }
+
+    @ParameterizedTest
+    @EnumSource(EngineKind.class)
+    void withTimeoutsThatAdaptEverySeedKeepsEveryPromise(EngineKind engine) {
+        CampaignRunner.Result result =
+                CampaignRunner.run(
+                        engine, Randomness.FIRST_ADAPTING_SEED, 2, ADAPTING_SEEDS, THREADS);
+
+        assertEquals(
+                List.of(),
+                result.failures().stream()
+                        .map(
+                                failed ->
+                                        failed.getMessage()
+                                                + "; "
+                                                + SeedReplay.command(engine, failed.seed()))
+                        .toList());
     }
 
     @Test

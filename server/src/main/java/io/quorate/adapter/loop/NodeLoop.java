@@ -31,6 +31,9 @@ public final class NodeLoop implements Mailboxes {
      */
     private static final long IDLE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
 
+    /** After a longer pass, the sockets are served before the next one, whatever waits. */
+    private static final long LONG_PASS_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
     private final EventLoop loop;
     private final GroupScheduler scheduler;
     private final Consumer<Throwable> fatal;
@@ -40,6 +43,9 @@ public final class NodeLoop implements Mailboxes {
     private LongConsumer afterPass = _ -> {};
     private Optional<Future<?>> alarm = Optional.empty();
     private long alarmNanos = Long.MAX_VALUE;
+
+    /** When the next pass should begin at the latest. */
+    private long dueNanos = Long.MAX_VALUE;
 
     /** From the beginning, because the first pass is that of {@link #start}. */
     private boolean isPassScheduled = true;
@@ -71,6 +77,7 @@ public final class NodeLoop implements Mailboxes {
             LongSupplier clock) {
         this.loop = loop;
         this.scheduler = new GroupScheduler(requestsMax, clock, turnTook);
+        scheduler.adaptTimeouts();
         this.fatal = fatal;
         this.clock = clock;
         this.pauses = new PauseDetector(clock, this::afterATick);
@@ -182,13 +189,22 @@ public final class NodeLoop implements Mailboxes {
 
     private void pass() {
         isPassScheduled = true;
+        long begun = clock.getAsLong();
+        if (begun > dueNanos) scheduler.delayed(begun, begun - dueNanos);
         mailboxDepth = scheduler.pass();
         refused = scheduler.refused();
         long now = clock.getAsLong();
         pauses.running(now);
         afterPass.accept(now);
+        if (now - begun >= LONG_PASS_NANOS && !loop.isShuttingDown()) {
+            // Netty runs its tasks until none is left, and a response may bring the next request.
+            dueNanos = now;
+            var _ = loop.schedule(() -> guard(this::pass), 0, TimeUnit.NANOSECONDS);
+            return;
+        }
         isPassScheduled = false;
-        wakeAt(Math.clamp(scheduler.wakeNanos(), now, now + IDLE_NANOS_MAX), now);
+        dueNanos = Math.clamp(scheduler.wakeNanos(), now, now + IDLE_NANOS_MAX);
+        wakeAt(dueNanos, now);
     }
 
     /** Even a pass that is due at once takes a timer, so that the loop serves its sockets first. */

@@ -14,7 +14,11 @@ public sealed interface Event {
     record LeaderChanged(long round, Optional<NodeId> leader) implements Event {}
 
     /** This node began to ask for votes or promises. */
-    record CampaignBegan(long round, String why) implements Event {}
+    record CampaignBegan(long round, String why) implements Event {
+
+        /** The reason if the election timeout has passed. */
+        public static final String TIMED_OUT = "no leader was heard of";
+    }
 
     /** This node gave up leadership. */
     record SteppedDown(long round, String why) implements Event {}

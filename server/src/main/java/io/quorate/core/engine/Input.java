@@ -121,6 +121,12 @@ public sealed interface Input {
      */
     record AnnounceCommit() implements Input {}
 
+    /**
+     * From now on, silence counts as a failure only so much later than the election timeout. This
+     * holds for the timers that run too. Leases keep their time.
+     */
+    record TimeoutSlack(long nanos) implements Input {}
+
     /** The turn has no more inputs. The engine now emits the effects that it gathered. */
     record TurnEnds() implements Input {}
 }

@@ -118,7 +118,17 @@ public sealed interface MembershipChange {
                 };
         if (invalid.isPresent()) return new Result.Invalid(invalid.get());
         int writeQuorum = this instanceof WriteQuorum(int size) ? size : before.writeQuorum();
-        long switchovers = this instanceof Switchover it ? it.number() : before.switchovers();
+        // A voter that was to leave loses its vote. Other groups follow that only as a switchover.
+        boolean takesVotes =
+                members.voters().stream()
+                        .anyMatch(
+                                id ->
+                                        learners.containsKey(id)
+                                                && !before.learners().containsKey(id));
+        long switchovers =
+                this instanceof Switchover it
+                        ? it.number()
+                        : before.switchovers() + (takesVotes ? 1 : 0);
         var target = new TargetMembership(voters, learners, writeQuorum, switchovers);
         Optional<Refusal> refusal = target.whyNotFrom(members);
         return refusal.isPresent() ? new Result.Invalid(refusal.get()) : new Result.Valid(target);

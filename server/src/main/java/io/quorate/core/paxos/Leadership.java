@@ -141,7 +141,7 @@ final class Leadership {
 
     /** Why the others would do better with another leader. */
     Optional<String> whyStepDown() {
-        if (!commander.decide(peers.selfAnd(Progress::isRecentlyActive)))
+        if (!commander.decide(peers.selfAnd(Progress::mayBeActive)))
             return Optional.of("no quorum answers");
         if (roles.storage().isStalledFor(DISK_TIMEOUTS))
             return Optional.of("its disk does not answer");

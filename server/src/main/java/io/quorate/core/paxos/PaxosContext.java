@@ -23,6 +23,9 @@ final class PaxosContext {
     /** The nodes that should not lead, as the driver says. */
     SortedSet<NodeId> unhealthy = new TreeSet<>();
 
+    /** See {@link io.quorate.core.engine.Input.TimeoutSlack}. */
+    long slackNanos;
+
     private List<Effect> effects = new ArrayList<>();
     private long nowNanos;
     private long lastFetch;
@@ -48,7 +51,12 @@ final class PaxosContext {
 
     /** Whether a time is less than a timeout ago. */
     boolean isRecent(long nanos) {
-        return !isDue(nanos + config.timeoutNanos());
+        return !isDue(nanos + failureTimeoutNanos());
+    }
+
+    /** How long a silence lasts before it counts as a failure. */
+    long failureTimeoutNanos() {
+        return config.timeoutNanos() + slackNanos;
     }
 
     long inTimeouts(int count) {

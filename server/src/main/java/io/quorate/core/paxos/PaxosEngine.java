@@ -99,6 +99,7 @@ public final class PaxosEngine implements Engine {
 
     @Override
     public List<Effect> step(long nowNanos, Input input) {
+        if (input instanceof Input.TimeoutSlack(long nanos)) context.slackNanos = nanos;
         advanceTo(nowNanos);
         switch (input) {
             case Input.Tick() -> tick();
@@ -108,6 +109,7 @@ public final class PaxosEngine implements Engine {
             case Input.Reconfigure it -> requests.reconfigure(it.request(), it.target());
             case Input.TransferLeadership it -> requests.transfer(it.request(), it.to());
             case Input.Unhealthy(var nodes) -> context.unhealthy = nodes;
+            case Input.TimeoutSlack _ -> {}
             case Input.Resign() -> proposer.resign();
             case Input.AnnounceCommit() -> learner.announce();
             case Input.GroupCreated() -> proposer.beginSoon("the group is new");

@@ -39,6 +39,10 @@ final class PreVoteCampaign {
     private final TreeMap<NodeId, Long> promises = new TreeMap<>();
 
     private long deadlineNanos;
+
+    /** The wait that the timeout slack lengthens in proportion; 0 if it does not apply. */
+    private long waitNanos;
+
     private String why = "";
     private long attempt;
     private int failures;
@@ -54,7 +58,7 @@ final class PreVoteCampaign {
         willing.clear();
         failures = 0;
         waitAtLeast(context.config.timeoutNanos());
-        why = "no leader was heard of";
+        why = Event.CampaignBegan.TIMED_OUT;
     }
 
     void deferCampaign() {
@@ -62,11 +66,13 @@ final class PreVoteCampaign {
     }
 
     void beginSoon(String reason) {
+        waitNanos = 0;
         why = reason;
         deadlineNanos = context.nowNanos() + random.nextLong(SOON_NANOS_MIN, SOON_NANOS_MAX);
     }
 
     void beginAtOnce(String reason) {
+        waitNanos = 0;
         why = reason;
         deadlineNanos = context.nowNanos();
     }
@@ -86,11 +92,13 @@ final class PreVoteCampaign {
     }
 
     private void waitAtLeast(long nanos) {
+        waitNanos = nanos;
         deadlineNanos = context.nowNanos() + nanos + random.nextLong(nanos);
     }
 
     long deadlineNanos() {
-        return deadlineNanos;
+        if (waitNanos == 0) return deadlineNanos;
+        return deadlineNanos + context.slackNanos / (context.config.timeoutNanos() / waitNanos);
     }
 
     boolean isPolling() {

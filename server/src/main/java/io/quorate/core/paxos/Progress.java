@@ -52,6 +52,11 @@ final class Progress {
     }
 
     boolean isRecentlyActive() {
+        return !context.isDue(heardAtNanos + context.config.timeoutNanos());
+    }
+
+    /** The same with the timeout's slack, for a leader that would give up without it. */
+    boolean mayBeActive() {
         return context.isRecent(heardAtNanos);
     }
 
@@ -119,7 +124,7 @@ final class Progress {
 
     void arm(Alarm alarm, Learner learner) {
 
-        alarm.ifAhead(heardAtNanos + context.config.timeoutNanos());
+        alarm.ifAhead(heardAtNanos + context.failureTimeoutNanos());
         if (sentLearned < learner.learned()) alarm.at(learner.noticeNanos());
     }
 }

@@ -50,7 +50,11 @@ record RequestHandler(PaxosContext context, Proposer proposer, Follower follower
     private void forward(NodeId leader, LocalRead read) {
         follower.reads.add(read);
         if (!follower.reads.isRequestDue()) return;
-        context.send(leader, new ReadIndex(follower.reads.request(leader, context.inTimeouts(1))));
+        context.send(
+                leader,
+                new ReadIndex(
+                        follower.reads.request(
+                                leader, context.inTimeouts(1) + context.slackNanos)));
     }
 
     void readFor(NodeId follower, long readContext) {

@@ -96,6 +96,6 @@ final class StableStorage {
     boolean isStalledFor(int timeouts) {
         return !writes.isEmpty()
                 && context.isDue(
-                        writes.peek().sinceNanos() + timeouts * context.config.timeoutNanos());
+                        writes.peek().sinceNanos() + timeouts * context.failureTimeoutNanos());
     }
 }

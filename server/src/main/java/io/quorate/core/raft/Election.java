@@ -49,8 +49,12 @@ final class Election {
     private final RandomGenerator random;
     private final TreeSet<NodeId> votes = new TreeSet<>();
     private long deadlineNanos;
+
+    /** The share of the timeout slack that is added to the deadline, in quarters. */
+    private int slackQuarters;
+
     private int attempts;
-    private String why = "no leader was heard of";
+    private String why = Event.CampaignBegan.TIMED_OUT;
 
     private boolean isLeaderLive;
     private long leaderHeardAtNanos;
@@ -75,8 +79,9 @@ final class Election {
     /** "election timeouts are chosen randomly from a fixed interval" (section 5.2). */
     void resetTimer() {
         long timeout = state.config.electionTimeoutNanos();
+        slackQuarters = 4;
         deadlineNanos = state.nowNanos() + timeout + random.nextLong(timeout);
-        why = "no leader was heard of";
+        why = Event.CampaignBegan.TIMED_OUT;
     }
 
     /**
@@ -101,6 +106,7 @@ final class Election {
      * promises for leases.
      */
     void campaignSoon(String reason) {
+        slackQuarters = 0;
         if (isBoundByLease()) return;
         isLeaderLive = false;
         long range = state.config.closedDelayMaxNanos() - state.config.closedDelayMinNanos();
@@ -127,7 +133,15 @@ final class Election {
 
     /** Whether no leader was heard from for as long as a voter waits before it campaigns. */
     boolean isOverdue() {
-        return state.nowNanos() - deadlineNanos >= 0;
+        return state.nowNanos() - dueNanos() >= 0;
+    }
+
+    private long dueNanos() {
+        return deadlineNanos + slackNanos();
+    }
+
+    private long slackNanos() {
+        return state.slackNanos * slackQuarters / 4;
     }
 
     /**
@@ -143,7 +157,7 @@ final class Election {
 
     /** A server that does not lead wakes to campaign, or to clear a silent leader. */
     void arm(Alarm alarm) {
-        if (!isOverdue()) alarm.at(deadlineNanos);
+        if (!isOverdue()) alarm.at(dueNanos());
         else if (isDue() || state.leader().isPresent()) alarm.atOnce();
         else alarm.ifAhead(state.leasePromise.bindsUntilNanos());
     }
@@ -152,8 +166,7 @@ final class Election {
         if (state.unhealthy.contains(state.self)) return false;
         return state.mayCampaign()
                 && !isRemoved
-                && !state.effects.isDiskStalled(
-                        state.nowNanos(), state.config.electionTimeoutNanos());
+                && !state.effects.isDiskStalled(state.nowNanos(), state.failureTimeoutNanos());
     }
 
     /**
@@ -218,6 +231,7 @@ final class Election {
     private void waitForVotes(int attempt) {
         int halvings = Math.max(0, ATTEMPTS_SHORTER - attempt);
         long timeout = state.config.electionTimeoutNanos() >> halvings;
+        slackQuarters = 4 >> halvings;
         deadlineNanos = state.nowNanos() + timeout + random.nextLong(timeout);
     }
 
@@ -278,7 +292,7 @@ final class Election {
      */
     boolean isSticky() {
         if (state.isLeader()) return true;
-        return (isLeaderLive && isLeaderRecent()) || isBoundByLease();
+        return (isLeaderLive && isLeaderRecent(slackNanos())) || isBoundByLease();
     }
 
     /**
@@ -296,12 +310,12 @@ final class Election {
 
     /** With leases on, a leader relies on this server as soon as the server has heard from it. */
     private boolean hasPromised() {
-        return state.config.isLeaseOn() && isLeaderRecent();
+        return state.config.isLeaseOn() && isLeaderRecent(0);
     }
 
-    private boolean isLeaderRecent() {
+    private boolean isLeaderRecent(long slackNanos) {
         long quietNanos = state.nowNanos() - leaderHeardAtNanos;
-        return quietNanos < state.config.electionTimeoutNanos();
+        return quietNanos < state.config.electionTimeoutNanos() + slackNanos;
     }
 
     /**

@@ -115,7 +115,8 @@ public final class RaftEngine implements Engine {
         long pausedNanos = isStarted ? nowNanos - state.nowNanos() : 0;
         state.advanceTo(nowNanos);
         if (!isStarted) start();
-        if (state.isLeader() && pausedNanos > state.config.electionTimeoutNanos()) {
+        if (input instanceof Input.TimeoutSlack(long nanos)) state.slackNanos = nanos;
+        if (state.isLeader() && pausedNanos > state.failureTimeoutNanos()) {
             stepDown("it was paused");
         }
         switch (input) {
@@ -139,6 +140,7 @@ public final class RaftEngine implements Engine {
             case Input.TransferLeadership(long request, Optional<NodeId> to) ->
                     transfer.begin(request, to);
             case Input.Unhealthy(var nodes) -> state.unhealthy = nodes;
+            case Input.TimeoutSlack _ -> {}
             case Input.Resign() -> resign();
             case Input.AnnounceCommit() -> state.announcedIndex = state.commitIndex();
             case Input.GroupCreated() -> election.campaignSoon("the group is new");
@@ -183,7 +185,7 @@ public final class RaftEngine implements Engine {
      * elect a better one.
      */
     private void checkLeadership() {
-        long diskTimeout = DISK_TIMEOUTS * state.config.electionTimeoutNanos();
+        long diskTimeout = DISK_TIMEOUTS * state.failureTimeoutNanos();
         if (!replication.isQuorumActive()) {
             stepDown("no quorum answers");
         } else if (state.effects.isDiskStalled(state.nowNanos(), diskTimeout)) {

@@ -40,6 +40,9 @@ final class RaftState {
     /** The servers that should not lead, as the driver says. */
     SortedSet<NodeId> unhealthy = new TreeSet<>();
 
+    /** See {@link io.quorate.core.engine.Input.TimeoutSlack}. */
+    long slackNanos;
+
     /**
      * Whether a candidate needs this learner's vote, and has an older log. It holds a joint
      * membership that was never committed. Only a leader can remove that entry, and this node may
@@ -332,5 +335,10 @@ final class RaftState {
         log.submittedUnder(ticket);
         if (isHardStateChanged) hardStateTicket = ticket;
         isHardStateChanged = false;
+    }
+
+    /** How long a silence lasts before it counts as a failure. */
+    long failureTimeoutNanos() {
+        return config.electionTimeoutNanos() + slackNanos;
     }
 }

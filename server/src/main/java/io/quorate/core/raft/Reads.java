@@ -66,7 +66,7 @@ final class Reads {
     void forward() {
         if (!forwarded.isRequestDue()) return;
         NodeId leader = state.leader().orElseThrow();
-        long deadline = state.nowNanos() + state.config.electionTimeoutNanos();
+        long deadline = state.nowNanos() + state.failureTimeoutNanos();
         long context = forwarded.request(leader, deadline);
         state.effects.send(leader, new ReadIndex(state.currentTerm(), context));
     }

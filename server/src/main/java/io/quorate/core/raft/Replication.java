@@ -117,9 +117,15 @@ final class Replication {
         return isQuorum(Purpose.COMMIT, false, follower -> true);
     }
 
-    /** Whether a quorum responded within the election timeout (check-quorum, thesis 6.2). */
+    /**
+     * Whether a quorum responded within the election timeout and its slack (check-quorum, thesis
+     * 6.2).
+     */
     boolean isQuorumActive() {
-        return isQuorumWithSelf(Purpose.READ, this::isRecentlyActive);
+        return isQuorumWithSelf(
+                Purpose.READ,
+                follower ->
+                        state.nowNanos() - follower.heardAtNanos() < state.failureTimeoutNanos());
     }
 
     /** Whether a follower responded within the election timeout. */
@@ -226,7 +232,7 @@ final class Replication {
         for (Progress follower : followers.values()) {
             if (isRecentlyActive(follower))
                 follower.armLossCheck(alarm, state.config.retransmitNanos());
-            alarm.ifAhead(follower.heardAtNanos() + state.config.electionTimeoutNanos());
+            alarm.ifAhead(follower.heardAtNanos() + state.failureTimeoutNanos());
             if (follower.sentCommit() < state.commitIndex()) alarm.at(commitNoticeNanos());
             if (follower.missesCommit(state.announcedIndex)) alarm.atOnce();
         }

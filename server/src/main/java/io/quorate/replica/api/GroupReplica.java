@@ -67,4 +67,15 @@ public interface GroupReplica {
 
     /** Refuses a request because the node's limit of requests in flight is reached. */
     void refuse(ReplicaInput.Request request);
+
+    /** The node has not run for long. A turn follows at once. */
+    default void wasPaused() {}
+
+    /** The last term or round for which it has campaigned after a timeout; 0 if there was none. */
+    default long timedOutTerm() {
+        return 0;
+    }
+
+    /** From now on it waits so much longer than the election timeout. A turn follows at once. */
+    default void setTimeoutSlack(long now, long slackNanos) {}
 }

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -46,6 +47,10 @@ public final class GroupScheduler implements Mailboxes {
         private int requests;
         private long wakeNanos = Long.MIN_VALUE;
         private boolean isQueued;
+        private long slackNanos;
+        private long pauses;
+        private long term;
+        private OptionalLong termBeganNanos = OptionalLong.empty();
         private Optional<SiteStatus> site = Optional.empty();
 
         Slot(GroupReplica replica) {
@@ -61,6 +66,7 @@ public final class GroupScheduler implements Mailboxes {
     private final NavigableMap<NodeId, ReplicaInput.PeerConnected> connectedPeers = new TreeMap<>();
     private final DiskWatchdog watchdog = new DiskWatchdog();
     private Optional<ReplicaInput.Liveness> liveness = Optional.empty();
+    private Optional<TimeoutSlack> slack = Optional.empty();
     private boolean hasSpace = true;
     private volatile boolean isDiskStalled;
     private Optional<Failure> refusal = Optional.empty();
@@ -111,6 +117,18 @@ public final class GroupScheduler implements Mailboxes {
     public void follow(Supplier<SiteStatus> status, LongSupplier wakeNanos) {
         site = Optional.of(status);
         siteWakeNanos = wakeNanos;
+    }
+
+    /**
+     * Lets the election timeouts grow and shrink by a {@link TimeoutSlack}. Before the first pass.
+     */
+    public void adaptTimeouts() {
+        slack = Optional.of(new TimeoutSlack());
+    }
+
+    /** The node could not run a pass for this long, because of other work or other processes. */
+    public void delayed(long nowNanos, long delayNanos) {
+        if (slack.isPresent()) slack.get().delayed(nowNanos, delayNanos);
     }
 
     /** Whether the journal has space for new entries. */
@@ -218,6 +236,7 @@ public final class GroupScheduler implements Mailboxes {
             turn(now, slot);
             long ended = clock.getAsLong();
             turnDurations.accept(ended - now);
+            delayed(ended, ended - now);
             now = ended;
         }
         turnsLeft = 0;
@@ -244,6 +263,7 @@ public final class GroupScheduler implements Mailboxes {
     private void turn(long now, Slot slot) {
         slot.isQueued = false;
         if (site.isPresent()) tell(slot, site.get().get());
+        if (slack.isPresent()) adapt(now, slot, slack.get());
         if (wakeNanos(slot) <= now) slot.mailbox.add(TICK);
         slot.replica.turn(now, slot.mailbox);
         slot.wakeNanos = slot.replica.wakeNanos();
@@ -253,6 +273,20 @@ public final class GroupScheduler implements Mailboxes {
         }
         requests += open - slot.requests;
         slot.requests = open;
+    }
+
+    private static void adapt(long now, Slot slot, TimeoutSlack slack) {
+        if (slot.pauses != slack.pauses()) slot.replica.wasPaused();
+        slot.pauses = slack.pauses();
+        long term = slot.replica.timedOutTerm();
+        if (term != slot.term) {
+            slot.termBeganNanos.ifPresent(began -> slack.termEnded(now, now - began));
+            slot.termBeganNanos = OptionalLong.of(now);
+            slot.term = term;
+        }
+        long nanos = slack.at(now);
+        if (nanos != slot.slackNanos) slot.replica.setTimeoutSlack(now, nanos);
+        slot.slackNanos = nanos;
     }
 
     private static void tell(Slot slot, SiteStatus site) {

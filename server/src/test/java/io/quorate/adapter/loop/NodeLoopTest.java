@@ -1,13 +1,20 @@
 package io.quorate.adapter.loop;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.EventLoop;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Effect;
 import io.quorate.core.engine.Engine;
@@ -42,6 +49,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -299,5 +310,53 @@ class NodeLoopTest {
         var status = new LoopValue<>(loop, drive(new Counting(), node)::status);
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS / 2);
         while (status.get().engine().round() < 6) assertTrue(System.nanoTime() < deadline);
+    }
+
+    /** Each pass takes 10 ms and brings the input of the next, as a client's answers may. */
+    @Test
+    void afterALongPassTheSocketsAreRead() throws Exception {
+        var group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+        try (var sender = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+            var passes = new AtomicInteger();
+            var passesAtRead = new CompletableFuture<Integer>();
+            SocketAddress address =
+                    new Bootstrap()
+                            .group(group)
+                            .channel(NioDatagramChannel.class)
+                            .handler(
+                                    new SimpleChannelInboundHandler<Object>() {
+                                        @Override
+                                        protected void channelRead0(
+                                                ChannelHandlerContext context, Object packet) {
+                                            passesAtRead.complete(passes.get());
+                                        }
+                                    })
+                            .bind(InetAddress.getLoopbackAddress(), 0)
+                            .sync()
+                            .channel()
+                            .localAddress();
+            var node =
+                    new NodeLoop(
+                            group.next(),
+                            10,
+                            _ -> {},
+                            passesAtRead::completeExceptionally,
+                            () -> steps.get() * 10_000_000L);
+            Replica replica = replica(new Counting(), node);
+            node.run(() -> node.scheduler().register(GroupId.FIRST, replica));
+            node.start(
+                    _ -> {
+                        if (passes.incrementAndGet() == 5)
+                            assertDoesNotThrow(
+                                    () -> sender.send(new DatagramPacket(new byte[1], 1, address)));
+                        if (!passesAtRead.isDone())
+                            node.post(GroupId.FIRST, new ReplicaInput.Tick());
+                    });
+
+            int read = passesAtRead.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            assertTrue(read <= 7, "read after pass " + read);
+        } finally {
+            group.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
+        }
     }
 }

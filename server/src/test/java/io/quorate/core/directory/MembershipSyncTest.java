@@ -89,4 +89,18 @@ final class MembershipSyncTest {
         cluster = after(cluster, new MembershipChange.Readdress(new TreeMap<>(Map.of(N1, "b:1"))));
         assertEquals(cluster, followed(FIRST, cluster));
     }
+
+    @Test
+    void aVoterThatStaysAsALearnerDuringItsReplacementLosesItsVoteInEachGroup() {
+        var aim = new MembershipChange.Replace(N2, N3, "a:3").from(FIRST);
+        Members replacing =
+                FIRST.towards(assertInstanceOf(MembershipChange.Result.Valid.class, aim).target());
+        Members cluster =
+                after(
+                        replacing,
+                        new MembershipChange.AddLearners(new TreeMap<>(Map.of(N2, "a:2"))));
+
+        assertEquals(Set.of(N2), cluster.learners());
+        assertEquals(cluster, followed(followed(FIRST, replacing), cluster));
+    }
 }

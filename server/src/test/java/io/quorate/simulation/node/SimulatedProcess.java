@@ -50,6 +50,7 @@ public final class SimulatedProcess implements SimulatedJournal.Host, Mailboxes,
 
     private final Map<NodeId, List<GroupMessage>> outgoing = new TreeMap<>();
     private boolean isPassComing;
+    private long dueNanos = Long.MAX_VALUE;
     private long busyUntilNanos;
     private boolean isAlive = true;
 
@@ -68,6 +69,7 @@ public final class SimulatedProcess implements SimulatedJournal.Host, Mailboxes,
         timer = new SimulatedTimer(world, host.clock(), this, random, this::passSoon);
         residents =
                 new GroupScheduler(world.swarm().limits().requestsMax(), this::nowNanos, _ -> {});
+        if (world.randomness().adaptsTimeouts()) residents.adaptTimeouts();
         durability = residents.watched(actor);
         hosting = new SimulatedGroupHost(this, groups, residents);
         hosting.begin(journal);
@@ -183,6 +185,7 @@ public final class SimulatedProcess implements SimulatedJournal.Host, Mailboxes,
     }
 
     private void pass() {
+        if (nowNanos() > dueNanos) residents.delayed(nowNanos(), nowNanos() - dueNanos);
         int arrivals = residents.pass();
         hosting.look(nowNanos());
         if (residents.isDiskStalled()) world.hit(Situation.HUNG_DISK_NOTICED);
@@ -190,6 +193,7 @@ public final class SimulatedProcess implements SimulatedJournal.Host, Mailboxes,
         isPassComing = false;
         busyUntilNanos = world.nowNanos() + host.slowed(arrivals * ARRIVAL_NANOS);
         timer.set(residents.wakeNanos());
+        dueNanos = Math.max(nowNanos(), residents.wakeNanos());
     }
 
     /** Does a step later, if this life goes on and is not paused; a fault in it ends the life. */

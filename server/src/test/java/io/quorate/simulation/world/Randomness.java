@@ -8,6 +8,8 @@ import java.util.SplittableRandom;
  */
 public final class Randomness {
 
+    public static final long FIRST_ADAPTING_SEED = 1_000_000;
+
     private final long seed;
 
     public Randomness(long seed) {
@@ -43,5 +45,14 @@ public final class Randomness {
     /** A time to wait for something that happens this often on average, at any time alike. */
     public static long exponential(SplittableRandom random, long mean) {
         return 1 + (long) (-(double) mean * StrictMath.log(1 - random.nextDouble()));
+    }
+
+    /**
+     * Whether the election timeouts adapt, as on real nodes. They do in every second seed from a
+     * million on. Lower seeds are recorded as the finders of planted bugs, and must keep their
+     * runs.
+     */
+    public boolean adaptsTimeouts() {
+        return seed >= FIRST_ADAPTING_SEED && seed % 2 == 0;
     }
 }

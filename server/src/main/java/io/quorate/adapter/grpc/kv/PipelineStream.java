@@ -1,5 +1,6 @@
 package io.quorate.adapter.grpc.kv;
 
+import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -41,10 +42,23 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     /** How many operations with large results may be in flight at once. */
     private static final int LARGE_MAX = 16;
 
+    /**
+     * One task of the loop turns transactions of so many bytes into steps: about 4,000 of their
+     * operations. The rest of a batch waits until the loop has served its sockets.
+     */
+    static final int TXN_BYTES_PER_TASK = 32 << 10;
+
+    /** An operation that is no step yet, and the memory that it is charged with. */
+    private record Unchecked(PipelineOperation operation, int bytes) {}
+
     private final Pipelines pipelines;
     private final Permit permit = Permit.ofCall();
     private final CallMeter meter = CallMeter.ofCall();
+    private final Context context = Context.current();
     private final ServerCallStreamObserver<PipelineResponse> call;
+
+    /** The end of the last batch, as far as it waits for a later task. */
+    private final ArrayDeque<Unchecked> unchecked = new ArrayDeque<>();
 
     /** The operations that have not begun, in the order sent. */
     private final ArrayDeque<PipelineStep> waiting = new ArrayDeque<>();
@@ -119,10 +133,21 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
             int bytes = operation.getSerializedSize() + CallMeter.OPERATION_BYTES;
             // The last operation is answered last, so it stands for the whole parsed batch.
             if (--left == 0) bytes += meter.parsedBytes();
-            PipelineStep step = pipelines.step(this, bytes, operation);
-            addPendingBytes(step.requestBytes());
-            waiting.add(step);
+            addPendingBytes(bytes);
+            unchecked.add(new Unchecked(operation, bytes));
         }
+        checkSome();
+    }
+
+    private void checkSome() {
+        for (int work = 0; work < TXN_BYTES_PER_TASK && !unchecked.isEmpty(); ) {
+            Unchecked next = unchecked.poll();
+            PipelineStep step = pipelines.step(this, next.bytes(), next.operation());
+            addPendingBytes(step.requestBytes() - next.bytes());
+            waiting.add(step);
+            if (next.operation().hasTxn()) work += next.operation().getSerializedSize();
+        }
+        if (!unchecked.isEmpty()) pipelines.afterSockets().execute(context.wrap(this::checkSome));
         proceed();
     }
 
@@ -197,7 +222,8 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
 
     private void requestBatch() {
         boolean canAcceptMore =
-                started.size() + waiting.size() < PENDING_OPERATIONS_MAX
+                unchecked.isEmpty()
+                        && started.size() + waiting.size() < PENDING_OPERATIONS_MAX
                         && pendingBytes < pendingBytesMax()
                         && call.isReady();
         if (isBatchRequested || isClosed || end.isPresent() || hasClientEnded || !canAcceptMore)
@@ -291,6 +317,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
         if (end.isPresent()) return;
         end = Optional.of(why);
         waiting.clear();
+        unchecked.clear();
         flushLater();
     }
 
@@ -337,7 +364,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
         if (response.getResultsCount() > 0) send(response.build(), bytes);
         metrics.report(pipelines.calls());
         proceed();
-        if (started.isEmpty() && waiting.isEmpty()) endIfDue();
+        if (started.isEmpty() && waiting.isEmpty() && unchecked.isEmpty()) endIfDue();
     }
 
     private void send(PipelineResponse response, long bytes) {
@@ -361,6 +388,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     private void close() {
         if (isClosed) return;
         isClosed = true;
+        unchecked.clear();
         waiting.clear();
         held.clear();
         int kept =

@@ -3,6 +3,7 @@ package io.quorate.adapter.grpc.kv;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.netty.channel.EventLoop;
 import io.quorate.adapter.grpc.access.ClientWrite;
 import io.quorate.adapter.grpc.access.GroupContext;
 import io.quorate.adapter.grpc.access.KeyspaceResolver;
@@ -34,6 +35,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.IntConsumer;
 
@@ -106,6 +108,15 @@ public final class Pipelines {
     }
 
     Executor loop() {
+        return loop;
+    }
+
+    /** Runs a task on the loop after that has read its sockets, which a timer waits for. */
+    Executor afterSockets() {
+        if (loop instanceof EventLoop timers)
+            return task -> {
+                var _ = timers.schedule(task, 1, TimeUnit.MICROSECONDS);
+            };
         return loop;
     }
 

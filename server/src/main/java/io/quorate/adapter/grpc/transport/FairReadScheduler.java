@@ -87,6 +87,7 @@ public final class FairReadScheduler {
 
         private ChannelConfig connection;
         private boolean isReading;
+        private boolean isCut;
         private long begunNanos;
         private long tookNanos;
 
@@ -102,10 +103,17 @@ public final class FairReadScheduler {
             if (!isReading) begunNanos = clock.getAsLong();
             isReading = true;
             ctx.fireChannelRead(bytes);
+            // Small requests cost far more than their bytes suggest, so the turn ends by time too.
+            if (clock.getAsLong() - begunNanos < passNanos || !connection.isAutoRead()) return;
+            isCut = true;
+            connection.setAutoRead(false);
         }
 
         @Override
         public void channelReadComplete(ChannelHandlerContext ctx) {
+            // Without this, HTTP/2 would ask for a read that nothing takes back.
+            if (isCut) connection.setAutoRead(true);
+            isCut = false;
             ctx.fireChannelReadComplete();
             if (!isReading) return;
             isReading = false;

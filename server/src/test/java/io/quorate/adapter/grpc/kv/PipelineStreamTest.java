@@ -31,6 +31,8 @@ import io.quorate.v1.OperationOutcome;
 import io.quorate.v1.PipelineOperation;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.RequestContext;
+import io.quorate.v1.Txn;
+import io.quorate.v1.TxnRequest;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -393,5 +395,21 @@ final class PipelineStreamTest {
     private static PipelineOperation get(String key, RequestContext.Builder context) {
         var get = GetRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).setContext(context);
         return PipelineOperation.newBuilder().setGet(get).build();
+    }
+
+    @Test
+    void aBatchOfLargeTransactionsIsCheckedInSeveralTasksAndKeepsItsOrder() {
+        var txn = Txn.newBuilder();
+        txn.addSuccessBuilder()
+                .getPutBuilder()
+                .setKey(ByteString.copyFromUtf8("k"))
+                .setValue(ByteString.copyFrom(new byte[PipelineStream.TXN_BYTES_PER_TASK]));
+        var large =
+                PipelineOperation.newBuilder().setTxn(TxnRequest.newBuilder().setTxn(txn)).build();
+        var client = new PipelineClient(pipelines);
+        client.sends(large, large, put("k", "last"), get("k"));
+        assertEquals(1, turns.waiting.size());
+        goOn();
+        assertEquals(List.of("done", "done", "done", "k=last"), client.results());
     }
 }
