@@ -287,6 +287,9 @@ public final class Node implements AutoCloseable {
                             network.reconciler().reconcile(now);
                             network.standby().run(now, network.servers());
                             network.health().check(now);
+                            storage.directory()
+                                    .format()
+                                    .follow(now, storage.first().state().clusterVersion());
                             network.peers().flush();
                         });
         threads.loop()

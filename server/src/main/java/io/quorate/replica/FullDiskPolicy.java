@@ -54,7 +54,8 @@ final class FullDiskPolicy {
      * @param inFlight the number of writes that are proposed and not applied, without renewals
      */
     Optional<Failure> whyNot(Bytes command, int inFlight) {
-        Need need = need(CommandCodec.decode(command));
+        Command decoded = CommandCodec.decode(command);
+        Need need = need(decoded);
         boolean fits =
                 switch (need) {
                     case NOTHING -> freeBytes() >= COMPACTION_BYTES_MIN;
@@ -62,7 +63,8 @@ final class FullDiskPolicy {
                     case FREE_SPACE -> false;
                 };
         if (!fits) return Optional.of(new Failure.NoSpace());
-        boolean isTooMany = need == Need.HISTORY && inFlight >= DELETES_IN_FLIGHT_MAX;
+        int inFlightMax = isTxn(decoded) ? 1 : DELETES_IN_FLIGHT_MAX;
+        boolean isTooMany = need == Need.HISTORY && inFlight >= inFlightMax;
         return isTooMany ? Optional.of(new Failure.Overloaded("store")) : Optional.empty();
     }
 
@@ -122,6 +124,15 @@ final class FullDiskPolicy {
             case Command.Fenced fenced -> need(fenced.change());
             case Command.Change change -> putsNothing(change) ? Need.HISTORY : Need.FREE_SPACE;
             case Command _ -> Need.FREE_SPACE;
+        };
+    }
+
+    /** A transaction may copy as much as all other deletes in flight. */
+    private static boolean isTxn(Command command) {
+        return switch (command.withoutUser()) {
+            case Command.Once once -> isTxn(CommandCodec.decodeWrite(once.change()));
+            case Command.Fenced fenced -> isTxn(fenced.change());
+            case Command other -> other instanceof Command.Txn;
         };
     }
 

@@ -17,6 +17,7 @@ import io.quorate.core.engine.Input;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.engine.Proposal;
 import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.table.UserCounts;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReadBarrier;
 import io.quorate.replica.api.ReplicaInput;
@@ -41,6 +42,9 @@ final class ProposalQueue implements Timed {
      * turns get. Each such put of a transaction counts as a write.
      */
     private static final int TIMED_WRITES_MAX = EXPIRED_KEYS_MAX / 4;
+
+    /** The leases and clients that a group takes beyond the node's limit, of users who have few. */
+    private static final int RESERVE_FOR_OTHERS = 256;
 
     private final EngineView engineView;
     private final KeyValueMachine state;
@@ -243,7 +247,9 @@ final class ProposalQueue implements Timed {
         boolean isTooNew =
                 (version < ClusterVersion.WITH_USERS && CommandCodec.needsUsers(command))
                         || (version < ClusterVersion.WITH_MULTI_TXNS
-                                && CommandCodec.isAcrossGroups(command));
+                                && CommandCodec.isAcrossGroups(command))
+                        || (version < ClusterVersion.WITH_REVISION_SKIPS
+                                && CommandCodec.skipsRevisions(command));
         return isTooNew ? Optional.of(logTime.notReady()) : Optional.empty();
     }
 
@@ -257,8 +263,17 @@ final class ProposalQueue implements Timed {
     /** Each group has its own limit on leases and clients, and all share the heap. */
     private Optional<Failure> whyNoLease(Bytes command) {
         if (state.leasesAndClients() < leases.capacity()) return Optional.empty();
+        Command request = CommandCodec.decode(command);
+        long user = request instanceof Command.By by ? by.caller().user() : 0;
+        if (state.accounts().isEnabled()
+                && UserCounts.admits(
+                        state.leasesAndClients(),
+                        state.leasesAndClientsOf(user),
+                        1,
+                        leases.capacity(),
+                        RESERVE_FOR_OTHERS)) return Optional.empty();
         boolean addsOne =
-                switch (CommandCodec.decode(command).withoutUser()) {
+                switch (request.withoutUser()) {
                     case Command.GrantLease _, Command.RegisterClient _ -> true;
                     case Command _ -> CommandCodec.ttlPuts(command) > 0;
                 };

@@ -78,7 +78,7 @@ final class AccessPoliciesTest {
                     """
             Health OPEN, ServerReflection SIGNED_IN,
                     Peer MEMBER, Clients SIGNED_IN, Leases LEASE,
-                    Digests OBSERVE, History OPERATE,
+                    Digests OBSERVE, History OPERATE, History/SkipRevisions WRITE,
             Maintenance BACKUP, Roles ROOT, Groups SIGNED_IN_OR_NODE, Watch READ, Locks LOCK,
             Kv WRITE, Kv/Get READ, Kv/Range READ,
             Transactions OBSERVE, Transactions/Pause BACKUP,

@@ -21,6 +21,8 @@ import io.quorate.adapter.tls.Await;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.PipelineOperation;
 import io.quorate.v1.PipelineRequest;
+import io.quorate.v1.PromoteSiteRequest;
+import io.quorate.v1.StandbyGrpc;
 import io.quorate.v1.WatchGrpc;
 import io.quorate.v1.WatchRequest;
 import io.quorate.wire.Address;
@@ -121,7 +123,13 @@ final class AuditTest {
         Path file = directory.resolve("audit");
         List<String> secrets =
                 new ArrayList<>(
-                        List.of(NodeWithUsers.ROOT_PASSWORD, "value", "mistyped", "qt_", "qk_"));
+                        List.of(
+                                NodeWithUsers.ROOT_PASSWORD,
+                                "value",
+                                "mistyped",
+                                "qt_",
+                                "qs_",
+                                "qk_"));
         try (var node = new NodeWithUsers(directory, "--audit=" + file, "--console-writes=on")) {
             String app = node.add("app", right(RIGHT_READ), onKey(RIGHT_WRITE, "", "k"));
             secrets.add(app.substring(3));
@@ -134,6 +142,24 @@ final class AuditTest {
                             + from
                             + "'call':'Users.CreateKey','request':{'name':'app','key_name':'key'},"
                             + "'outcome':'OK'");
+
+            var dryRun = PromoteSiteRequest.newBuilder().setSite("west").setDryRun(true).build();
+            refusal(
+                    () ->
+                            StandbyGrpc.newBlockingV2Stub(
+                                            node.as(
+                                                    UserCluster.signIn(
+                                                            node.anonymous(),
+                                                            "root",
+                                                            NodeWithUsers.ROOT_PASSWORD)))
+                                    .promote(dryRun));
+            awaitLine(
+                    file,
+                    "'user':'root',"
+                            + from
+                            + "'call':'Standby.Promote',"
+                            + "'request':{'site':'west','dry_run':true},"
+                            + "'outcome':'UNFIT_CHANGE'");
 
             refusal(() -> signIn(node.anonymous(), "mistyped", "mistyped"));
             awaitLine(file, from + "'call':'Auth.SignIn','outcome':'UNAUTHENTICATED'");

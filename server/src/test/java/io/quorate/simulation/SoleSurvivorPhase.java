@@ -51,6 +51,9 @@ public final class SoleSurvivorPhase {
             Comparator.comparingLong(EngineStatus::lastTerm)
                     .thenComparingLong(EngineStatus::lastIndex);
 
+    /** More than a run can give, also to writes that no disk has kept. */
+    private static final long LOST_REVISIONS_MAX = 1_000_000;
+
     private final SimulatedGroups groups;
     private final SimulatedCluster cluster;
     private final World world;
@@ -161,8 +164,24 @@ public final class SoleSurvivorPhase {
         CommittedHistory history = group.world().history();
         long from = survivor.replica(group.id()).orElseThrow().state().applied().index();
         long to = isNewest ? history.applied() : shown.commitIndex();
+        long seen =
+                cluster.hosts().stream()
+                        .flatMap(host -> host.replica(group.id()).stream())
+                        .mapToLong(its -> its.state().revision())
+                        .max()
+                        .orElse(0);
+        boolean wasAlone =
+                status(survivor, groups.first()).orElseThrow().members().ids().size() == 1;
         return () -> {
             if (survivor.replica(group.id()).isEmpty()) return;
+            long revision = survivor.replica(group.id()).orElseThrow().state().revision();
+            InvariantViolation.require(
+                    wasAlone || revision > seen + LOST_REVISIONS_MAX,
+                    "%s is at revision %d of %s, and the lost members gave %d",
+                    survivor.id(),
+                    revision,
+                    group.id(),
+                    seen);
             NavigableMap<Long, Entry> its = applied.get(group.id());
             Entry next = its.get(shown.lastIndex() + 1);
             InvariantViolation.require(
@@ -211,7 +230,8 @@ public final class SoleSurvivorPhase {
                                             group.world().invariants().kind(),
                                             its.recovered()));
         }
-        records.write(survivor.id(), survivor.process().orElseThrow().journal().files());
+        long epoch = survivor.replica(GroupId.FIRST).orElseThrow().state().epoch();
+        records.write(survivor.id(), epoch, survivor.process().orElseThrow().journal().files());
         survivor.losePower("power lost after the command");
         survivor.start();
     }

@@ -24,8 +24,9 @@ final class CacheFeed {
     private static final long LOAD_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /**
-     * A sole survivor, or a second restore of one backup, gives the revisions of lost writes again,
-     * and nothing tells of that. Each such history begins with a restart, which ends all streams.
+     * A second restore of one backup, or a sole survivor of 0.3.0, gives the revisions of lost
+     * writes again, and nothing tells of that. Each such history begins with a restart, which ends
+     * all streams.
      */
     private static final String INTERRUPTED = "its watch was interrupted";
 

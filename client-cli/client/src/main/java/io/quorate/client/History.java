@@ -3,6 +3,7 @@ package io.quorate.client;
 import io.quorate.client.core.CallKind;
 import io.quorate.v1.CompactRequest;
 import io.quorate.v1.HistoryGrpc;
+import io.quorate.v1.SkipRevisionsRequest;
 
 import java.util.concurrent.CompletableFuture;
 
@@ -11,6 +12,8 @@ import java.util.concurrent.CompletableFuture;
  * {@link KvClient#history}.
  */
 public final class History {
+
+    private record Skipped(Header header) implements CallResult {}
 
     private final KvClient client;
 
@@ -34,6 +37,29 @@ public final class History {
     /** As {@link #compact}. */
     public CompletableFuture<CompactResult> compactAsync(long revision) {
         return client.userFuture(compacted(revision));
+    }
+
+    /**
+     * Raises the revision to at least this one, before keys of another store are imported. It
+     * changes no key. A watch or a read at a skipped revision fails with {@code COMPACTED}, so that
+     * a client of the other store reads again. It needs the right to write any key.
+     *
+     * @param revision 1 to 2^32
+     * @return the group's newest revision
+     * @throws KvException with {@code INVALID} also below cluster version 9
+     */
+    public long skipTo(long revision) {
+        var request = SkipRevisionsRequest.newBuilder().setRevision(revision).build();
+        return client.await(
+                        () ->
+                                client.request(
+                                        RoutingMode.CONFIRMED,
+                                        CallKind.WRITE,
+                                        HistoryGrpc.getSkipRevisionsMethod(),
+                                        request,
+                                        response -> new Skipped(Wire.header(response.getHeader()))))
+                .header()
+                .revision();
     }
 
     private CompletableFuture<CompactResult> compacted(long revision) {

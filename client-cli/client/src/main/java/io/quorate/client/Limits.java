@@ -9,7 +9,10 @@ public final class Limits {
     /** The longest value, in bytes; a value may be empty. */
     public static final int VALUE_BYTES_MAX = 1536 * 1024;
 
-    /** The longest value in a quorum keyspace, in bytes. */
+    /**
+     * The longest value that every quorum keyspace takes, in bytes. With up to four copies, one
+     * takes {@link #VALUE_BYTES_MAX}.
+     */
     public static final int QUORUM_VALUE_BYTES_MAX = 1024 * 1024;
 
     /** The most bytes of keys and values that a gathered range may hold: beyond, read by pages. */

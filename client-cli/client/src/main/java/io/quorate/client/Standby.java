@@ -15,6 +15,7 @@ import io.quorate.v1.SwitchoverRequest;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -83,6 +84,8 @@ public final class Standby {
      * @param lags what each group may lose; none if the promotion was complete before
      * @param tornKeyspaces they keep parts of transactions across groups, or lack some
      * @param emptiedKeyspaces quorum keyspaces that lose all their keys
+     * @param lastRevisions the last one that stays, by the keyspaces of the lags; empty below
+     *     cluster version 9
      */
     public record Promotion(
             Header header,
@@ -90,8 +93,21 @@ public final class Standby {
             List<String> voters,
             List<Lag> lags,
             List<String> tornKeyspaces,
-            List<String> emptiedKeyspaces)
-            implements CallResult {}
+            List<String> emptiedKeyspaces,
+            Map<String, Long> lastRevisions)
+            implements CallResult {
+
+        /** One that names no revisions. */
+        public Promotion(
+                Header header,
+                long epoch,
+                List<String> voters,
+                List<Lag> lags,
+                List<String> tornKeyspaces,
+                List<String> emptiedKeyspaces) {
+            this(header, epoch, voters, lags, tornKeyspaces, emptiedKeyspaces, Map.of());
+        }
+    }
 
     /** How a promotion is asked for. */
     public enum Mode {
@@ -226,6 +242,7 @@ public final class Standby {
                 List.copyOf(response.getVotersList()),
                 read(response.getLagsList()),
                 List.copyOf(response.getTornKeyspacesList()),
-                List.copyOf(response.getEmptiedKeyspacesList()));
+                List.copyOf(response.getEmptiedKeyspacesList()),
+                Map.copyOf(response.getLastRevisionsMap()));
     }
 }

@@ -50,8 +50,8 @@ import java.util.Optional;
         description = "Stores a value under a key.",
         footer = {
             "",
-            "A key has 1 to 8192 bytes, and a value 0 to 1572864, or 1048576 in a quorum",
-            "keyspace. Both can have any bytes. After exit code 0, the value is on the disks",
+            "A key has 1 to 8192 bytes, and a value 0 to 1572864, or 1258291 with five",
+            "copies. Both can have any bytes. After exit code 0, the value is on the disks",
             "of a write quorum: by default a majority.",
             "",
             "If --if-absent or --if-revision does not hold, nothing is stored, and the exit code",

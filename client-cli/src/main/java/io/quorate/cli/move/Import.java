@@ -7,12 +7,15 @@ import io.quorate.cli.move.source.Source;
 import io.quorate.client.Bytes;
 import io.quorate.client.Keyspace;
 import io.quorate.client.KvClient;
+import io.quorate.client.KvException;
+import io.quorate.client.core.Reason;
 
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +29,8 @@ public final class Import {
 
     /** After a kill, the next run repeats about this much work. */
     private static final long CHECKPOINT_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long SKIPPED_REVISION_MAX = 1L << 32;
 
     private final ImportPolicy policy;
     private final Bytes prefix;
@@ -108,7 +113,9 @@ public final class Import {
         save();
         batcher = Optional.of(new ImportBatcher(client, policy, this::settle));
         if (policy.isOfSets()) recallSets(source, batcher.get());
-        List<String> warnings = store(source, batcher.get());
+        List<String> warnings = new ArrayList<>();
+        skipRevisions(client, checked.etcdRevision()).ifPresent(warnings::add);
+        warnings.addAll(store(source, batcher.get()));
         if (file.isPresent()) Files.deleteIfExists(file.get());
         return warnings;
     }
@@ -165,5 +172,24 @@ public final class Import {
                 "keyspace " + policy.keyspace().id(),
                 "prefix " + HexFormat.of().formatHex(prefix.toArray()),
                 "fallback " + policy.fallbackTtl().orElse(Duration.ZERO));
+    }
+
+    /**
+     * Goes on above the source's revision. Else a client that resumes its watch there would wait in
+     * silence. Returns a warning if the cluster cannot.
+     */
+    private Optional<String> skipRevisions(KvClient client, long ofSource) {
+        if (ofSource == 0 || policy.keyspace().ring().isPresent()) return Optional.empty();
+        try {
+            // Writes to other keys may go on there for a while.
+            client.history()
+                    .skipTo(Math.max(ofSource + 1, Math.min(2 * ofSource, SKIPPED_REVISION_MAX)));
+            return Optional.empty();
+        } catch (KvException why) {
+            if (why.reason() != Reason.INVALID && why.reason() != Reason.UNSUPPORTED) throw why;
+            return Optional.of(
+                    "the revisions may be lower than etcd's, so restart its clients: "
+                            + why.getMessage());
+        }
     }
 }

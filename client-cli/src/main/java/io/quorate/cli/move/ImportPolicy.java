@@ -6,6 +6,7 @@ import io.quorate.cli.move.source.KeyTtl;
 import io.quorate.client.Keyspace;
 import io.quorate.client.Limits;
 import io.quorate.client.QuorumSettings;
+import io.quorate.client.Ring;
 
 import java.time.Duration;
 import java.util.List;
@@ -17,6 +18,11 @@ import java.util.Optional;
  * @param fallbackTtl for keys whose own time to live is unknown or too long
  */
 public record ImportPolicy(Keyspace keyspace, Optional<Duration> fallbackTtl) {
+
+    private static final int ELEMENT_BYTES_MAX = 1 << 20;
+
+    /** The replicas of a quorum keyspace share so many for the values of one key. */
+    private static final int SIBLING_BYTES_MAX = 6 << 20;
 
     /** The shortest time to live that a cluster takes. */
     public static final Duration TTL_MIN = Duration.ofSeconds(1);
@@ -80,9 +86,11 @@ public record ImportPolicy(Keyspace keyspace, Optional<Duration> fallbackTtl) {
     private long valueBytesMax() {
         long own = keyspace.valueBytesMax();
         long ofKind =
-                keyspace.ring().isPresent()
-                        ? Limits.QUORUM_VALUE_BYTES_MAX
-                        : Limits.VALUE_BYTES_MAX;
+                isOfSets()
+                        ? ELEMENT_BYTES_MAX
+                        : Math.min(
+                                Limits.VALUE_BYTES_MAX,
+                                SIBLING_BYTES_MAX / keyspace.ring().map(Ring::copies).orElse(1));
         return own == 0 ? ofKind : Math.min(own, ofKind);
     }
 }

@@ -17,6 +17,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 @Command(
@@ -84,7 +86,8 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
         }
         boolean isAsDescribed =
                 done.voters().equals(plan.voters())
-                        && done.tornKeyspaces().equals(plan.tornKeyspaces());
+                        && done.tornKeyspaces().equals(plan.tornKeyspaces())
+                        && done.lastRevisions().equals(plan.lastRevisions());
         if (!wantsJson() && !isAsDescribed) describe(done, status, streams);
         if (awaitPrimary(() -> client.standby().status(coordinator), done.epoch(), streams)
                 .isEmpty()) return ExitCode.UNREACHABLE;
@@ -150,6 +153,13 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
                             .map(behind -> "the writes of the last " + LagFormatter.seconds(behind))
                             .orElse("the writes of an unknown time"));
         table.print(streams);
+        if (!plan.lastRevisions().isEmpty())
+            streams.line(
+                    "last revisions that stay: "
+                            + new TreeMap<>(plan.lastRevisions())
+                                    .entrySet().stream()
+                                            .map(its -> its.getKey() + " " + its.getValue())
+                                            .collect(Collectors.joining(", ")));
         if (!plan.emptiedKeyspaces().isEmpty())
             streams.line(
                     "quorum keyspaces, which have no standby and will be empty: "
@@ -188,7 +198,10 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
                         .field("epoch", plan.epoch())
                         .field("voters", plan.voters())
                         .field("left_out", leftOut(plan, status));
-        return LagFormatter.json(json, plan.lags())
+        LagFormatter.json(json, plan.lags()).object("last_revisions");
+        new TreeMap<>(plan.lastRevisions())
+                .forEach((keyspace, revision) -> json.field(keyspace, revision.longValue()));
+        return json.end()
                 .field("torn_keyspaces", plan.tornKeyspaces())
                 .field("emptied_keyspaces", plan.emptiedKeyspaces())
                 .end()

@@ -123,7 +123,8 @@ final class GroupServices implements GroupCalls {
                         new WatchService(
                                 context, group.watches(), node.memory().responses(), events),
                         leases,
-                        new HistoryService(context),
+                        new HistoryService(
+                                context, () -> node.localGroups().firstState().clusterVersion()),
                         new LocksService(lockContext),
                         new ElectionsService(lockContext),
                         new ClusterService(context, description, links, checks),

@@ -12,6 +12,6 @@ public interface GroupStorageStats {
     /** About how long the journal currently takes to fsync a batch, in microseconds. */
     long journalSyncMicros();
 
-    /** Bytes of the store's files. */
+    /** Bytes of the store's files, and of the rows that are not flushed yet. */
     long storeBytes();
 }

@@ -4,23 +4,31 @@ import io.grpc.stub.StreamObserver;
 import io.quorate.adapter.grpc.access.GroupContext;
 import io.quorate.adapter.grpc.access.WriteSubmitter;
 import io.quorate.adapter.grpc.auth.Permit;
+import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.call.ResponseHeaders;
 import io.quorate.adapter.grpc.transport.Responses;
 import io.quorate.core.InvariantViolation;
+import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Outcome;
 import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.v1.CompactRequest;
 import io.quorate.v1.CompactResponse;
 import io.quorate.v1.HistoryGrpc;
+import io.quorate.v1.SkipRevisionsRequest;
+import io.quorate.v1.SkipRevisionsResponse;
 
-/** Serves the compaction of old revisions. */
+import java.util.function.IntSupplier;
+
+/** Serves the compaction of old revisions, and skips of new ones. */
 final class HistoryService extends HistoryGrpc.HistoryImplBase {
 
     private final WriteSubmitter writes;
     private final ResponseHeaders headers;
+    private final IntSupplier clusterVersion;
 
-    HistoryService(GroupContext context) {
+    HistoryService(GroupContext context, IntSupplier clusterVersion) {
+        this.clusterVersion = clusterVersion;
         this.writes = context.writes();
         this.headers = context.headers();
     }
@@ -31,6 +39,28 @@ final class HistoryService extends HistoryGrpc.HistoryImplBase {
         Responses.checked(
                 responses,
                 () -> writes.command(Permit.ofCall(), command, responses, this::compacted));
+    }
+
+    @Override
+    public void skipRevisions(
+            SkipRevisionsRequest request, StreamObserver<SkipRevisionsResponse> responses) {
+        var command = new Command.SkipRevisions(request.getRevision());
+        Responses.checked(
+                responses,
+                () -> {
+                    if (clusterVersion.getAsInt() < ClusterVersion.WITH_REVISION_SKIPS)
+                        throw GrpcErrors.invalid(
+                                ClusterVersion.neededFor(
+                                        "a skip of revisions", ClusterVersion.WITH_REVISION_SKIPS));
+                    writes.command(
+                            Permit.ofCall(),
+                            command,
+                            responses,
+                            (_, position) ->
+                                    SkipRevisionsResponse.newBuilder()
+                                            .setHeader(headers.ofChange(position))
+                                            .build());
+                });
     }
 
     private CompactResponse compacted(Outcome outcome, ReplicaPosition position) {

@@ -179,6 +179,10 @@ final class StandbyService extends StandbyGrpc.StandbyImplBase {
                         .setEpoch(result.plan().epoch());
         voters.forEach(voter -> response.addVoters(voter.name()));
         result.lagMillis().forEach((group, millis) -> response.addLags(lag(group, millis)));
+        result.lastRevisions()
+                .forEach(
+                        (group, revision) ->
+                                response.putLastRevisions(keyspaceOf(group), revision));
         result.torn().forEach(group -> response.addTornKeyspaces(keyspaceOf(group)));
         for (KeyspaceLocation location : localGroups.directory().locations()) {
             if (location.isLostWithAllBut(voters))

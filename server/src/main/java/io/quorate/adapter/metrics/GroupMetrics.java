@@ -39,7 +39,10 @@ public final class GroupMetrics {
                         "lag.entries",
                         "Committed, and not applied here or missing on a follower",
                         GroupSample::lagEntries)
-                .gauge("store.bytes", "Its store's files", GroupSample::storeBytes);
+                .gauge(
+                        "store.bytes",
+                        "Its store's files and unflushed rows",
+                        GroupSample::storeBytes);
     }
 
     private static Tags labels(GroupSample group) {

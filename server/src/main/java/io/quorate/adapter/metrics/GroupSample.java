@@ -8,7 +8,7 @@ import io.quorate.replica.api.ReplicaStatus;
  * One consensus group, as this node sees it.
  *
  * @param keyspace empty for group 1
- * @param storeBytes the size of its store's files
+ * @param storeBytes the size of its store's files and unflushed rows
  */
 public record GroupSample(
         GroupId id,

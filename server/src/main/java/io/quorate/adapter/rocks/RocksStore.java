@@ -244,6 +244,10 @@ public final class RocksStore implements Store {
             long bytes = 0;
             for (ColumnFamilyHandle handle : handles) {
                 bytes += db.getLongProperty(handle, "rocksdb.live-sst-files-size");
+                // An empty memtable has a size too.
+                if (db.getLongProperty(handle, "rocksdb.num-entries-active-mem-table") > 0
+                        || db.getLongProperty(handle, "rocksdb.num-immutable-mem-table") > 0)
+                    bytes += db.getLongProperty(handle, "rocksdb.cur-size-all-mem-tables");
             }
             return bytes;
         } catch (RocksDBException failure) {

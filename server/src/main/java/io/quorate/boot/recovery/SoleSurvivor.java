@@ -25,7 +25,6 @@ import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.journal.GroupAppend;
 import io.quorate.replica.journal.JournalCorruptException;
 import io.quorate.replica.node.DataDirStatus;
-import io.quorate.replica.standby.PromotionPlan;
 import io.quorate.replica.standby.PromotionState;
 
 import java.io.IOException;
@@ -40,8 +39,9 @@ import java.util.TreeMap;
  * Recovers from the loss of a quorum by making one member the only member, like etcd's {@code
  * --force-new-cluster}. It keeps the whole log of each group, including entries that only the lost
  * members may have acknowledged, and continues with itself as the only member. The others count as
- * removed, so their ids cannot be used again. No majority decides this. It is for operators who
- * know that the disks of the others are gone for good.
+ * removed, so their ids cannot be used again. As after a promotion, a new epoch begins, and members
+ * that come back are fenced. No majority decides this. It is for operators who know that the disks
+ * of the others are gone for good.
  */
 public final class SoleSurvivor {
 
@@ -112,14 +112,21 @@ public final class SoleSurvivor {
                 notJoined.add(location.keyspace().name());
             logs.add(log);
         }
-        Optional<PromotionPlan> plan = storage.promotion().plan().filter(its -> its.includes(self));
-        List<GroupAppend> appends = records(self, logs, plan.map(PromotionPlan::epoch).orElse(0L));
+        Members alone =
+                soleMember(self, first, storage.first().state().epoch(), storage.promotion());
+        List<GroupAppend> appends = records(logs, alone);
+        boolean beginsEpoch = alone.epoch() > members(first.found).epoch();
+        // An older release would take the new epoch for a promotion, or could not read it.
+        if (beginsEpoch) storage.directory().raiseFormatToNewest();
         if (!appends.isEmpty()) storage.journal().write(appends);
-        if (plan.isEmpty()) PromotionFile.delete(storage.directory().path());
-        else
+        boolean fences =
+                !isFenced(self, storage.promotion())
+                        && (beginsEpoch || storage.promotion().plan().isPresent());
+        if (fences)
             PromotionFile.write(
                     storage.directory().path(),
-                    new PromotionState(plan, true, Optional.empty(), Optional.empty()));
+                    PromotionState.ofSurvivor(config.node().site(), alone));
+        else PromotionFile.delete(storage.directory().path());
         if (appends.isEmpty()) return self + " is already the only member";
         LogId last = last(first.found);
         return self
@@ -133,20 +140,18 @@ public final class SoleSurvivor {
                         ? ""
                         : ". It had no vote in " + notJoined + ", and may lack their keys")
                 + ". Start it as usual, then add new members under new names."
-                + " The revisions of lost writes are given again: restart watchers, and mind the"
-                + " fencing numbers of locks";
+                + " It begins epoch "
+                + alone.epoch()
+                + ", whose revisions lie above those of the lost writes";
     }
 
     /**
      * The journal records that make a node the only member of its groups.
      *
-     * @param logs that of group 1 first
-     * @param epoch that of a promotion which some groups may have begun; 0 if there is none
+     * @param soleMember see {@link #soleMember}
      */
-    static List<GroupAppend> records(NodeId self, List<GroupLog> logs, long epoch)
+    static List<GroupAppend> records(List<GroupLog> logs, Members soleMember)
             throws StartupException {
-        Members soleMember = soleMember(self, members(logs.getFirst().found));
-        if (soleMember.epoch() < epoch) soleMember = soleMember.promoted(List.of(self), epoch);
         List<GroupAppend> appends = new ArrayList<>();
         for (GroupLog log : logs) {
             soleMemberRecords(log.group, log.engine, log.found, soleMember).ifPresent(appends::add);
@@ -166,8 +171,17 @@ public final class SoleSurvivor {
         return group.recovered();
     }
 
-    /** The members of every group from now on. */
-    private static Members soleMember(NodeId self, Members members) throws StartupException {
+    /**
+     * The members of every group from now on.
+     *
+     * @param first the log of group 1
+     * @param stateEpoch that of its state, which a restore may have raised
+     * @param promotion what the node knows of a promotion, which some groups may have begun
+     */
+    static Members soleMember(
+            NodeId self, GroupLog first, long stateEpoch, PromotionState promotion)
+            throws StartupException {
+        Members members = members(first.found);
         Optional<Member> here = members.find(self);
         if (here.isEmpty()) {
             throw new StartupException(self + " is not one of the members " + members.ids());
@@ -176,7 +190,16 @@ public final class SoleSurvivor {
         var soleMember =
                 new TargetMembership(
                         new TreeMap<>(Map.of(self, here.get().address())), new TreeMap<>());
-        return members.towards(soleMember).settled();
+        long promoted = isFenced(self, promotion) ? 0 : promotion.epoch();
+        long next = 1 + Math.max(Math.max(stateEpoch, members.epoch()), promoted);
+        if (promoted > members.epoch()) return members.promoted(List.of(self), next);
+        Members alone = members.towards(soleMember).settled();
+        return members.ids().size() == 1 ? alone : alone.inEpoch(next);
+    }
+
+    /** Such a node must neither fence the members that have gone on without it, nor pass them. */
+    private static boolean isFenced(NodeId self, PromotionState promotion) {
+        return promotion.plan().filter(plan -> !plan.includes(self)).isPresent();
     }
 
     /** The records that make the node a group's only member; empty if it is. */
@@ -184,7 +207,9 @@ public final class SoleSurvivor {
             GroupId group, EngineKind engine, RecoveredState found, Members soleMember)
             throws StartupException {
         refuseHole(found);
-        if (members(found).ids().equals(soleMember.ids())) return Optional.empty();
+        Members now = members(found);
+        if (now.ids().equals(soleMember.ids()) && now.epoch() >= soleMember.epoch())
+            return Optional.empty();
         NodeId self = soleMember.ids().first();
         List<JournalRecord> records =
                 ForcedMembership.records(self, engine, found, soleMember, last(found).index() + 1);

@@ -65,6 +65,7 @@ public final class DataDirectory implements AutoCloseable {
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final Path path;
+    private final FormatRaiser format;
     private final DirectoryLock lock;
     private final IdentityFile identity;
     private final KnownPeers knownPeers;
@@ -77,6 +78,7 @@ public final class DataDirectory implements AutoCloseable {
             KnownPeers knownPeers,
             List<String> warnings) {
         this.path = path;
+        this.format = new FormatRaiser(path);
         this.lock = lock;
         this.identity = identity;
         this.knownPeers = knownPeers;
@@ -347,6 +349,15 @@ public final class DataDirectory implements AutoCloseable {
         return drawn == 0 ? 1 : drawn;
     }
 
+    /** Makes all older releases refuse the directory. */
+    public void raiseFormatToNewest() throws IOException {
+        IdentityFile.raiseFormat(path, IdentityFile.FORMAT);
+    }
+
+    public FormatRaiser format() {
+        return format;
+    }
+
     /** The path of the directory. */
     public Path path() {
         return path;
@@ -380,6 +391,7 @@ public final class DataDirectory implements AutoCloseable {
     /** Releases the lock. */
     @Override
     public void close() throws IOException {
+        format.close();
         lock.close();
     }
 }

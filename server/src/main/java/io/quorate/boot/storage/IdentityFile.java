@@ -4,6 +4,7 @@ import io.quorate.boot.storage.ChecksummedFile.Content;
 import io.quorate.boot.storage.DataDirectoryException.Reason;
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.replica.snapshot.ContentHash;
 
@@ -38,9 +39,15 @@ record IdentityFile(
     private static final int FIRST_FORMAT = 1;
 
     /** The layout with another engine, more groups or zones. Versions without those refuse it. */
-    private static final int FORMAT = 2;
+    private static final int FORMAT_WITH_GROUPS = 2;
+
+    /** The newest format that this release reads. */
+    static final int FORMAT = formatOf(ClusterVersion.NEWEST);
 
     static final String FILE = "identity";
+
+    /** A new roster and a new cluster version may raise the format at the same time. */
+    private static final Object WRITING = new Object();
 
     private static final Pattern FORMAT_LINE =
             Pattern.compile("quorate data directory, format ([0-9]{1,9})\n.*", Pattern.DOTALL);
@@ -59,13 +66,33 @@ record IdentityFile(
     void write(Path directory) throws IOException {
         boolean isPlain =
                 engine == EngineKind.RAFT && !Files.exists(directory.resolve(RosterFile.FILE));
-        write(directory, isPlain ? FIRST_FORMAT : FORMAT);
+        write(directory, isPlain ? FIRST_FORMAT : FORMAT_WITH_GROUPS);
     }
 
     /** Makes versions without groups refuse a directory, if it has an identity already. */
     static void raiseFormat(Path directory) throws IOException {
-        Optional<IdentityFile> identity = read(directory);
-        if (identity.isPresent()) identity.get().write(directory, FORMAT);
+        raiseFormat(directory, FORMAT_WITH_GROUPS);
+    }
+
+    /** Makes releases that lack a format refuse a directory. Any thread may call this. */
+    static void raiseFormat(Path directory, int format) throws IOException {
+        synchronized (WRITING) {
+            Optional<IdentityFile> identity = read(directory);
+            if (identity.isEmpty()) return;
+            Matcher now = FORMAT_LINE.matcher(Files.readString(directory.resolve(FILE)));
+            if (!now.matches() || Integer.parseInt(now.group(1)) < format)
+                identity.get().write(directory, format);
+        }
+    }
+
+    /**
+     * Each cluster version after that of sites has a format of its own. A release reads this file
+     * first, so it refuses the directory before it meets anything that it cannot decode.
+     */
+    static int formatOf(int clusterVersion) {
+        return clusterVersion <= ClusterVersion.WITH_SITES
+                ? FIRST_FORMAT
+                : FORMAT_WITH_GROUPS + clusterVersion - ClusterVersion.WITH_SITES;
     }
 
     /** Refuses the directory to a node with another engine. */

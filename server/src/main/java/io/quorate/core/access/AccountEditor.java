@@ -46,6 +46,7 @@ public final class AccountEditor {
     private final List<Bytes> signingKeys;
     private boolean isEnabled;
     private long lastUser;
+    private boolean mayRemoveRoot;
 
     /** The grants of deleted keyspaces are dropped on the way. */
     public AccountEditor(Accounts before, IntPredicate isLiveKeyspace) {
@@ -57,6 +58,18 @@ public final class AccountEditor {
         this.signingKeys = new ArrayList<>(before.signingKeys());
         this.isEnabled = before.isEnabled();
         this.lastUser = before.lastUser();
+    }
+
+    /**
+     * Lets the user root be deleted, or lose its role, while anonymous has that role. To etcd's
+     * clients, authentication is off then.
+     */
+    public void allowRemovalOfRoot() {
+        mayRemoveRoot = hasRoleRoot(User.ANONYMOUS);
+    }
+
+    private boolean hasRoleRoot(String user) {
+        return before.named(user).filter(its -> its.roles().contains(ROOT_ROLE)).isPresent();
     }
 
     /** The accounts after a change that was not refused. */
@@ -92,7 +105,7 @@ public final class AccountEditor {
             case AccountChange.Disable() -> done(() -> isEnabled = false);
             case AccountChange.AddUser add -> addUser(add);
             case AccountChange.DeleteUser(String name) ->
-                    name.equals(User.ROOT) || name.equals(User.ANONYMOUS)
+                    (name.equals(User.ROOT) && !mayRemoveRoot) || name.equals(User.ANONYMOUS)
                             ? invalid("the user '" + name + "' cannot be deleted")
                             : withUser(name, user -> done(() -> users.remove(user.number())));
             case AccountChange.SetPassword(String name, String hash) ->
@@ -166,8 +179,10 @@ public final class AccountEditor {
     }
 
     private Optional<AccountRefusal> revokeRole(User user, String role) {
-        if (user.name().equals(User.ROOT) && role.equals(ROOT_ROLE))
+        if (user.name().equals(User.ROOT) && role.equals(ROOT_ROLE) && !mayRemoveRoot)
             return invalid("the user 'root' cannot lose the role 'root'");
+        if (user.name().equals(User.ANONYMOUS) && role.equals(ROOT_ROLE) && !hasRoleRoot(User.ROOT))
+            return invalid("first add the user 'root', and give it the role 'root'");
         return user.roles().contains(role)
                 ? put(user.withRoles(its -> its.remove(role)))
                 : refused(

@@ -2,23 +2,52 @@ package io.quorate.core.access;
 
 import io.quorate.core.Bytes;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** What one user may do, by all its roles together. */
 public final class Privileges {
 
+    /** With at most so many grants, a look at each is faster than an index for one key. */
+    private static final int SCANNED_GRANTS_MAX = 16;
+
+    /** Enough for each right in two keyspaces. */
+    private static final int INDEXES_MAX = 6;
+
     private final User user;
     private final List<List<Grant>> roles;
 
+    private final int grants;
+    private final boolean needsRightLock;
+
+    /** The latest first. The list is replaced whole, so any thread may ask. */
+    private List<GrantedKeys> indexes = List.of();
+
+    private Optional<Privileges> byOldRule = Optional.empty();
+
     Privileges(User user, List<List<Grant>> roles) {
+        this(user, roles, false);
+    }
+
+    private Privileges(User user, List<List<Grant>> roles, boolean needsRightLock) {
+        this.needsRightLock = needsRightLock;
+        int count = 0;
+        for (List<Grant> role : roles) count += role.size();
+        this.grants = count;
         this.user = user;
         this.roles = roles;
     }
 
     public User user() {
         return user;
+    }
+
+    /** How many grants its roles have. */
+    public int grants() {
+        return grants;
     }
 
     /** Decides whether the user has what a request demands. */
@@ -42,7 +71,9 @@ public final class Privileges {
     }
 
     public boolean covers(Right right, int keyspace, Bytes key) {
-        return find(grant -> grant.covers(right, keyspace, key)).isPresent();
+        return grants <= SCANNED_GRANTS_MAX
+                ? find(grant -> grant.covers(right, keyspace, key)).isPresent()
+                : keys(right, keyspace).contain(key);
     }
 
     /**
@@ -50,14 +81,42 @@ public final class Privileges {
      * counts as its first key.
      */
     public boolean covers(Right right, int keyspace, Bytes start, Bytes endOrEmpty) {
-        for (Bytes next = start; ; ) {
-            Bytes from = next;
-            Optional<Grant> found = find(grant -> grant.covers(right, keyspace, from));
-            if (found.isEmpty()) return false;
-            next = found.get().endOrEmpty();
-            if (next.isEmpty() || (!endOrEmpty.isEmpty() && next.compareTo(endOrEmpty) >= 0))
-                return true;
+        return keys(right, keyspace).contain(start, endOrEmpty);
+    }
+
+    private GrantedKeys keys(Right right, int keyspace) {
+        List<GrantedKeys> known = indexes;
+        for (GrantedKeys index : known) {
+            if (index.isOf(right, keyspace)) return index;
         }
+        var made = new GrantedKeys(right, keyspace, roles);
+        indexes = Stream.concat(Stream.of(made), known.stream()).limit(INDEXES_MAX).toList();
+        return made;
+    }
+
+    /**
+     * Whether the user may use a lock or an election. As in etcd, who may read and write all its
+     * keys needs no other right for that.
+     */
+    public boolean coversLock(int keyspace, Bytes name) {
+        if (covers(Right.LOCK, keyspace, name)) return true;
+        Bytes start = followedBy(name, '/');
+        Bytes end = followedBy(name, '/' + 1);
+        return !needsRightLock
+                && covers(Right.WRITE, keyspace, start, end)
+                && covers(Right.READ, keyspace, start, end);
+    }
+
+    private static Bytes followedBy(Bytes name, int last) {
+        byte[] key = Arrays.copyOf(name.toArray(), name.size() + 1);
+        key[name.size()] = (byte) last;
+        return Bytes.wrap(key);
+    }
+
+    /** The same by the rule before cluster version 9, by which only the right lock gives a lock. */
+    public Privileges needingRightLock() {
+        if (byOldRule.isEmpty()) byOldRule = Optional.of(new Privileges(user, roles, true));
+        return byOldRule.get();
     }
 
     /**
@@ -67,7 +126,9 @@ public final class Privileges {
     public boolean coversLockOf(int keyspace, Bytes key) {
         int slash = key.size() - 1;
         while (slash > 0 && key.at(slash) != '/') slash--;
-        return covers(Right.LOCK, keyspace, slash > 0 ? key.slice(0, slash) : key);
+        return slash > 0
+                ? coversLock(keyspace, key.slice(0, slash))
+                : covers(Right.LOCK, keyspace, key);
     }
 
     /** Whether the user may change the password of a user, or sign it out. */

@@ -12,6 +12,9 @@ public record RingSettings(int copies, int r, int w, Conflict conflict) {
     /** The most replicas. With more, one value from each would not fit into a message. */
     public static final int COPIES_MAX = 5;
 
+    /** What the replicas share among them, so that their rows still fit a message when merged. */
+    public static final int SIBLING_BYTES_MAX = 6 << 20;
+
     /** While its keys move, a ring has both its old and its new replicas. */
     static final int COPIES_MAX_WHILE_ALTERED = 2 * COPIES_MAX;
 

@@ -44,8 +44,22 @@ public final class ClusterVersion {
     /** The version that brought sites, their switchover and promotion, and relays. */
     public static final int WITH_SITES = 8;
 
+    /**
+     * The version that brought the reserves for other users in the tables of leases and clients.
+     */
+    public static final int WITH_RESERVES = 9;
+
+    /** The version that brought {@link Command.SkipRevisions}. */
+    public static final int WITH_REVISION_SKIPS = 9;
+
+    /** The version whose members report their revisions to the coordinator of a promotion. */
+    public static final int WITH_REPORTED_REVISIONS = 9;
+
+    /** The version that brought sliding tokens, and the rules of etcd for root and for locks. */
+    public static final int WITH_ETCD_USERS = 9;
+
     /** The highest version that this software understands. */
-    public static final int NEWEST = WITH_SITES;
+    public static final int NEWEST = WITH_RESERVES;
 
     private ClusterVersion() {}
 

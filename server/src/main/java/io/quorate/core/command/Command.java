@@ -208,6 +208,12 @@ public sealed interface Command {
     record CompactOlder(long retentionNanos) implements Command {}
 
     /**
+     * Raises the revision to at least this one, and changes no key. Exists from {@link
+     * ClusterVersion#WITH_REVISION_SKIPS} on.
+     */
+    record SkipRevisions(long revision) implements Command {}
+
+    /**
      * Creates a keyspace.
      *
      * @param name one that {@link Keyspaces#whyInvalidName} accepts

@@ -60,6 +60,7 @@ public final class CommandCodec {
     private static final int CHANGE_ACCOUNTS = 42;
     private static final int SET_RIGHTS = 43;
     private static final int BULK_DELETE = 44;
+    private static final int SKIP_REVISIONS = 51;
 
     private static final int NO_FLAGS = 0;
 
@@ -124,6 +125,8 @@ public final class CommandCodec {
             case Command.Compact compact -> head(to, COMPACT, NO_FLAGS).varint(compact.revision());
             case Command.CompactOlder older ->
                     head(to, COMPACT, BY_AGE).varint(older.retentionNanos());
+            case Command.SkipRevisions(long revision) ->
+                    head(to, SKIP_REVISIONS, NO_FLAGS).varint(revision);
             case Command.CompareDigests compare ->
                     compare.reports().write(head(to, COMPARE_DIGESTS, NO_FLAGS));
             case Command.KeepState(NodeId member) ->
@@ -244,6 +247,7 @@ public final class CommandCodec {
                     Command.LeaseTimeToLive _,
                     Command.RevokeLease _,
                     Command.Compact _,
+                    Command.SkipRevisions _,
                     Command.CompactOlder _,
                     Command.AlterKeyspace _,
                     Command.DeleteKeyspace _,
@@ -301,6 +305,7 @@ public final class CommandCodec {
                             ? new Command.CompactOlder(reader.varint())
                             : new Command.Compact(reader.varint());
             case COMPARE_DIGESTS -> new Command.CompareDigests(DigestReports.read(reader));
+            case SKIP_REVISIONS -> new Command.SkipRevisions(reader.varint());
             case KEEP_STATE -> new Command.KeepState(DigestReports.node(reader));
             case CREATE_KEYSPACE -> readCreateKeyspace(reader);
             case CREATE_ROUTED_KEYSPACE ->
@@ -430,6 +435,16 @@ public final class CommandCodec {
         return command.size() > FLAGS_AT
                 && (command.at(1) == BULK_DELETE
                         || (command.at(1) == BY && (command.at(FLAGS_AT) & IN_BULK) != 0));
+    }
+
+    /** Whether an encoded command is a {@link Command.SkipRevisions}, of a user or not. */
+    public static boolean skipsRevisions(Bytes command) {
+        if (command.size() <= FLAGS_AT) return false;
+        if (command.at(1) != BY) return command.at(1) == SKIP_REVISIONS;
+        var reader = new RowReader(command.slice(FLAGS_AT + 1, command.size()), "a command");
+        reader.varint(); // The user.
+        reader.varint(); // Its generation.
+        return skipsRevisions(reader.rest());
     }
 
     /** Whether an encoded command exists only from {@link ClusterVersion#WITH_USERS} on. */

@@ -31,6 +31,7 @@ public final class Demands {
             case Command.MultiTxn txn -> isMet(txn.parts().getFirst().txn(), of);
             case Command.BulkDelete delete -> covers(Right.WRITE, delete.keys(), of);
             case Command.Once once -> areMet(CommandCodec.decodeWrite(once.change()), of);
+            case Command.SkipRevisions _ -> of.has(Right.WRITE);
             case Command.RegisterClient _, Command.KeepAliveClient _, Command.UnregisterClient _ ->
                     isSignedIn(of);
             case Command.GrantLease _,
@@ -78,6 +79,7 @@ public final class Demands {
         return switch (command) {
             case Command.Write _,
                     Command.BulkDelete _,
+                    Command.SkipRevisions _,
                     Command.Once _,
                     Command.RegisterClient _,
                     Command.KeepAliveClient _,

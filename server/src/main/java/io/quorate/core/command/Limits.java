@@ -17,8 +17,8 @@ public final class Limits {
     /** The longest value, in bytes, as in etcd. Messages, batches and caches hold values whole. */
     public static final int VALUE_BYTES_MAX = 3 << 19;
 
-    /** The same in a quorum keyspace, where one message carries all siblings of a key. */
-    public static final int RING_VALUE_BYTES_MAX = 1 << 20;
+    /** The longest element of a set, in bytes. All elements of a set have no more together. */
+    public static final int ELEMENT_BYTES_MAX = 1 << 20;
 
     /** The longest put or transaction in its encoded form, in bytes. */
     static final int CHANGE_BYTES_MAX = VALUE_BYTES_MAX + KEY_BYTES_MAX + 64;
@@ -67,6 +67,12 @@ public final class Limits {
     public static final int ENTRY_BYTES_MAX = 2 << 20;
 
     /**
+     * How many bytes of versions a transaction may replace and delete, from cluster version 9 on.
+     * They are copied into the history. Apply depends on it, so it must never change.
+     */
+    public static final int TXN_ENDED_BYTES_MAX = 16 << 20;
+
+    /**
      * How many bytes of versions one entry may read for any purpose, from cluster version 2 on. A
      * slow disk needs tenths of a second for that. Apply depends on it, so it must never change.
      */
@@ -112,6 +118,18 @@ public final class Limits {
 
     /** How many leases there may be. Each takes about 100 bytes of memory. */
     public static final int LEASES_MAX = 100_000;
+
+    /**
+     * How many more leases, and clients, there may be for users who have few. Apply depends on it,
+     * so it must never change.
+     */
+    public static final int RESERVE_FOR_OTHERS = 20_000;
+
+    /**
+     * The highest revision that a skip may reach. Each new epoch jumps further, so it lands above a
+     * skip that it has lost. Apply depends on it, so it must never change.
+     */
+    public static final long SKIPPED_REVISION_MAX = 1L << 32;
 
     /**
      * How many keyspaces there may be. Each takes about 200 bytes of memory. Apply depends on it,
@@ -188,6 +206,10 @@ public final class Limits {
             case Command.RevokeLease revoke -> whyInvalidLease(revoke.lease());
             case Command.Compact compact -> whyInvalidRevision(compact.revision());
             case Command.CompactOlder _ -> Optional.of("clients cannot compact by age");
+            case Command.SkipRevisions(long revision) ->
+                    revision < 1 || revision > SKIPPED_REVISION_MAX
+                            ? Optional.of("a skip leads to a revision of 1 to 2^32")
+                            : Optional.empty();
             case Command.CreateKeyspace create ->
                     Keyspaces.whyInvalidName(create.name()).or(create.limits()::whyInvalid);
             case Command.CreateRoutedKeyspace create -> whyInvalid(create.keyspace());

@@ -142,25 +142,32 @@ public record Directory(
     }
 
     /**
-     * The directory after the promotion of a standby site. A ring without a complete replica there
-     * ends, and its keyspace gets an empty one.
+     * The directory after a promotion, or of a sole survivor.
      *
      * @param epoch the one that ends
      */
-    public Directory promoted(Members members, long epoch) {
+    public Directory inNextEpoch(Members members, long epoch) {
+        return new Directory(
+                version + 1,
+                unusedNumber(),
+                locations,
+                zones,
+                sites.promoted(members.ids(), epoch));
+    }
+
+    /**
+     * The second step of a promotion, in the same version. A ring without a complete replica among
+     * the members ends, and its keyspace gets an empty one.
+     */
+    public Directory withoutLostRings(Members members) {
         List<KeyspaceLocation> next = new ArrayList<>(locations);
         next.removeIf(location -> location.isLostWithAllBut(members.ids()));
-        int number = unusedNumber().value();
+        int number = last.value();
         for (KeyspaceLocation lost : locations) {
             if (lost.isLostWithAllBut(members.ids()) && number < Integer.MAX_VALUE)
                 next.add(lost.emptied(new GroupId(++number), members, zones));
         }
-        return new Directory(
-                version + 1,
-                new GroupId(number),
-                next,
-                zones,
-                sites.promoted(members.ids(), epoch));
+        return new Directory(version, new GroupId(number), next, zones, sites);
     }
 
     private GroupId unusedNumber() {

@@ -30,4 +30,9 @@ record CallContext(
     void complete(RingReply reply) {
         callback.accept(reply);
     }
+
+    /** That of one step of this request. */
+    CallContext with(long stepDeadlineNanos, RingSession stepSession, Consumer<RingReply> then) {
+        return new CallContext(quorum, stepDeadlineNanos, stepSession, sessionWaitNanos, then);
+    }
 }

@@ -36,8 +36,8 @@ final class LocalWriter {
      */
     private static final int WRITERS_MAX = RowCodec.SIBLINGS_MAX - 128;
 
-    /** What the replicas share among them, so that their rows still fit a message when merged. */
-    private static final int SIBLING_BYTES_MAX = 6 << 20;
+    /** What a share has beyond that, so that one value can be as long as the share. */
+    private static final int SIBLING_OVERHEAD_BYTES = 256;
 
     /** A chain of puts beside another sibling adds a run to its context with each put. */
     private static final int CHAIN_RUNS_MAX = 128;
@@ -55,12 +55,17 @@ final class LocalWriter {
     record Rejected(RingReply.Refused why) implements Result {}
 
     /** A new sibling, and those that it supersedes beside the write's context. */
-    private record Change(Sibling sibling, DotSet replaced) {}
+    private record Change(Sibling sibling, DotSet replaced, Runnable whenWritten) {
+        Change(Sibling sibling, DotSet replaced) {
+            this(sibling, replaced, () -> {});
+        }
+    }
 
     private final RingContext ctx;
     private final RowMerger merger;
     private final DotAllocator dotAllocator;
     private final LastWriterWins stamps = new LastWriterWins();
+    private final RecentIncrements increments = new RecentIncrements();
 
     LocalWriter(RingContext ctx, RowMerger merger, DotAllocator dotAllocator) {
         this.ctx = ctx;
@@ -81,13 +86,15 @@ final class LocalWriter {
         // The merge would take the write for superseded, and drop it.
         if (before.context().covers(dot) || write.observed().context().covers(dot))
             return new Rejected(RingRefusals.FOREIGN_CONTEXT);
-        Row own = withChange(write.observed(), change(write, dot, before));
+        Change change = change(write, dot, before);
+        Row own = withChange(write.observed(), change);
         Row after = before.merge(own);
         Optional<RingReply.Refused> refusal = whyRefuse(write, before, after);
         if (refusal.isPresent()) return new Rejected(refusal.get());
         if (merger.merge(write.key(), after, DotSet.of(dot)) == RowMerger.Result.TOO_LARGE)
             return new Rejected(RingRefusals.SIBLINGS_FULL);
         dotAllocator.markIssued(dot);
+        change.whenWritten.run();
         int superseded =
                 before.filter(
                                 old ->
@@ -115,13 +122,18 @@ final class LocalWriter {
                             sibling(dot, Optional.of(put.value()), put.ttlMillis(), before),
                             implied(before));
             case Mutation.Delete _, Mutation.Remove _ ->
-                    new Change(sibling(dot, Optional.empty(), 0, before), implied(before));
+                    restOfShare(write, dot, before)
+                            .orElseGet(
+                                    () ->
+                                            new Change(
+                                                    sibling(dot, Optional.empty(), 0, before),
+                                                    implied(before)));
             case Mutation.Add add ->
                     new Change(
                             sibling(dot, Optional.of(add.element()), add.ttlMillis(), before),
                             implied(before).with(before.filter(Sets.isOf(add.element())).dots()));
             case Mutation.Increment(long amount) ->
-                    increment(dot, amount, before.merge(write.observed()));
+                    increment(write.key(), dot, amount, before.merge(write.observed()));
             case Mutation.Expire _ -> expire(dot, before);
         };
     }
@@ -135,11 +147,37 @@ final class LocalWriter {
                 dot, stamp, value, ttlMillis == 0 ? 0 : ctx.time().latestMillis() + ttlMillis);
     }
 
-    private Change increment(Dot dot, long amount, Row known) {
+    /** A delete of a counter leaves of this replica's share only what it has not seen. */
+    private Optional<Change> restOfShare(RingMessage.Coordinate delete, Dot dot, Row before) {
+        if (ctx.ring().settings().conflict() != RingSettings.Conflict.COUNTER)
+            return Optional.empty();
+        DotSet seen = delete.observed().context();
+        DotSet ofIncarnation = DotSet.of(dot).gapless();
+        Row own =
+                before.filter(
+                        share ->
+                                !share.isDelete()
+                                        && ofIncarnation.covers(share.dot())
+                                        && !seen.covers(share.dot()));
+        if (own.siblings().size() != 1) return Optional.empty();
+        return increments
+                .unseenBy(delete.key(), own.siblings().getFirst().dot(), seen)
+                .map(
+                        rest ->
+                                new Change(
+                                        new Sibling(dot, 0, rest.sum().map(Counters::share)),
+                                        implied(before).with(own.dots()),
+                                        rest::written));
+    }
+
+    private Change increment(Bytes key, Dot dot, long amount, Row known) {
         DotSet takenOver = Counters.takenOverBy(dot, ctx.ring(), ctx.buffer.clock().seen());
         Row own = known.filter(share -> takenOver.covers(share.dot()));
         Bytes share = Counters.share(Counters.sum(own.values()).add(BigInteger.valueOf(amount)));
-        return new Change(new Sibling(dot, 0, Optional.of(share)), implied(known).with(own.dots()));
+        return new Change(
+                new Sibling(dot, 0, Optional.of(share)),
+                implied(known).with(own.dots()),
+                () -> increments.add(key, dot, amount, own.filter(old -> !old.isDelete()).dots()));
     }
 
     /**
@@ -199,7 +237,7 @@ final class LocalWriter {
         Ring ring = ctx.ring();
         int copies = Math.min(ring.settings().copies(), RingSettings.COPIES_MAX);
         int countShare = WRITERS_MAX / copies;
-        int bytesShare = SIBLING_BYTES_MAX / copies;
+        int bytesShare = RingSettings.SIBLING_BYTES_MAX / copies + SIBLING_OVERHEAD_BYTES;
         List<Sibling> values = row.values();
         int count = 0;
         long bytes = 0;

@@ -27,6 +27,9 @@ final class RequestDispatcher {
     /** A real floor has about one run for each replica. */
     private static final int FLOOR_RUNS_MAX = 1_024;
 
+    /** What members below {@link ClusterVersion#WITH_HIGHER_LIMITS} take. */
+    private static final int OLD_VALUE_BYTES_MAX = 1 << 20;
+
     private final RingContext ctx;
     private final ReadCoordinator readCoordinator;
     private final WriteForwarder forwarder;
@@ -137,12 +140,24 @@ final class RequestDispatcher {
                                         + " counters or for sets";
                     });
         }
+        if (mutation instanceof Mutation.Put put
+                && put.value().size() > OLD_VALUE_BYTES_MAX
+                && !ctx.hasVersion(ClusterVersion.WITH_HIGHER_LIMITS))
+            return Optional.of(
+                    needsVersion("a value of more than 1 MiB", ClusterVersion.WITH_HIGHER_LIMITS));
         return mutation.isPlain() || ctx.hasTypes()
                 ? Optional.empty()
                 : Optional.of(
-                        "a time to live in a quorum keyspace needs cluster version "
-                                + ClusterVersion.WITH_RING_TYPES
-                                + ", which comes when all members are upgraded and connected");
+                        needsVersion(
+                                "a time to live in a quorum keyspace",
+                                ClusterVersion.WITH_RING_TYPES));
+    }
+
+    private static String needsVersion(String what, int version) {
+        return what
+                + " needs cluster version "
+                + version
+                + ", which comes when all members are upgraded and connected";
     }
 
     private void write(RingRequest.Write write, Bytes signedContext, CallContext callContext) {

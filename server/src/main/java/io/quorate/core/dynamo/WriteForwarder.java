@@ -2,19 +2,24 @@ package io.quorate.core.dynamo;
 
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.DotSet;
+import io.quorate.core.causal.RingSettings;
 import io.quorate.core.causal.Row;
 import io.quorate.core.command.ClusterVersion;
+import io.quorate.core.dynamo.api.Mutation;
 import io.quorate.core.dynamo.api.RingMessage;
 import io.quorate.core.dynamo.api.RingRefusals;
 import io.quorate.core.dynamo.api.RingReply;
 import io.quorate.core.dynamo.api.RingRequest;
+import io.quorate.core.dynamo.api.RingSession;
 import io.quorate.core.dynamo.api.ScanRange;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * Forwards a write to its coordinator: this member if it can, or else another replica. Once a
@@ -30,6 +35,9 @@ final class WriteForwarder {
     /** After this time the other replicas are probed too. */
     private static final long HEDGE_NANOS = 20_000_000;
 
+    /** How long the delete of a counter waits for each further replica. */
+    private static final long REPEAT_NANOS_MAX = 400_000_000;
+
     private final RingContext ctx;
     private final Map<Long, Attempt> probing = new LinkedHashMap<>();
     private final Map<Long, Attempt> sent = new LinkedHashMap<>();
@@ -43,7 +51,62 @@ final class WriteForwarder {
      * @param observed the write's context, and the siblings of it that are to stay
      */
     void begin(RingRequest.Write write, Row observed, CallContext callContext) {
-        new Attempt(write, observed, callContext).next();
+        List<NodeId> replicas = ctx.peerSelector.alive(ctx.ring().replicas());
+        boolean deletesCounter =
+                write.mutation() instanceof Mutation.Delete
+                        && ctx.ring().settings().conflict() == RingSettings.Conflict.COUNTER;
+        if (!deletesCounter) {
+            new Attempt(write, observed, replicas, callContext).next();
+            return;
+        }
+        Consumer<RingReply> then =
+                reply -> {
+                    if (reply instanceof RingReply.Done done)
+                        repeatAt(replicas, write, observed, done, callContext);
+                    else callContext.complete(reply);
+                };
+        new Attempt(
+                        write,
+                        observed,
+                        replicas,
+                        callContext.with(callContext.deadlineNanos(), callContext.session(), then))
+                .next();
+    }
+
+    /**
+     * Repeats the delete of a counter at each other replica. Only a share's owner can take out of
+     * it what the delete has seen ({@link RecentIncrements}). The delete is done already, so a
+     * replica that fails or is slow is left out.
+     */
+    private void repeatAt(
+            List<NodeId> others,
+            RingRequest.Write delete,
+            Row observed,
+            RingReply.Done done,
+            CallContext callContext) {
+        long nanos = Math.min(REPEAT_NANOS_MAX, callContext.nanosLeft(ctx.timers) / 2);
+        if (others.isEmpty() || nanos == 0) {
+            callContext.complete(done);
+            return;
+        }
+        List<NodeId> next = new ArrayList<>(List.of(others.removeFirst()));
+        Consumer<RingReply> then =
+                reply -> {
+                    RingSession session =
+                            reply instanceof RingReply.Done too ? too.session() : done.session();
+                    repeatAt(
+                            others,
+                            delete,
+                            observed,
+                            new RingReply.Done(done.receipt(), session, done.sum()),
+                            callContext);
+                };
+        new Attempt(
+                        delete,
+                        observed,
+                        next,
+                        callContext.with(ctx.timers.nowNanos() + nanos, done.session(), then))
+                .next();
     }
 
     /** Takes a replica's response to a read, and tells whether that read was a probe. */
@@ -95,13 +158,21 @@ final class WriteForwarder {
         private final RingRequest.Write write;
         private final Row observed;
         private final CallContext callContext;
-        private final List<NodeId> candidates = ctx.peerSelector.alive(ctx.ring().replicas());
+        private final List<NodeId> candidates;
         private final Timers.Timer retryTimer = ctx.timers.timer();
         private final Timers.Timer deadline = ctx.timers.timer();
         private Optional<RingReply.Refused> refusal = Optional.empty();
         private long probeId;
 
-        Attempt(RingRequest.Write write, Row observed, CallContext callContext) {
+        /**
+         * @param candidates the replicas to try, from which it removes each that it has tried
+         */
+        Attempt(
+                RingRequest.Write write,
+                Row observed,
+                List<NodeId> candidates,
+                CallContext callContext) {
+            this.candidates = candidates;
             this.write = write;
             this.observed = observed;
             this.callContext = callContext;

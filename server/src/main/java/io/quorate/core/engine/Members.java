@@ -33,7 +33,7 @@ import java.util.function.Predicate;
  *     #MAJORITY}
  * @param switchovers how often the votes have moved to another site. It tells the newer of two
  *     memberships that give the same node a vote and none
- * @param epoch the one that the last promotion of a standby site has begun; 0 if there was none
+ * @param epoch the one that the last promotion or sole survivor has begun; 0 if there was none
  */
 public record Members(
         Phase phase,
@@ -149,6 +149,11 @@ public record Members(
         Members left = towards(new TargetMembership(addresses, new TreeMap<>())).settled();
         return new Members(
                 Phase.SETTLED, left.members, left.removed, MAJORITY, switchovers + 1, nextEpoch);
+    }
+
+    /** These members as the first ones of an epoch. */
+    public Members inEpoch(long next) {
+        return new Members(phase, members, removed, writeQuorum, switchovers, next);
     }
 
     /** This membership with other members, in the same phase. */

@@ -1,15 +1,18 @@
 package io.quorate.core.state;
 
 import io.quorate.core.access.Access;
-import io.quorate.core.access.Accounts;
 import io.quorate.core.access.Caller;
 import io.quorate.core.access.Owner;
+import io.quorate.core.access.Privileges;
+import io.quorate.core.access.Right;
+import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Demands;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Rejection;
 import io.quorate.core.state.table.AccountTable;
 import io.quorate.core.state.table.ClientTable;
+import io.quorate.core.state.table.ClusterVersionTable;
 import io.quorate.core.state.table.LeaseTable;
 
 import java.util.Optional;
@@ -33,24 +36,37 @@ final class Authorizer {
     private final AccountTable accounts;
     private final ClientTable clients;
     private final LeaseTable leases;
+    private final ClusterVersionTable version;
 
-    Authorizer(AccountTable accounts, ClientTable clients, LeaseTable leases) {
+    Authorizer(
+            AccountTable accounts,
+            ClientTable clients,
+            LeaseTable leases,
+            ClusterVersionTable version) {
+        this.version = version;
         this.accounts = accounts;
         this.clients = clients;
         this.leases = leases;
     }
 
     Verdict judge(Command command) {
-        Accounts now = accounts.now();
-        if (!now.isEnabled() || Demands.isOfMembers(command)) {
+        if (!accounts.now().isEnabled() || Demands.isOfMembers(command)) {
             return new Verdict.Execute(command.withoutUser(), Owner.ANYONE);
         }
         Command.By request =
                 command instanceof Command.By by
                         ? by
                         : new Command.By(Caller.ANONYMOUS, Command.Purpose.DIRECT, command);
-        Owner owner = now.owner(request.caller());
-        Access access = now.judge(request.caller(), its -> Demands.areMet(request, its));
+        Optional<Privileges> user = accounts.privileges(request.caller());
+        if (version.now() < ClusterVersion.WITH_ETCD_USERS)
+            user = user.map(Privileges::needingRightLock);
+        var owner =
+                new Owner(
+                        request.caller().user(),
+                        user.filter(its -> its.has(Right.ROOT)).isPresent());
+        Access access =
+                user.map(its -> its.judge(of -> Demands.areMet(request, of)))
+                        .orElse(Access.UNAUTHENTICATED);
         if (access != Access.ALLOWED) {
             Optional<Outcome> earlier =
                     request.command() instanceof Command.Once once

@@ -168,10 +168,12 @@ final class CommandExecutor {
 
     /** Executes a change if the keyspaces have the quota for it. */
     private Outcome executeChange(Command.Change change) {
+        if (rules == ApplyRules.OF_VERSION_9 && change instanceof Command.Txn)
+            budget.countEndedApart();
         Outcome outcome = executeOperation(change);
         keyspaces.checkQuota(entryChanges.changes(), reserved).ifPresent(budget::reject);
         if (rules != ApplyRules.OF_VERSION_1
-                && !leases.hasCapacityFor(ttlLeases.size() - endedTtlLeases())) {
+                && !leases.hasCapacityFor(ttlLeases.size() - endedTtlLeases(), rules, owner)) {
             budget.reject(new Rejection.TooManyLeases(Limits.LEASES_MAX));
         }
         return outcome;
@@ -269,7 +271,7 @@ final class CommandExecutor {
                 row -> {
                     VersionRow live = entryChanges.live(row).orElseThrow();
                     return budget.countKey()
-                            && budget.countDeleted(row, live)
+                            && budget.countDeleted(row, live, Previous.LEFT_OUT)
                             && rows.add(Map.entry(row, live));
                 });
         return new Attached(rows, budget.rejection().isEmpty());
@@ -327,7 +329,7 @@ final class CommandExecutor {
                     (row, live) -> {
                         all[0] =
                                 count[0]++ < Limits.REMOVED_KEYS_MAX
-                                        && budget.countDeleted(row, live);
+                                        && budget.countDeleted(row, live, Previous.LEFT_OUT);
                         if (all[0]) entryChanges.drop(row, live);
                         return all[0];
                     });
@@ -360,7 +362,8 @@ final class CommandExecutor {
     private Outcome put(Command.Put put) {
         Bytes row = RowLayout.latest(put.keyspace(), put.key());
         Optional<VersionRow> live = entryChanges.live(row);
-        if (live.isPresent() && !(budget.countHeld(live.get().size()) && mayLock(live.get())))
+        if (live.isPresent()
+                && !(budget.countEnded(live.get().size(), put.previous()) && mayLock(live.get())))
             return new Outcome.Nothing();
         Optional<Rejection> rejection =
                 run == Run.VOTED
@@ -385,7 +388,8 @@ final class CommandExecutor {
 
     /** Creates a lease for a single key when the command is complete. Returns the lease's id. */
     private long live(long ttlNanos) {
-        if (rules == ApplyRules.OF_VERSION_1 && !leases.hasCapacityFor(ttlLeases.size() + 1)) {
+        if (rules == ApplyRules.OF_VERSION_1
+                && !leases.hasCapacityFor(ttlLeases.size() + 1, rules, owner)) {
             budget.reject(new Rejection.TooManyLeases(Limits.LEASES_MAX));
         }
         long lease = LeaseTable.ttlLeaseId(index, ttlLeases.size());
@@ -399,7 +403,7 @@ final class CommandExecutor {
         visit(
                 delete.keys(),
                 (row, live) -> {
-                    if (!budget.countDeleted(row, live)) return false;
+                    if (!budget.countDeleted(row, live, delete.previous())) return false;
                     if (delete.previous() == Previous.WANTED) {
                         previous.add(new KeyVersion(RowLayout.key(row), live.version().copied()));
                     }

@@ -3,6 +3,7 @@ package io.quorate.core.state;
 import io.quorate.core.Bytes;
 import io.quorate.core.command.ApplyRules;
 import io.quorate.core.command.Limits;
+import io.quorate.core.command.Previous;
 import io.quorate.core.command.Rejection;
 import io.quorate.core.state.row.VersionRow;
 
@@ -20,6 +21,9 @@ final class EntryBudget {
     private long readMax;
     private long countRead;
     private long bytesMax;
+    private long endedBytesMax;
+    private long endedBytes;
+
     private long bytes;
     private int versions;
     private long deletedKeyBytesMax;
@@ -37,6 +41,9 @@ final class EntryBudget {
         bytesMax = Limits.ENTRY_BYTES_MAX;
         bytes = 0;
         versions = 0;
+        endedBytesMax = 0;
+        endedBytes = 0;
+
         rejection = Optional.empty();
     }
 
@@ -45,6 +52,11 @@ final class EntryBudget {
      */
     void limitKeys(int ofKeys) {
         keysMax = ofKeys;
+    }
+
+    /** Gives the versions that the entry supersedes, and does not return, a limit of their own. */
+    void countEndedApart() {
+        endedBytesMax = Limits.TXN_ENDED_BYTES_MAX;
     }
 
     /** Lifts all limits, for work that an earlier entry has measured. */
@@ -94,15 +106,24 @@ final class EntryBudget {
         return rejection.isEmpty();
     }
 
+    /** Counts one more version that the entry supersedes. Returns whether it may continue. */
+    boolean countEnded(int size, Previous previous) {
+        if (endedBytesMax == 0) return countHeld(size);
+        endedBytes += size;
+        if (endedBytes > endedBytesMax)
+            reject(new Rejection.TooManyBytes(Limits.TXN_ENDED_BYTES_MAX));
+        return previous == Previous.WANTED ? countHeld(size) : rejection.isEmpty();
+    }
+
     /**
      * Counts one more key that the entry removes, with its live version. Returns whether the entry
      * may continue.
      */
-    boolean countDeleted(Bytes row, VersionRow live) {
+    boolean countDeleted(Bytes row, VersionRow live, Previous previous) {
         deletedKeyBytes += row.size();
         if (deletedKeyBytes > deletedKeyBytesMax)
             reject(new Rejection.TooManyBytes(Limits.ENTRY_KEY_BYTES_MAX));
-        return countHeld(live.size());
+        return countEnded(live.size(), previous);
     }
 
     /** Records why the entry is rejected. Only the first reason counts. */

@@ -100,6 +100,7 @@ public final class KeyValueMachine {
     private MembersTable members;
     private CompactionTable history;
     private RevisionJumps jumps;
+    private boolean hasSkipped;
     private IncrementalDigest digest;
     private CorruptionCheckTable comparison;
     private ClusterVersionTable version;
@@ -157,7 +158,7 @@ public final class KeyValueMachine {
         this.directory = new DirectoryTable(store, digest, keyspaces);
         this.accounts = new AccountTable(store, digest, keyspaces, pending.cost());
         this.txns = new TxnTable(store, digest, pending.cost());
-        this.authorizer = new Authorizer(accounts, clients, leases);
+        this.authorizer = new Authorizer(accounts, clients, leases, version);
         this.tables =
                 List.of(
                         pending,
@@ -243,9 +244,9 @@ public final class KeyValueMachine {
     }
 
     /**
-     * How often the state was restored for a new cluster, or its standby site was promoted. The
-     * same revision in another epoch means other changes. The epoch is stored as a row, so
-     * snapshots contain it.
+     * How often the state was restored for a new cluster, or went on in a promoted site or a sole
+     * survivor. The same revision in another epoch means other changes. The epoch is stored as a
+     * row, so snapshots contain it.
      */
     public long epoch() {
         return epoch;
@@ -310,6 +311,11 @@ public final class KeyValueMachine {
     /** The number of leases and registered clients. */
     public int leasesAndClients() {
         return leases.committedCount() + clients.committedCount();
+    }
+
+    /** The number of those that a user owns. */
+    public int leasesAndClientsOf(long user) {
+        return leases.countOf(user) + clients.countOf(user);
     }
 
     /** The keyspaces after the last applied entry. */
@@ -378,13 +384,10 @@ public final class KeyValueMachine {
             return deletion.get().step(batch) ? Optional.of(List.of()) : Optional.empty();
         List<Outcome> outcomes = new ArrayList<>(entries.size());
         long index = applied.index();
-        boolean isPromotion = beginsEpoch(entries.getFirst());
+        boolean isNewEpoch = beginsEpoch(entries.getFirst());
         for (Entry entry : entries) {
             boolean needsOwnBatch =
-                    deletion.isPresent()
-                            || isPromotion
-                            || isBulkDelete(entry)
-                            || beginsEpoch(entry);
+                    deletion.isPresent() || isNewEpoch || isBulkDelete(entry) || beginsEpoch(entry);
             if (pending.cost().isFull() || (needsOwnBatch && !outcomes.isEmpty())) break;
             index++;
             InvariantViolation.require(
@@ -409,7 +412,9 @@ public final class KeyValueMachine {
         tables.forEach(StateTable::commit);
         applied = last;
         deletion = Optional.empty();
-        if (isPromotion) switchStore(store);
+        if (hasSkipped) jumps = RevisionJumps.of(store);
+        hasSkipped = false;
+        if (isNewEpoch) switchStore(store);
         return Optional.of(outcomes);
     }
 
@@ -440,15 +445,19 @@ public final class KeyValueMachine {
         return switch (entry.kind()) {
             case NO_OP -> NOTHING;
             case MEMBERSHIP -> {
+                Optional<Members> before = members.committed();
                 Outcome outcome = members.change(entry.payload());
                 if (beginsEpoch(entry))
                     new PromotionEpoch(store, digest, pending, keyspaces, directory, accounts, txns)
-                            .begin(entry, epoch, time.now(), batch);
+                            .begin(entry, before, epoch, time.now(), batch);
                 else if (members.now().ids().size() == 1) allowForLostEntries();
                 yield outcome;
             }
             case COMMAND -> {
-                ApplyRules rules = CommandCodec.rules(entry.payload());
+                ApplyRules rules =
+                        version.now() >= ClusterVersion.WITH_RESERVES
+                                ? ApplyRules.OF_VERSION_9
+                                : CommandCodec.rules(entry.payload());
                 Command request = CommandCodec.decode(entry.payload());
                 Caller caller = request instanceof Command.By by ? by.caller() : Caller.ANONYMOUS;
                 yield switch (authorizer.judge(request)) {
@@ -489,7 +498,8 @@ public final class KeyValueMachine {
                     deletion.map(its -> its.finish(batch)).orElse(CommandExecutor.KEY_LOCKED);
             case Command.Once applyOnce -> applyOnce(applyOnce, index, rules, owner, caller);
             case Command.RegisterClient register ->
-                    clients.register(register, idBase + idsSkipped + index, time.now(), owner);
+                    clients.register(
+                            register, idBase + idsSkipped + index, time.now(), rules, owner);
             case Command.KeepAliveClient keep ->
                     clients.keepAlive(keep.client(), time.now(), owner);
             case Command.UnregisterClient purge -> clients.unregister(purge.client(), owner);
@@ -505,6 +515,7 @@ public final class KeyValueMachine {
             case Command.Compact compact -> history.compact(compact, pending.revision());
             case Command.CompactOlder older ->
                     history.compact(older, time.now(), pending.revision());
+            case Command.SkipRevisions(long revision) -> skipTo(revision);
             case Command.RaiseVersion raise -> raiseVersion(raise);
             case Command.KeepState keep -> comparison.keep(keep, batch);
             case Command.CompareDigests compare -> comparison.compare(compare, index, batch);
@@ -520,12 +531,27 @@ public final class KeyValueMachine {
                             ? CommandExecutor.KEY_LOCKED
                             : directory.delete(delete, pending::advance);
             case Command.ChangeAccounts(AccountChange change) ->
-                    accounts.change(change, pending::advance);
+                    accounts.change(change, version.now(), pending::advance);
             case Command.SetRights(Accounts copy) -> accounts.copy(copy);
             case Command.By _ -> throw new InvariantViolation("a command names two users");
             case Command.Clock clock -> advanceTime(clock.nanos(), ApplyRules.OF_VERSION_1);
             case Command.ExpireLeases due -> advanceTime(due.nanos(), ApplyRules.OF_VERSION_2);
         };
+    }
+
+    /**
+     * Skips to a power of two, so that a history has few such jumps however often a client asks.
+     * The batch ends here, because the next skip reads this one from the store.
+     */
+    private Outcome skipTo(long revision) {
+        long last = pending.revision();
+        if (revision <= last || revision > Limits.SKIPPED_REVISION_MAX) return NOTHING;
+        long first = Long.highestOneBit(2 * revision - 1);
+        pending.skip(first - last);
+        batch.put(ColumnFamily.META, RevisionJumps.KEY, jumps.encodeWith(last, first));
+        pending.cost().countRow(Limits.APPLY_WORK_BYTES_MAX);
+        hasSkipped = true;
+        return NOTHING;
     }
 
     /** Advances the time. If more is due than one entry may end, the leader writes another one. */

@@ -16,10 +16,13 @@ import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
 
+import java.util.Optional;
+
 /**
- * Begins a new epoch at the membership entry of a promotion. The lost site may have given out
- * revisions, ids and numbers that this state does not know, so they all jump, as after a restore
- * ({@link RestoreEpoch}). The entry has a batch of its own, after which the state is loaded again.
+ * Begins a new epoch at the membership entry of a promotion or of a sole survivor. The lost members
+ * may have given out revisions, ids and numbers that this state does not know, so they all jump, as
+ * after a restore ({@link RestoreEpoch}). The entry has a batch of its own, after which the state
+ * is loaded again.
  */
 record PromotionEpoch(
         Store store,
@@ -42,10 +45,11 @@ record PromotionEpoch(
     private static final int DISTANCES = 100;
 
     /**
+     * @param before the members before the entry, if an entry has ever changed them
      * @param epoch the one that ends
      * @param now the time of the log
      */
-    void begin(Entry entry, long epoch, long now, StoreBatch batch) {
+    void begin(Entry entry, Optional<Members> before, long epoch, long now, StoreBatch batch) {
         Members members = Members.of(entry);
         // A group that has missed a whole epoch must pass the revisions of that one too.
         long missed = (members.epoch() - epoch - 1) * JUMP_MAX;
@@ -72,6 +76,9 @@ record PromotionEpoch(
         }
         accounts.beginEpoch();
         keyspaces.skipNumbers(KEYSPACES_JUMP);
-        directory.promote(members, epoch);
+        directory.beginEpoch(members, epoch);
+        // Only a promotion moves the votes. A sole survivor's rings wait for the operator.
+        if (members.switchovers() > before.map(Members::switchovers).orElse(0L))
+            directory.replaceLostRings(members);
     }
 }

@@ -20,8 +20,13 @@ import java.util.TreeMap;
  *
  * @param sites as of its cut of group 1, like the members
  * @param groups all consensus groups that the directory names there
+ * @param revisions the revision of each at its cut; empty below cluster version 9
  */
-public record NodeReport(Sites sites, Members members, SortedMap<GroupId, Cut> groups) {
+public record NodeReport(
+        Sites sites,
+        Members members,
+        SortedMap<GroupId, Cut> groups,
+        SortedMap<GroupId, Long> revisions) {
 
     /**
      * Where the node's log of one group ends.

@@ -1,6 +1,7 @@
 package io.quorate.replica.standby;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.state.KeyValueMachine;
@@ -110,8 +111,18 @@ final class PromotionAcceptor {
                     NodeReport.Cut.of(
                             context.groups.get(group).state(),
                             monitor.lagMillis(nowNanos, context.self, group)));
+        SortedMap<GroupId, Long> revisions = new TreeMap<>();
+        if (first.clusterVersion() >= ClusterVersion.WITH_REPORTED_REVISIONS)
+            cuts.keySet()
+                    .forEach(
+                            group ->
+                                    revisions.put(
+                                            group, context.groups.get(group).state().revision()));
         return new NodeReport(
-                first.directory().sites(), first.members().orElse(context.members()), cuts);
+                first.directory().sites(),
+                first.members().orElse(context.members()),
+                cuts,
+                revisions);
     }
 
     /** A plan is chosen. A node that has joined after it must not take it for its fence. */

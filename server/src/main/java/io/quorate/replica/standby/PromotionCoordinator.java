@@ -213,6 +213,7 @@ final class PromotionCoordinator {
         return new PromotionRequest.Result(
                 plan,
                 reports.lagMillis(plan),
+                reports.lastRevisions(plan),
                 reports.torn(plan, group -> group.compareTo(last) <= 0),
                 binding().isPresent());
     }

@@ -20,7 +20,7 @@ import java.util.SortedMap;
  * What the nodes of a site agree on to promote it.
  *
  * @param members those of every group from then on, with the new epoch
- * @param sources for each group, the log that goes on
+ * @param sources for each group, the log that goes on; none for a sole survivor
  */
 public record PromotionPlan(String site, Members members, SortedMap<GroupId, Source> sources) {
 
@@ -29,6 +29,13 @@ public record PromotionPlan(String site, Members members, SortedMap<GroupId, Sou
 
     public long epoch() {
         return members.epoch();
+    }
+
+    /** Why a node that it leaves out is fenced. */
+    String whyFenced() {
+        return sources.isEmpty()
+                ? members.ids().first() + " went on as the sole survivor"
+                : "site " + site + " was promoted without it";
     }
 
     public boolean includes(NodeId node) {

@@ -32,12 +32,14 @@ public record PromotionRequest(
      * What a promotion keeps.
      *
      * @param lagMillis for each group: it has every write that is older; empty if not known
+     * @param lastRevisions for each group, the last one that stays; absent if not known
      * @param torn the groups with parts of transactions, or without
      * @param wasChosen whether an earlier request has decided on the plan
      */
     public record Result(
             PromotionPlan plan,
             SortedMap<GroupId, Optional<Long>> lagMillis,
+            SortedMap<GroupId, Long> lastRevisions,
             SortedSet<GroupId> torn,
             boolean wasChosen) {}
 }

@@ -1,8 +1,10 @@
 package io.quorate.replica.standby;
 
 import io.quorate.core.NodeId;
+import io.quorate.core.engine.Members;
 
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * What a node keeps on its disk about promotions.
@@ -37,6 +39,11 @@ public record PromotionState(
     /** Of a node that has just learned a chosen plan. */
     static PromotionState of(PromotionPlan chosen) {
         return new PromotionState(Optional.of(chosen), false, Optional.empty(), Optional.empty());
+    }
+
+    /** Of a sole survivor, which has put these members into its journal. */
+    public static PromotionState ofSurvivor(String site, Members alone) {
+        return of(new PromotionPlan(site, alone, new TreeMap<>())).cut();
     }
 
     /** The plan that a node has to carry out in its journal before it starts its groups. */

@@ -75,6 +75,18 @@ record Reports(String site, SortedMap<NodeId, NodeReport> byNode) {
         return lags;
     }
 
+    /** For each group whose source has reported it: the last revision that a plan keeps. */
+    SortedMap<GroupId, Long> lastRevisions(PromotionPlan plan) {
+        SortedMap<GroupId, Long> last = new TreeMap<>();
+        plan.sources()
+                .forEach(
+                        (group, source) ->
+                                Optional.ofNullable(byNode.get(source.node()))
+                                        .map(report -> report.revisions().get(group))
+                                        .ifPresent(revision -> last.put(group, revision)));
+        return last;
+    }
+
     private Optional<NodeReport.Cut> cut(NodeId node, GroupId group) {
         return Optional.ofNullable(byNode.get(node)).map(report -> report.groups().get(group));
     }

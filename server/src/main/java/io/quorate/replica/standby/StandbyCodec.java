@@ -11,6 +11,7 @@ import io.quorate.core.placement.Sites;
 import io.quorate.core.store.RowReader;
 import io.quorate.core.store.RowWriter;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -62,14 +63,7 @@ public final class StandbyCodec {
             case INSPECT -> new StandbyMessage.Inspect(from.varint());
             case FREEZE -> new StandbyMessage.Freeze(from.varint(), ballot(from));
             case ACCEPT -> new StandbyMessage.Accept(vote(from));
-            case REPLY ->
-                    new StandbyMessage.Reply(
-                            from.varint(),
-                            state(from),
-                            report(from),
-                            flag(from),
-                            from.list(ELEMENTS_MAX, () -> node(from)),
-                            flag(from));
+            case REPLY -> reply(from);
             default -> throw from.malformed("is of the unknown kind " + kind);
         };
     }
@@ -122,10 +116,23 @@ public final class StandbyCodec {
                 cut -> write(to, cut));
         write(to, it.isFinal());
         write(to.list(it.answering(), node -> to.text(node.name())), it.isBusy());
+        if (!it.report().revisions().isEmpty()) write(to, it.report().revisions(), to::varint);
     }
 
-    private static NodeReport report(RowReader from) {
-        return new NodeReport(Sites.read(from), members(from), byGroup(from, () -> cut(from)));
+    /** The revisions come last, because members below cluster version 9 send none. */
+    private static StandbyMessage.Reply reply(RowReader from) {
+        long epoch = from.varint();
+        PromotionState state = state(from);
+        Sites sites = Sites.read(from);
+        Members members = members(from);
+        SortedMap<GroupId, NodeReport.Cut> cuts = byGroup(from, () -> cut(from));
+        boolean isFinal = flag(from);
+        List<NodeId> answering = from.list(ELEMENTS_MAX, () -> node(from));
+        boolean isBusy = flag(from);
+        SortedMap<GroupId, Long> revisions =
+                from.isAtEnd() ? new TreeMap<>() : byGroup(from, from::varint);
+        var report = new NodeReport(sites, members, cuts, revisions);
+        return new StandbyMessage.Reply(epoch, state, report, isFinal, answering, isBusy);
     }
 
     private static void write(RowWriter to, NodeReport.Cut cut) {

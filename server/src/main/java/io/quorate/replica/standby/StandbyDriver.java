@@ -137,9 +137,8 @@ public final class StandbyDriver {
                                     + "' is complete");
             case FENCED ->
                     Optional.of(
-                            "is fenced, because site "
-                                    + acceptor.state().plan().orElseThrow().site()
-                                    + " was promoted without it");
+                            "is fenced, because "
+                                    + acceptor.state().plan().orElseThrow().whyFenced());
         };
     }
 
@@ -337,7 +336,11 @@ public final class StandbyDriver {
             request.callback()
                     .done(
                             new PromotionRequest.Result(
-                                    done.get(), new TreeMap<>(), new TreeSet<>(), true));
+                                    done.get(),
+                                    new TreeMap<>(),
+                                    new TreeMap<>(),
+                                    new TreeSet<>(),
+                                    true));
             return;
         }
         Optional<String> why = whyNoPromotion(request.site());

@@ -4,9 +4,11 @@ import io.quorate.boot.exit.StartupException;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
 import io.quorate.core.engine.RecoveredState;
 import io.quorate.replica.journal.GroupAppend;
 import io.quorate.replica.journal.Journal;
+import io.quorate.replica.standby.PromotionState;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -22,10 +24,13 @@ public final class SoleSurvivorRecords {
         logs.add(new SoleSurvivor.GroupLog(group, engine, found));
     }
 
-    public void write(NodeId self, Journal journal) {
+    public void write(NodeId self, long stateEpoch, Journal journal) {
         try {
-            List<GroupAppend> records = SoleSurvivor.records(self, logs, 0);
+            Members alone =
+                    SoleSurvivor.soleMember(self, logs.getFirst(), stateEpoch, PromotionState.NONE);
+            List<GroupAppend> records = SoleSurvivor.records(logs, alone);
             if (!records.isEmpty()) journal.write(records);
+
         } catch (StartupException | IOException refused) {
             throw new AssertionError(self + " cannot go on alone", refused);
         }

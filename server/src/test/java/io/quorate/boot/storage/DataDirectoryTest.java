@@ -131,11 +131,23 @@ class DataDirectoryTest {
     }
 
     @Test
+    void theFormatRisesWithTheClusterVersionAndNeverFalls() throws IOException {
+        DataDirectory.open(path, N1, CLUSTER, EngineKind.RAFT).close();
+        var before = IdentityFile.read(path);
+        IdentityFile.raiseFormat(path, IdentityFile.formatOf(8));
+        assertTrue(Files.readString(path.resolve("identity")).contains("format 1"));
+        IdentityFile.raiseFormat(path, IdentityFile.formatOf(9));
+        RosterFile.read(path).write(path);
+        assertTrue(Files.readString(path.resolve("identity")).contains("format 3"));
+        assertEquals(before, IdentityFile.read(path));
+    }
+
+    @Test
     void aLaterFormatIsRefusedEvenWithAnotherChecksum() throws IOException {
         DataDirectory.open(path, N1, CLUSTER, EngineKind.RAFT).close();
         Files.writeString(
-                path.resolve("identity"), "quorate data directory, format 3\nsha-256: 00\n");
-        assertRefused(Reason.NEWER, "has format 3 of a later version");
+                path.resolve("identity"), "quorate data directory, format 30\nsha-256: 00\n");
+        assertRefused(Reason.NEWER, "has format 30 of a later version");
     }
 
     @Test

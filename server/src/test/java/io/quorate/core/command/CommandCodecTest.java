@@ -110,6 +110,7 @@ class CommandCodecTest {
                     new Command.LeaseTimeToLive(5),
                     new Command.RevokeLease(Long.MAX_VALUE - 1),
                     new Command.Compact(1),
+                    new Command.SkipRevisions(302),
                     new Command.Compact(Long.MAX_VALUE),
                     new Command.CompactOlder(1),
                     new Command.CompactOlder(Long.MAX_VALUE),
@@ -252,7 +253,7 @@ class CommandCodecTest {
                     if (changed[at] == known[at]) continue;
                     if (at == 2 && b >= CommandCodec.BY_RULES_OF_VERSION_2) {
                         readsAsWithoutTheFlagOfNewRules(changed);
-                    } else if (at > 0 && b <= (at == 1 ? 50 : 31))
+                    } else if (at > 0 && b <= (at == 1 ? 51 : 31))
                         refusesOrReads(Bytes.wrap(changed));
                     else refuses(Bytes.wrap(changed));
                 }

@@ -142,6 +142,8 @@ final class DemandsTest {
             others.remove(missing);
             Stream.of(Right.values())
                     .filter(right -> right != missing.right() && right != Right.ROOT)
+                    // Read and write together give a lock.
+                    .filter(right -> missing.right() != LOCK || right != Right.READ)
                     .map(Grant::of)
                     .forEach(others::add);
             if (missing.right().isOfKeys()) others.add(range(missing.right(), 2, "", ""));

@@ -4,13 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.causal.RingSettings;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
 import io.quorate.core.command.Decision;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Rejection;
+import io.quorate.core.command.Route;
 import io.quorate.core.engine.Members;
+import io.quorate.core.placement.Zones;
 
 import org.junit.jupiter.api.Test;
 
@@ -128,5 +133,35 @@ class PromotionEpochTest {
         assertInstanceOf(
                 Decision.Abort.class,
                 first.state.txns().coordinated().iterator().next().decision().orElseThrow());
+    }
+
+    @Test
+    void aSoleSurvivorBeginsAnEpochTooAndKeepsTheRingsThatItLacks() {
+        var ring =
+                Ring.create(
+                        new RingSettings(1, 1, 1, RingSettings.Conflict.SIBLINGS),
+                        Bytes.wrap(new byte[Ring.SECRET_BYTES]),
+                        List.of(EAST),
+                        Zones.NONE);
+        first.apply(
+                new Command.CreateRoutedKeyspace(
+                        UsersFixture.create("carts"), new Route.OnRing(ring)));
+        var carts = first.state.directory().named("carts");
+        Members alone = Members.withoutAddresses(List.of(WEST), List.of()).inEpoch(1);
+        first.apply(alone.entry(1, first.state.applied().index() + 1));
+
+        assertEquals(1, first.state.epoch());
+        assertTrue(first.state.revision() >= PromotionEpoch.JUMP_MIN);
+        assertEquals(carts, first.state.directory().named("carts"));
+        promote(first, 2);
+        assertEquals(
+                List.of(WEST),
+                first.state
+                        .directory()
+                        .named("carts")
+                        .orElseThrow()
+                        .ring()
+                        .orElseThrow()
+                        .replicas());
     }
 }

@@ -143,7 +143,7 @@ public final class MemoryStore implements Store {
     @Override
     public long bytes() {
         requireOpen();
-        return durable.values().stream()
+        return rows.values().stream()
                 .flatMap(family -> family.entrySet().stream())
                 .mapToLong(row -> row.getKey().size() + row.getValue().size())
                 .sum();

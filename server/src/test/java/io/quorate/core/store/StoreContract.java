@@ -352,6 +352,7 @@ public abstract class StoreContract {
         StoreBatch batch = store.batch();
         batch.put(ColumnFamily.LATEST, bytes("k"), Bytes.wrap(value));
         store.write(batch);
+        assertTrue(store.bytes() - before >= 100_000, "what is not flushed counts too");
         store.flush();
         long grown = store.bytes() - before;
         assertTrue(grown >= 100_000 && grown < 200_000, "grew by " + grown);

@@ -8,6 +8,7 @@ import io.quorate.core.causal.RingSettings;
 import io.quorate.core.dynamo.api.Mutation;
 import io.quorate.core.dynamo.api.RingLimits;
 import io.quorate.core.dynamo.api.RingReply;
+import io.quorate.core.dynamo.api.RingRequest;
 import io.quorate.replica.dynamo.sim.RingDisk;
 import io.quorate.replica.dynamo.sim.RingNode;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Counters and sets. */
 class DataTypesTest extends RingFixture {
@@ -162,5 +164,43 @@ class DataTypesTest extends RingFixture {
                         else assertRefused(RingReply.Reason.UNSUPPORTED, tryUpdate(a, 2, mutation));
                     });
         }
+    }
+
+    private void deleteSeen(RingNode at, Bytes context) {
+        done(
+                call(
+                        at,
+                        new RingRequest.Write(
+                                CART,
+                                Optional.empty(),
+                                context,
+                                RingRequest.QuorumMode.REPLICAS,
+                                options(3))));
+    }
+
+    @Test
+    void aDeleteTakesWhatItHasSeenOutOfSharesThatHaveGrownSince() {
+        begin(RingSettings.Conflict.COUNTER);
+        for (RingNode replica : List.of(a, b, c)) increment(replica, 3, 1_000);
+        Bytes early = context(a, 3);
+        increment(b, 3, 100);
+        Bytes late = context(a, 3);
+        increment(a, 3, 1);
+        increment(b, 3, 2);
+        increment(b, 3, 4);
+
+        deleteSeen(c, late);
+        assertEquals(List.of("7"), get(a, 3));
+        increment(b, 3, 8);
+        deleteSeen(a, late);
+        deleteSeen(b, early);
+        assertAllShow("15");
+
+        Bytes before = context(a, 3);
+        increment(b, 3, 16);
+        Bytes after = context(a, 3);
+        deleteSeen(a, before);
+        deleteSeen(a, after);
+        assertAllShow();
     }
 }

@@ -123,7 +123,7 @@ class RingWritesTest extends RingFixture {
     @Test
     void aLargeValueWithAContextGoesToAReplicaThatHasSpace() {
         Bytes seen = put(a, 3, "milk");
-        String large = "x".repeat(1 << 20);
+        String large = "x".repeat((1 << 20) + 256);
         for (int writer = 0; writer < 3; writer++) put(a, 3, large, seen);
         assertRefused(RingReply.Reason.SIBLINGS_FULL, call(a, write(3, CART, large, seen)));
     }
@@ -173,7 +173,7 @@ class RingWritesTest extends RingFixture {
 
     @Test
     void siblingsAreLimitedInBytes() {
-        String large = "x".repeat(1 << 20);
+        String large = "x".repeat((1 << 20) + 256);
         put(a, 1, large);
         assertRefused(RingReply.Reason.SIBLINGS_FULL, tryPut(a, 1, large));
     }

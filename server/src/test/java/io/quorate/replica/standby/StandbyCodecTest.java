@@ -2,6 +2,7 @@ package io.quorate.replica.standby;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
@@ -58,7 +59,7 @@ class StandbyCodecTest {
                 new StandbyMessage.Reply(
                         1,
                         STATE,
-                        new NodeReport(sites, MEMBERS, ofGroupOne(cut)),
+                        new NodeReport(sites, MEMBERS, ofGroupOne(cut), ofGroupOne(41L)),
                         true,
                         List.of(WEST),
                         false));
@@ -71,8 +72,8 @@ class StandbyCodecTest {
 
         assertEquals(Optional.of(message), StandbyCodec.message(Bytes.wrap(bytes)));
         for (int i = 0; i < bytes.length; i++) {
-            assertEquals(
-                    Optional.empty(), StandbyCodec.message(Bytes.wrap(Arrays.copyOf(bytes, i))));
+            StandbyCodec.message(Bytes.wrap(Arrays.copyOf(bytes, i)))
+                    .ifPresent(cut -> assertEquals(ofAnOlderRelease(message), cut));
             for (int bit = 0; bit < Byte.SIZE; bit++) {
                 byte[] damaged = bytes.clone();
                 damaged[i] ^= (byte) (1 << bit);
@@ -84,5 +85,19 @@ class StandbyCodecTest {
     @Test
     void aStateIsReadAsItWasStored() {
         assertEquals(Optional.of(STATE), StandbyCodec.state(StandbyCodec.encode(STATE)));
+    }
+
+    /** A reply ends before its revisions below cluster version 9. */
+    private static StandbyMessage ofAnOlderRelease(StandbyMessage message) {
+        var reply = assertInstanceOf(StandbyMessage.Reply.class, message);
+        NodeReport it = reply.report();
+        var report = new NodeReport(it.sites(), it.members(), it.groups(), new TreeMap<>());
+        return new StandbyMessage.Reply(
+                reply.epoch(),
+                reply.state(),
+                report,
+                reply.isFinal(),
+                reply.answering(),
+                reply.isBusy());
     }
 }

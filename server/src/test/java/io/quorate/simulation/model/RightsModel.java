@@ -195,6 +195,26 @@ public final class RightsModel {
     }
 
     private boolean has(Caller caller, Need need) {
+        if (need.right() != Right.LOCK) return isGranted(caller, need);
+        // The name of each lock of a run is one letter, and these two stand for all its keys.
+        Bytes name = need.key().slice(0, 1);
+        List<Bytes> keys = List.of(name, need.key());
+        return isGranted(caller, new Need(Right.LOCK, need.keyspace(), name))
+                || (!name.equals(need.key())
+                        && Stream.of(Right.READ, Right.WRITE)
+                                .flatMap(
+                                        right ->
+                                                keys.stream()
+                                                        .map(
+                                                                key ->
+                                                                        new Need(
+                                                                                right,
+                                                                                need.keyspace(),
+                                                                                key)))
+                                .allMatch(each -> isGranted(caller, each)));
+    }
+
+    private boolean isGranted(Caller caller, Need need) {
         return account(caller).stream()
                 .flatMap(user -> user.roles().stream())
                 .flatMap(role -> roles.get(role).stream())
@@ -267,9 +287,8 @@ public final class RightsModel {
         return all.stream().map(key -> new Need(right, keys.keyspace(), key));
     }
 
-    /** The name of each lock of a run is one letter. */
     private static Need lockOf(int keyspace, Bytes key) {
-        return new Need(Right.LOCK, keyspace, key.slice(0, 1));
+        return new Need(Right.LOCK, keyspace, key);
     }
 
     private static Need need(Right right) {

@@ -211,6 +211,7 @@ public final class StateModel {
                     Command.AlterKeyspace _,
                     Command.AlterRing _,
                     Command.DeleteKeyspace _,
+                    Command.SkipRevisions _,
                     Command.By _,
                     Command.ChangeAccounts _,
                     Command.SetRights _ ->

@@ -132,15 +132,20 @@ public final class DataTypeCheck {
                                         && !isOverruled(removal, read));
     }
 
-    /** An increment that is concurrent with a delete keeps what its replica had counted. */
+    /**
+     * An increment that is concurrent with a delete may keep what its replica had counted, and so
+     * may what another delete has left of that.
+     */
     private boolean isOverruled(Access delete, Access read) {
         return isCounter
-                && adds.stream()
+                && Stream.concat(
+                                adds.stream(),
+                                removals.stream().filter(other -> !other.equals(delete)))
                         .anyMatch(
-                                add ->
-                                        maySee(read, add)
-                                                && !sees(delete, add)
-                                                && !sees(add, delete));
+                                write ->
+                                        maySee(read, write)
+                                                && !sees(delete, write)
+                                                && !sees(write, delete));
     }
 
     private boolean sees(Access later, Access earlier) {

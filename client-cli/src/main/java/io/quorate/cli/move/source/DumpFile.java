@@ -37,6 +37,7 @@ public final class DumpFile implements Source {
     private final DumpFormat format;
     private final CRC32C checksum = new CRC32C();
     private long checked;
+    private long etcdRevision;
     private long toSkip;
 
     private DumpFile(String name, FileChannel file, DumpFormat format) {
@@ -80,7 +81,8 @@ public final class DumpFile implements Source {
     public Checked check(BooleanSupplier isInterrupted) throws IOException {
         parse(_ -> MoveException.check(isInterrupted));
         checked = checksum.getValue();
-        return new Checked(format + " dump of " + file.size() + " bytes, CRC " + checked, 0);
+        return new Checked(
+                format + " dump of " + file.size() + " bytes, CRC " + checked, 0, etcdRevision);
     }
 
     @Override
@@ -147,7 +149,12 @@ public final class DumpFile implements Source {
         try {
             // A program that fails leaves nothing in its pipe. An empty store has a dump.
             if (json.nextToken() == null) throw invalid(" is empty");
-            if (format != DumpFormat.REDIS) return new ObjectDump(json, format, sink).read();
+            if (format != DumpFormat.REDIS) {
+                var dump = new ObjectDump(json, format, sink);
+                List<String> warnings = dump.read();
+                etcdRevision = dump.etcdRevision();
+                return warnings;
+            }
             new RedisDump(json, sink).read();
             return List.of();
         } catch (JsonProcessingException wrong) {

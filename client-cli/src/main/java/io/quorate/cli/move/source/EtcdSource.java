@@ -44,7 +44,10 @@ public final class EtcdSource implements Source {
     public Checked check(BooleanSupplier isInterrupted) {
         try {
             EtcdClient.Page now = etcd.now(readableKey);
-            return new Checked("etcd " + Long.toHexString(now.cluster()), now.latestRevision());
+            return new Checked(
+                    "etcd " + Long.toHexString(now.cluster()),
+                    now.latestRevision(),
+                    now.latestRevision());
         } catch (StatusRuntimeException failed) {
             throw stopped(failed.getStatus());
         }

@@ -51,6 +51,7 @@ final class ObjectDump {
 
     private long siblingBytes;
     private long etcdKeys;
+    private long etcdRevision;
     private boolean etcdHasValues;
     private boolean etcdHasMore;
     private long flagged;
@@ -82,19 +83,29 @@ final class ObjectDump {
         return warnings;
     }
 
+    /** The highest revision of etcd that it has read; 0 if there was none. */
+    long etcdRevision() {
+        return etcdRevision;
+    }
+
     private void object() throws IOException {
         expectObject();
         var fields = new JsonFields(json);
         boolean hasKvs = false;
+        boolean hasHeader = false;
         while (json.nextToken() == JsonToken.FIELD_NAME) {
             if (json.nextToken() == JsonToken.START_ARRAY && json.currentName().equals("kvs")) {
                 hasKvs = true;
                 etcdKvs();
+            } else if (json.hasToken(JsonToken.START_OBJECT)
+                    && json.currentName().equals("header")) {
+                hasHeader = true;
+                etcdHeader();
             } else {
                 fields.readField();
             }
         }
-        if (hasKvs || fields.has("header")) {
+        if (hasKvs || hasHeader || fields.has("header")) {
             fields.allowOnly(OF_ETCD_RESPONSE);
             boolean isCountOnly = !hasKvs && !fields.id("count").isEmpty();
             etcdHasMore = isCountOnly || fields.isTrue("more");
@@ -103,6 +114,20 @@ final class ObjectDump {
         } else {
             add(entry(fields), fields.isTrue(ExportMarkers.MORE_VALUES));
         }
+    }
+
+    private void etcdHeader() throws IOException {
+        var fields = new JsonFields(json);
+        while (json.nextToken() == JsonToken.FIELD_NAME) {
+            json.nextToken();
+            fields.readField();
+        }
+        noteRevision(fields, "revision");
+    }
+
+    private void noteRevision(JsonFields fields, String name) throws JsonParseException {
+        if (fields.id(name).matches("\\d{1,18}"))
+            etcdRevision = Math.max(etcdRevision, fields.count(name));
     }
 
     private void add(Entry value, boolean hasMore) throws IOException {
@@ -192,6 +217,7 @@ final class ObjectDump {
     private Entry ofEtcd(JsonFields fields) throws JsonParseException {
         fields.allowOnly(OF_ETCD);
         etcdKeys++;
+        noteRevision(fields, "mod_revision");
         etcdHasValues |= fields.has("value");
         Bytes value = fields.has("value") ? fields.base64("value") : Bytes.EMPTY;
         return new Entry(fields.base64("key"), Optional.of(value), untimed(fields.id("lease")));

@@ -24,8 +24,9 @@ public interface Source extends Closeable {
      *
      * @param identity differs for a source with other keys
      * @param revision its latest revision; 0 if it has none
+     * @param etcdRevision the highest one that it shows of the etcd that its keys come from, or 0
      */
-    record Checked(String identity, long revision) {}
+    record Checked(String identity, long revision, long etcdRevision) {}
 
     /** Checks what can be checked before the first key is stored. */
     Checked check(BooleanSupplier isInterrupted) throws IOException;

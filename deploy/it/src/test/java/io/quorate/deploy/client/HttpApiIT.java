@@ -234,7 +234,11 @@ class HttpApiIT {
                 json(call(200, "POST /v3/kv/range", range.formatted(5)).body())
                         .getAsJsonArray("kvs")
                         .size());
-        call(400, "POST /v3/kv/range", range.formatted(0));
+        assertEquals(
+                12,
+                json(call(200, "POST /v3/kv/range", range.formatted(0)).body())
+                        .getAsJsonArray("kvs")
+                        .size());
         call(413, "PUT /v1/kv/default/large0", value + "x");
     }
 

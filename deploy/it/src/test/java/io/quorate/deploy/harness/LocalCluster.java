@@ -28,7 +28,7 @@ public final class LocalCluster implements AutoCloseable {
     private static final int OUTCOME_UNKNOWN = 4;
 
     /** The highest cluster version of this release. */
-    public static final int NEWEST_VERSION = 8;
+    public static final int NEWEST_VERSION = 9;
 
     private final Path directory;
     private final List<KvdNode> nodes = new ArrayList<>();

@@ -70,7 +70,8 @@ class StandbyIT {
     private static final int WRITTEN_MIB = 64;
 
     private static final String VARYING =
-            ",\"lag_ms\":\\d+|(?<=\"header\":).*|(?<=\"moving_keyspaces\":\\[)[^]]*";
+            ",\"lag_ms\":\\d+|(?<=\"header\":).*|(?<=\"moving_keyspaces\":\\[)[^]]*"
+                    + "|(?<=\"default\":|\"orders\":)\\d+";
 
     private static List<String> page;
     private static TwoSites sites;

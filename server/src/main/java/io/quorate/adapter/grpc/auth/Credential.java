@@ -7,6 +7,7 @@ import io.quorate.core.access.Caller;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** What a call shows to prove who it is. It is checked again as long as the call lasts. */
 sealed interface Credential {
@@ -39,8 +40,26 @@ sealed interface Credential {
      * What a token says, after its signature was verified.
      *
      * @param expiresMillis by the wall clock of the member that signed it
+     * @param renewedUntilMillis of a sliding token: its end at this member
      */
-    record Token(long epoch, Caller caller, long expiresMillis) implements Credential {}
+    record Token(
+            long epoch, Caller caller, long expiresMillis, Optional<AtomicLong> renewedUntilMillis)
+            implements Credential {
+
+        static Token of(Tokens.Expiry expiry, long epoch, Caller caller, long expiresMillis) {
+            return new Token(
+                    epoch,
+                    caller,
+                    expiresMillis,
+                    expiry == Tokens.Expiry.SLIDING
+                            ? Optional.of(new AtomicLong(expiresMillis))
+                            : Optional.empty());
+        }
+
+        Tokens.Expiry expiry() {
+            return renewedUntilMillis.isPresent() ? Tokens.Expiry.SLIDING : Tokens.Expiry.FIXED;
+        }
+    }
 
     /** The word of the member that has forwarded the call. */
     record Forwarded(Caller caller) implements Credential {}

@@ -81,6 +81,10 @@ public final class KnownRights {
         return first.orElseThrow().applied().index();
     }
 
+    public int clusterVersion() {
+        return first.orElseThrow().clusterVersion();
+    }
+
     long epoch() {
         return first.orElseThrow().epoch();
     }

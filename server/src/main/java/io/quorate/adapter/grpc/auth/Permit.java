@@ -132,7 +132,7 @@ public final class Permit {
 
     /** The second judgement of a look at one's place in the queue of a lock. */
     public ReadGuard locking(Bytes name) {
-        return (state, keyspace) -> judge(state, user -> user.covers(Right.LOCK, keyspace, name));
+        return (state, keyspace) -> judge(state, user -> user.coversLock(keyspace, name));
     }
 
     /**

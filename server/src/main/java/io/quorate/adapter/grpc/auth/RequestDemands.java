@@ -27,6 +27,7 @@ import io.quorate.v1.RangeRequest;
 import io.quorate.v1.RequestContext;
 import io.quorate.v1.ResignRequest;
 import io.quorate.v1.SetPasswordRequest;
+import io.quorate.v1.SkipRevisionsRequest;
 import io.quorate.v1.Txn;
 import io.quorate.v1.TxnDelete;
 import io.quorate.v1.TxnOperation;
@@ -101,6 +102,7 @@ record RequestDemands(Privileges user, KnownRights known, GroupId group) {
             case PipelineRequest batch ->
                     batch.getOperationsList().stream()
                             .allMatch(operation -> areMet(request(operation)));
+            case SkipRevisionsRequest _ -> user.has(Right.WRITE);
             case LockRequest lock -> mayLock(lock.getContext(), lock.getName());
             case CampaignRequest campaign -> mayLock(campaign.getContext(), campaign.getName());
             case UnlockRequest unlock -> mayUse(unlock.getFence());
@@ -205,7 +207,7 @@ record RequestDemands(Privileges user, KnownRights known, GroupId group) {
     }
 
     private boolean mayLock(RequestContext context, ByteString name) {
-        return user.has(Right.LEASE) && covers(Right.LOCK, keyspace(context), name);
+        return user.has(Right.LEASE) && user.coversLock(keyspace(context), bytes(name));
     }
 
     private boolean mayUse(Fence place) {

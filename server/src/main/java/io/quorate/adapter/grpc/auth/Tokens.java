@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -39,6 +40,20 @@ public final class Tokens {
     public static final Duration LIFETIME = Duration.ofHours(1);
 
     static final String PREFIX = "qt_";
+
+    /** When a token ends. */
+    public enum Expiry {
+        /** A {@link #LIFETIME} after the sign-in. */
+        FIXED(PREFIX),
+        /** At each member, a {@link #LIFETIME} after the sign-in or its last use there. */
+        SLIDING("qs_");
+
+        private final String prefix;
+
+        Expiry(String prefix) {
+            this.prefix = prefix;
+        }
+    }
 
     private static final String ALGORITHM = "Ed25519";
     private static final int CHARACTERS_MAX = 512;
@@ -84,11 +99,13 @@ public final class Tokens {
     }
 
     public void issue(
+            Expiry expiry,
             long epoch,
             Caller caller,
             Consumer<StatusRuntimeException> refused,
             Consumer<String> then) {
-        var claims = new Credential.Token(epoch, caller, clock.millis() + LIFETIME.toMillis());
+        var claims =
+                Credential.Token.of(expiry, epoch, caller, clock.millis() + LIFETIME.toMillis());
         worker.run(
                 () -> Secrets.jdk(() -> sign(claims)),
                 refused,
@@ -104,8 +121,15 @@ public final class Tokens {
         RowWriter token = content(clusterId, publicKey().orElseThrow(), claims);
         var signature = Signature.getInstance(ALGORITHM);
         signature.initSign(key.orElseThrow().getPrivate());
-        signature.update(token.done().toArray());
-        return PREFIX + Secrets.base64(token.raw(Bytes.wrap(signature.sign())).done().toArray());
+        signature.update(signed(token, claims));
+        return claims.expiry().prefix
+                + Secrets.base64(token.raw(Bytes.wrap(signature.sign())).done().toArray());
+    }
+
+    /** The signature covers the prefix of a sliding token, so that no other can be made one. */
+    private static byte[] signed(RowWriter content, Credential.Token claims) {
+        if (claims.expiry() == Expiry.FIXED) return content.done().toArray();
+        return new RowWriter(160).text(claims.expiry().prefix).raw(content.done()).done().toArray();
     }
 
     private static RowWriter content(long clusterId, Bytes publicKey, Credential.Token claims) {
@@ -125,10 +149,13 @@ public final class Tokens {
 
     /** Empty unless the text has the form of a token of this cluster. */
     Optional<Signed> parse(String text) {
-        if (!text.startsWith(PREFIX) || text.length() > CHARACTERS_MAX) return Optional.empty();
+        Expiry expiry = text.startsWith(PREFIX) ? Expiry.FIXED : Expiry.SLIDING;
+        if (!text.startsWith(expiry.prefix) || text.length() > CHARACTERS_MAX)
+            return Optional.empty();
         try {
             Bytes bytes =
-                    Bytes.wrap(Base64.getUrlDecoder().decode(text.substring(PREFIX.length())));
+                    Bytes.wrap(
+                            Base64.getUrlDecoder().decode(text.substring(expiry.prefix.length())));
             return RowReader.untrusted(
                             bytes,
                             from ->
@@ -136,7 +163,8 @@ public final class Tokens {
                                             text,
                                             from.fixedLong(),
                                             from.sized(),
-                                            new Credential.Token(
+                                            Credential.Token.of(
+                                                    expiry,
                                                     from.varint(),
                                                     new Caller(from.varint(), from.varint()),
                                                     from.varint()),
@@ -185,15 +213,23 @@ public final class Tokens {
                     KeyFactory.getInstance(ALGORITHM)
                             .generatePublic(new X509EncodedKeySpec(token.publicKey().toArray())));
             signature.update(
-                    content(token.clusterId(), token.publicKey(), token.claims()).done().toArray());
+                    signed(
+                            content(token.clusterId(), token.publicKey(), token.claims()),
+                            token.claims()));
             return signature.verify(token.signature().toArray());
         } catch (SignatureException | InvalidKeySpecException | InvalidKeyException malformed) {
             return false;
         }
     }
 
+    /** The question is a use, and renews a sliding token. */
     boolean hasExpired(Credential.Token token) {
-        return clock.millis() >= token.expiresMillis();
+        long now = clock.millis();
+        if (token.renewedUntilMillis().isEmpty()) return now >= token.expiresMillis();
+        AtomicLong until = token.renewedUntilMillis().get();
+        if (now >= until.get()) return true;
+        until.accumulateAndGet(now + LIFETIME.toMillis(), Math::max);
+        return false;
     }
 
     void stop() {

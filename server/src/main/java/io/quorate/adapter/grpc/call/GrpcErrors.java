@@ -37,6 +37,8 @@ public final class GrpcErrors {
     /** How long a client should wait after it met a full queue or no leader, in milliseconds. */
     public static final long RETRY_AFTER_MS = 20;
 
+    private static final String WATCHES = "watches";
+
     /** The longest message of a status, because headers have only 8 KiB. */
     private static final int MESSAGE_CHARACTERS_MAX = 400;
 
@@ -76,9 +78,7 @@ public final class GrpcErrors {
                             Code.RESOURCE_EXHAUSTED,
                             overloaded.equals(Failure.Overloaded.BACKUP)
                                     ? "transactions across groups pause for a backup; not done"
-                                    : "this member is overloaded (limit reached: "
-                                            + overloaded.queue()
-                                            + "); not done",
+                                    : overloaded(overloaded.queue()),
                             notDone(ErrorReason.OVERLOADED).setRetryAfterMs(RETRY_AFTER_MS));
             case Failure.OutOfOrder _ ->
                     status(
@@ -262,7 +262,7 @@ public final class GrpcErrors {
             case WatchEnd.KeyspaceDeleted() -> KeyspaceErrors.deleted();
             case WatchEnd.Forbidden(Access why) -> AccessErrors.of(why);
             case WatchEnd.NoLeader() -> of(new Failure.NotLeader(Optional.empty()));
-            case WatchEnd.TooMany() -> of(new Failure.Overloaded("watches"));
+            case WatchEnd.TooMany() -> of(new Failure.Overloaded(WATCHES));
             case WatchEnd.Corrupt() -> of(new Failure.StateCorrupt());
             case WatchEnd.Stopping() -> of(new Failure.ShuttingDown());
         };
@@ -409,5 +409,14 @@ public final class GrpcErrors {
         } catch (InvalidProtocolBufferException impossible) {
             throw new InvariantViolation("a failure with another detail: " + rpc);
         }
+    }
+
+    private static String overloaded(String limit) {
+        return "this member is overloaded (limit reached: " + limit + "); not done";
+    }
+
+    /** Whether a watch was refused because this member has as many as it may. */
+    public static boolean isTooManyWatches(io.grpc.Status status) {
+        return overloaded(WATCHES).equals(status.getDescription());
     }
 }

@@ -13,6 +13,7 @@ import io.quorate.adapter.grpc.call.Requests;
 import io.quorate.adapter.grpc.call.ResponseHeaders;
 import io.quorate.adapter.grpc.call.SessionTokenState;
 import io.quorate.core.Bytes;
+import io.quorate.core.causal.RingSettings;
 import io.quorate.core.command.Limits;
 import io.quorate.core.command.Rejection;
 import io.quorate.core.dynamo.api.RingRequest;
@@ -51,7 +52,8 @@ final class RingRequestValidator {
         RingRequestOptions validated = write(request.getContext());
         if (request.getReturnPrevious()) throw KeyspaceErrors.needsConsensus("previous value");
         if (request.getLease() != 0) throw KeyspaceErrors.needsConsensus("lease");
-        checkValue(request.getValue(), request.getTtlMs());
+        int share = RingSettings.SIBLING_BYTES_MAX / ring.ring().get().settings().copies();
+        checkValue(request.getValue(), Math.min(share, Limits.VALUE_BYTES_MAX), request.getTtlMs());
         return validated;
     }
 
@@ -59,17 +61,17 @@ final class RingRequestValidator {
         RingRequestOptions validated = write(request.getContext());
         if (request.getTtlMs() != 0 && !request.hasAdd())
             throw GrpcErrors.invalid("only an element that is added has a time to live");
-        checkValue(request.getAdd(), request.getTtlMs());
-        if (request.getRemove().size() > Limits.RING_VALUE_BYTES_MAX)
-            throw RejectionErrors.status(new Rejection.ValueTooLarge(Limits.RING_VALUE_BYTES_MAX));
+        checkValue(request.getAdd(), Limits.ELEMENT_BYTES_MAX, request.getTtlMs());
+        if (request.getRemove().size() > Limits.ELEMENT_BYTES_MAX)
+            throw RejectionErrors.status(new Rejection.ValueTooLarge(Limits.ELEMENT_BYTES_MAX));
         return validated;
     }
 
-    private void checkValue(ByteString value, long ttlMillis) {
+    private void checkValue(ByteString value, int limit, long ttlMillis) {
         if (ttlMillis != 0)
             Requests.check(Limits.whyInvalidTtl(Requests.nanos(ttlMillis), Limits.TTL_NANOS_MAX));
         long own = ring.limits().get().valueBytesMax();
-        long bytesMax = Math.min(own == 0 ? Long.MAX_VALUE : own, Limits.RING_VALUE_BYTES_MAX);
+        long bytesMax = Math.min(own == 0 ? Long.MAX_VALUE : own, limit);
         if (value.size() > bytesMax) {
             throw RejectionErrors.status(new Rejection.ValueTooLarge(bytesMax));
         }

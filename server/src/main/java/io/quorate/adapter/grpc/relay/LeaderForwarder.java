@@ -69,6 +69,7 @@ public final class LeaderForwarder implements ServerInterceptor {
                             ClientsGrpc.getKeepAliveMethod(),
                             ClientsGrpc.getForgetMethod(),
                             HistoryGrpc.getCompactMethod(),
+                            HistoryGrpc.getSkipRevisionsMethod(),
                             ClusterGrpc.getAddMembersMethod(),
                             ClusterGrpc.getRemoveMembersMethod(),
                             ClusterGrpc.getReplaceMemberMethod(),

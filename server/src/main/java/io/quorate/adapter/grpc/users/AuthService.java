@@ -15,6 +15,7 @@ import io.quorate.core.access.AccountRefusal;
 import io.quorate.core.access.Accounts;
 import io.quorate.core.access.Caller;
 import io.quorate.core.access.User;
+import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Limits;
 import io.quorate.v1.AccountsResponse;
@@ -88,7 +89,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
                                                 request.getPassword(),
                                                 address,
                                                 refused,
-                                                user -> issue(user, call));
+                                                user -> issue(user, expiry(request), call));
                         });
     }
 
@@ -100,12 +101,20 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
                         .isPresent();
     }
 
-    private void issue(User user, StreamObserver<SignInResponse> call) {
+    private Tokens.Expiry expiry(SignInRequest request) {
+        return request.getSliding()
+                        && access.rights().clusterVersion() >= ClusterVersion.WITH_ETCD_USERS
+                ? Tokens.Expiry.SLIDING
+                : Tokens.Expiry.FIXED;
+    }
+
+    private void issue(User user, Tokens.Expiry expiry, StreamObserver<SignInResponse> call) {
         ResponseHeader now = header.get();
         var response =
                 SignInResponse.newBuilder().setHeader(now).setTtlMs(Tokens.LIFETIME.toMillis());
         access.tokens()
                 .issue(
+                        expiry,
                         now.getEpoch(),
                         user.caller(),
                         why -> Responses.fail(call, why),

@@ -110,7 +110,7 @@ public final class RolesService extends RolesGrpc.RolesImplBase {
                 (state, header) -> Responses.send(call, describe(state).setHeader(header).build()));
     }
 
-    private static ListRolesResponse.Builder describe(KeyValueMachine state) {
+    public static ListRolesResponse.Builder describe(KeyValueMachine state) {
         Map<Integer, String> names = new HashMap<>(Map.of(Grant.ALL_KEYSPACES, ALL_KEYSPACES));
         state.keyspaces().all().forEach(keyspace -> names.put(keyspace.id(), keyspace.name()));
         var response = ListRolesResponse.newBuilder();

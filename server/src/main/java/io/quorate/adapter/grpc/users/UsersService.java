@@ -97,7 +97,7 @@ public final class UsersService extends UsersGrpc.UsersImplBase {
                         Responses.send(call, describe(state.accounts()).setHeader(header).build()));
     }
 
-    private static ListUsersResponse.Builder describe(Accounts accounts) {
+    public static ListUsersResponse.Builder describe(Accounts accounts) {
         var response =
                 ListUsersResponse.newBuilder()
                         .addAllRevokedCertificates(accounts.revokedCertificates());

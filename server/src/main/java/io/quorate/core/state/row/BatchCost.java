@@ -28,6 +28,11 @@ public final class BatchCost {
         bytes += ROW_BYTES + size;
     }
 
+    /** Counts other work, as the bytes of rows that take as long. */
+    public void countWork(int asBytes) {
+        bytes += asBytes;
+    }
+
     /** Counts the tombstones that a scan has skipped. */
     void countTombstones(long removed) {
         bytes += removed * TOMBSTONE_BYTES;

@@ -60,7 +60,7 @@ public final class RowLayout {
      * The format of the layout since {@link ClusterVersion} 8. A store of a higher one was written
      * by a newer release.
      */
-    public static final int FORMAT = 10;
+    public static final int FORMAT = 11;
 
     /** The format until the cluster's version is raised: older releases open it. */
     public static final int FORMAT_OF_VERSION_1 = 3;

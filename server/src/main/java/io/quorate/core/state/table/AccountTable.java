@@ -6,6 +6,9 @@ import io.quorate.core.access.AccountCodec;
 import io.quorate.core.access.AccountEditor;
 import io.quorate.core.access.AccountRefusal;
 import io.quorate.core.access.Accounts;
+import io.quorate.core.access.Caller;
+import io.quorate.core.access.Privileges;
+import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Limits;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Rejection;
@@ -27,12 +30,21 @@ public final class AccountTable implements StateTable {
 
     public static final Bytes KEY = Bytes.utf8("u");
 
+    /** To look at a grant costs about as much as to read so many bytes of a row. */
+    private static final int GRANT_COST_BYTES = 2;
+
+    /** The same for putting a grant into an index. */
+    private static final int INDEX_COST_BYTES = 64;
+
     private final IncrementalDigest digest;
     private final KeyspaceTable keyspaces;
     private final BatchCost cost;
     private Accounts committed;
     private Accounts pending;
     private boolean isChanged;
+
+    /** The last answer of {@link #privileges}, with its index of grants. */
+    private Optional<Privileges> lastUser = Optional.empty();
 
     public AccountTable(
             Store store, IncrementalDigest digest, KeyspaceTable keyspaces, BatchCost cost) {
@@ -54,9 +66,10 @@ public final class AccountTable implements StateTable {
         return pending;
     }
 
-    public Outcome change(AccountChange change, LongSupplier nextRevision) {
+    public Outcome change(AccountChange change, int clusterVersion, LongSupplier nextRevision) {
         endBatch();
         var editor = new AccountEditor(pending, keyspaces::isLive);
+        if (clusterVersion >= ClusterVersion.WITH_ETCD_USERS) editor.allowRemovalOfRoot();
         Optional<AccountRefusal> refusal = editor.apply(change);
         if (refusal.isPresent())
             return new Outcome.Refused(new Rejection.AccountsUnchanged(refusal.get()));
@@ -82,9 +95,20 @@ public final class AccountTable implements StateTable {
         if (pending.version() > 0) set(pending.restored());
     }
 
+    /** What a caller may do by the accounts of {@link #now}. The batch pays for many grants. */
+    public Optional<Privileges> privileges(Caller caller) {
+        boolean isKnown = lastUser.isPresent() && lastUser.get().user().caller().equals(caller);
+        if (!isKnown) lastUser = pending.privileges(caller);
+        if (lastUser.isPresent())
+            cost.countWork(
+                    lastUser.get().grants() * (isKnown ? GRANT_COST_BYTES : INDEX_COST_BYTES));
+        return lastUser;
+    }
+
     private Outcome set(Accounts next) {
         pending = next;
         isChanged = true;
+        lastUser = Optional.empty();
         return new Outcome.Nothing();
     }
 
@@ -95,6 +119,7 @@ public final class AccountTable implements StateTable {
 
     @Override
     public void begin() {
+        if (isChanged) lastUser = Optional.empty();
         pending = committed;
         isChanged = false;
     }

@@ -66,7 +66,7 @@ public final class ClientTable implements StateTable {
     private final IncrementalDigest digest;
     private final BatchCost cost;
     private final long firstId;
-    private int count;
+    private final UserCounts counts = new UserCounts();
 
     /** The size of the outcomes that were removed since an entry last began to expire clients. */
     private long removedBytes;
@@ -84,20 +84,17 @@ public final class ClientTable implements StateTable {
                 long id = ClientRows.client(rows.key());
                 RegisteredClient client = ClientRows.decode(rows.value());
                 clients.put(id, client);
-                due.add(id, client.deadline());
+                moved(id, Optional.empty(), Optional.of(client));
             }
         }
-        count = clients.size();
     }
 
     /** Begins a batch, and drops all changes of the last batch that were not {@link #commit}ted. */
     @Override
     public void begin() {
-        changed.forEach(
-                (id, client) -> updateDeadline(id, client, Optional.ofNullable(clients.get(id))));
+        changed.forEach((id, client) -> moved(id, client, Optional.ofNullable(clients.get(id))));
         changed.clear();
         outcomes.clear();
-        count = clients.size();
     }
 
     /**
@@ -105,14 +102,17 @@ public final class ClientTable implements StateTable {
      * in the same batch or not.
      */
     private void change(long id, Optional<RegisteredClient> after) {
-        updateDeadline(id, find(id), after);
+        moved(id, find(id), after);
         changed.put(id, after);
     }
 
-    private void updateDeadline(
+    private void moved(
             long id, Optional<RegisteredClient> before, Optional<RegisteredClient> after) {
         before.ifPresent(client -> due.remove(id, client.deadline()));
         after.ifPresent(client -> due.add(id, client.deadline()));
+        if (before.isPresent() == after.isPresent()) return;
+        before.ifPresent(client -> counts.remove(client.user()));
+        after.ifPresent(client -> counts.add(client.user()));
     }
 
     /** When the first client expires; empty if there is none. */
@@ -120,11 +120,12 @@ public final class ClientTable implements StateTable {
         return due.next();
     }
 
-    public Outcome register(Command.RegisterClient command, long id, long now, Owner owner) {
-        if (count >= Limits.CLIENTS_MAX) {
+    public Outcome register(
+            Command.RegisterClient command, long id, long now, ApplyRules rules, Owner owner) {
+        if (!counts.admits(owner.user(), 1, Limits.CLIENTS_MAX, rules)) {
             return new Outcome.Refused(new Rejection.TooManyClients(Limits.CLIENTS_MAX));
         }
-        count++;
+
         change(id, Optional.of(RegisteredClient.registered(command, now, owner)));
         return new Outcome.Registered(id);
     }
@@ -276,7 +277,7 @@ public final class ClientTable implements StateTable {
     private int remove(long id, RegisteredClient client) {
         int removedOutcomes = removeOutcomes(id, client, Long.MAX_VALUE);
         change(id, Optional.empty());
-        count--;
+
         return removedOutcomes;
     }
 
@@ -331,6 +332,11 @@ public final class ClientTable implements StateTable {
                     else clients.put(id, client.get());
                 });
         begin();
+    }
+
+    /** How many clients a user owns. */
+    public int countOf(long user) {
+        return counts.of(user);
     }
 
     public int committedCount() {

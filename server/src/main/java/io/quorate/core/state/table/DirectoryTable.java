@@ -75,9 +75,14 @@ public final class DirectoryTable implements StateTable {
         return new Outcome.Nothing();
     }
 
-    /** See {@link Directory#promoted}. */
-    public void promote(Members members, long epoch) {
-        pending = pending.promoted(members, epoch);
+    /** See {@link Directory#inNextEpoch}. */
+    public void beginEpoch(Members members, long epoch) {
+        pending = pending.inNextEpoch(members, epoch);
+    }
+
+    /** See {@link Directory#withoutLostRings}. */
+    public void replaceLostRings(Members members) {
+        pending = pending.withoutLostRings(members);
     }
 
     /** Deletes a keyspace, and its location if it has one. */

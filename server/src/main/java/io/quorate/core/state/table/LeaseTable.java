@@ -71,7 +71,7 @@ public final class LeaseTable implements StateTable {
     /** The key of each recent lease with a single key. To find it in the store costs a seek. */
     private final LatestCache ttlKeyCache;
 
-    private int count;
+    private final UserCounts counts = new UserCounts();
 
     private enum Attachment {
         MADE,
@@ -91,10 +91,9 @@ public final class LeaseTable implements StateTable {
                 long id = LeaseRows.lease(rows.key());
                 LeaseRecord lease = LeaseRecord.decode(rows.value());
                 leases.put(id, lease);
-                deadlines.add(id, lease);
+                moved(id, Optional.empty(), Optional.of(lease));
             }
         }
-        count = leases.size();
     }
 
     /** Begins a batch, and drops all changes of the last batch that were not {@link #commit}ted. */
@@ -103,7 +102,6 @@ public final class LeaseTable implements StateTable {
         changed.forEach((id, lease) -> moved(id, lease, Optional.ofNullable(leases.get(id))));
         changed.clear();
         attachments.clear();
-        count = leases.size();
     }
 
     /**
@@ -118,6 +116,10 @@ public final class LeaseTable implements StateTable {
     private void moved(long id, Optional<LeaseRecord> before, Optional<LeaseRecord> after) {
         before.ifPresent(lease -> deadlines.remove(id, lease));
         after.ifPresent(lease -> deadlines.add(id, lease));
+        if (before.isPresent() && after.isPresent() && before.get().user() == after.get().user())
+            return;
+        before.ifPresent(lease -> counts.remove(lease.user()));
+        after.ifPresent(lease -> counts.add(lease.user()));
     }
 
     /** When the first lease ends; empty if there is none. */
@@ -163,10 +165,9 @@ public final class LeaseTable implements StateTable {
             Command.GrantLease command, long index, long now, ApplyRules rules, Owner owner) {
         long id = command.lease() == 0 ? chooseId(index, rules) : command.lease();
         if (find(id).isPresent()) return new Outcome.Refused(new Rejection.LeaseExists(id));
-        if (count >= Limits.LEASES_MAX) {
+        if (!hasCapacityFor(1, rules, owner)) {
             return new Outcome.Refused(new Rejection.TooManyLeases(Limits.LEASES_MAX));
         }
-        count++;
         LeaseRecord lease = LeaseRecord.granted(command.ttlNanos(), now, owner);
         change(id, Optional.of(lease));
         return leased(id, lease, now);
@@ -205,13 +206,17 @@ public final class LeaseTable implements StateTable {
     }
 
     /** Whether this many more leases are allowed. */
-    public boolean hasCapacityFor(int more) {
-        return more <= 0 || count + more <= Limits.LEASES_MAX;
+    public boolean hasCapacityFor(int more, ApplyRules rules, Owner owner) {
+        return more <= 0 || counts.admits(owner.user(), more, Limits.LEASES_MAX, rules);
+    }
+
+    /** How many leases a user owns. */
+    public int countOf(long user) {
+        return counts.of(user);
     }
 
     /** Creates the lease of a single key. */
     public void grantTtlLease(long id, long ttlNanos, long now, Owner owner) {
-        count++;
         change(id, Optional.of(LeaseRecord.granted(ttlNanos, now, owner)));
     }
 
@@ -252,7 +257,6 @@ public final class LeaseTable implements StateTable {
     public void remove(long id) {
         if (find(id).isEmpty()) return;
         change(id, Optional.empty());
-        count--;
     }
 
     /** The lease with the earliest deadline, if it is due. */

@@ -13,7 +13,7 @@ import java.util.TreeMap;
  * The revisions that this history skipped. The old cluster may have continued after its state was
  * saved, so a restored cluster begins far above the saved state's last revision ({@code
  * RestoreEpoch}). Only the old cluster can have used the revisions in between. They have no meaning
- * here.
+ * here. A promotion, a sole survivor and an import from etcd skip revisions for the same reason.
  */
 public final class RevisionJumps {
 

@@ -121,8 +121,20 @@ final class AccessControlTest {
 
     /** A token of another member, whose key is in the log. */
     private String tokenOf(AccessControl issuer) throws InterruptedException {
+        return tokenOf(issuer, Tokens.Expiry.FIXED);
+    }
+
+    private String tokenOf(AccessControl issuer, Tokens.Expiry expiry) throws InterruptedException {
         String token =
-                await(then -> issuer.tokens().issue(state.epoch(), ROOT, Assertions::fail, then));
+                await(
+                        then ->
+                                issuer.tokens()
+                                        .issue(
+                                                expiry,
+                                                state.epoch(),
+                                                ROOT,
+                                                Assertions::fail,
+                                                then));
         change(new AccountChange.AddSigningKey(issuer.tokens().publicKey().orElseThrow()));
         return token;
     }
@@ -372,6 +384,25 @@ final class AccessControlTest {
     }
 
     @Test
+    void aSlidingTokenLastsWhileItIsUsedAndNoOtherCanBeMadeOne() throws InterruptedException {
+        change(new AccountChange.Enable(HASH));
+        String streaming = tokenOf(node(CLUSTER), Tokens.Expiry.SLIDING);
+        String unused = tokenOf(node(CLUSTER), Tokens.Expiry.SLIDING);
+        assertEquals(
+                Status.Code.UNAUTHENTICATED,
+                watch(tokenOf(node(CLUSTER)).replaceFirst("qt_", "qs_")));
+        List<Status.Code> ends = new ArrayList<>();
+        assertEquals(Status.Code.OK, watch(streaming, ends::add));
+        for (int halfHour = 0; halfHour < 6; halfHour++) {
+            now = now.plus(Tokens.LIFETIME.dividedBy(2));
+            for (int i = 0; i < 10; i++) node.tick();
+        }
+        assertEquals(List.of(), ends);
+        assertEquals(Status.Code.OK, watch(streaming));
+        assertEquals(Status.Code.UNAUTHENTICATED, watch(unused));
+    }
+
+    @Test
     void aCallIsAStrangersOnlyUntilItsTokenIsVerified() throws Exception {
         change(new AccountChange.Enable(HASH));
         String token = tokenOf(node(CLUSTER));
@@ -475,7 +506,16 @@ final class AccessControlTest {
         change(new AccountChange.Enable(HASH));
         String token = tokenOf(node(CLUSTER));
         String unpublished =
-                await(then -> node(CLUSTER).tokens().issue(0, ROOT, Assertions::fail, then));
+                await(
+                        then ->
+                                node(CLUSTER)
+                                        .tokens()
+                                        .issue(
+                                                Tokens.Expiry.FIXED,
+                                                0,
+                                                ROOT,
+                                                Assertions::fail,
+                                                then));
         byte[] prolonged = Base64.getUrlDecoder().decode(token.substring(Tokens.PREFIX.length()));
         prolonged[prolonged.length - 65]++;
 

@@ -7,15 +7,21 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorate.adapter.grpc.call.ResponseHeaders;
 import io.quorate.adapter.grpc.peer.LocalNodeInfo;
+import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.causal.RingSettings;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.command.KeyspaceLimits;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.placement.Zones;
 import io.quorate.v1.ConsistencyLevel;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.RequestContext;
 
 import org.junit.jupiter.api.Test;
+
+import java.util.List;
 
 /** What a ring's machine is told of a request on the wire. */
 final class RingRequestValidatorTest {
@@ -38,7 +44,13 @@ final class RingRequestValidatorTest {
                                     null),
                             () -> 0,
                             null,
-                            null,
+                            () ->
+                                    Ring.create(
+                                            new RingSettings(
+                                                    1, 1, 1, RingSettings.Conflict.SIBLINGS),
+                                            Bytes.wrap(new byte[Ring.SECRET_BYTES]),
+                                            List.of(new NodeId("n1")),
+                                            Zones.NONE),
                             null,
                             null,
                             () -> isRemoved,

@@ -1,0 +1,61 @@
+package io.quorate.boot.storage;
+
+import io.quorate.core.command.ClusterVersion;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Raises the format in the file {@code identity} when the cluster's version has risen, so that an
+ * older release refuses the directory with a message. The loop calls it, and a thread of its own
+ * writes.
+ */
+public final class FormatRaiser implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(FormatRaiser.class);
+
+    /** How long to wait after the disk has refused the file. */
+    private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final Path dataDir;
+    private volatile int written = IdentityFile.formatOf(ClusterVersion.FIRST);
+    private int tried = written;
+    private long triedNanos;
+    private boolean isClosed;
+
+    FormatRaiser(Path dataDir) {
+        this.dataDir = dataDir;
+    }
+
+    /** Begins to write, if this version needs a higher format. */
+    public void follow(long nowNanos, int clusterVersion) {
+        int format = IdentityFile.formatOf(clusterVersion);
+        if (format <= written || (format == tried && nowNanos - triedNanos < RETRY_NANOS)) return;
+        tried = format;
+        triedNanos = nowNanos;
+        Thread.ofPlatform().name("format").daemon().start(() -> write(format));
+    }
+
+    private synchronized void write(int format) {
+        if (isClosed) return;
+        try {
+            IdentityFile.raiseFormat(dataDir, format);
+            written = Math.max(written, format);
+        } catch (IOException refused) {
+            LOG.warn(
+                    "cannot write the file '{}', and tries again: {}",
+                    IdentityFile.FILE,
+                    refused.toString());
+        }
+    }
+
+    /** Writes no more, because the directory's lock is about to be released. */
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+    }
+}

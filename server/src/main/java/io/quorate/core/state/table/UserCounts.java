@@ -1,0 +1,42 @@
+package io.quorate.core.state.table;
+
+import io.quorate.core.command.ApplyRules;
+import io.quorate.core.command.Limits;
+
+import java.util.Map;
+import java.util.TreeMap;
+
+/** How many rows of a table each user owns, so that no user can take all of them. */
+public final class UserCounts {
+
+    private final Map<Long, Integer> byUser = new TreeMap<>();
+    private int total;
+
+    /**
+     * Whether a user may have more rows. Up to the limit, anybody may. Beyond it, a user may own no
+     * more rows than stay free in the reserve. So each user leaves at least half of what it finds.
+     */
+    public static boolean admits(long total, long ofUser, long more, long limit, long reserve) {
+        return total + more <= limit || ofUser + more <= limit + reserve - total - more;
+    }
+
+    boolean admits(long user, int more, int limit, ApplyRules rules) {
+        int reserve = rules == ApplyRules.OF_VERSION_9 ? Limits.RESERVE_FOR_OTHERS : 0;
+        return admits(total, of(user), more, limit, reserve);
+    }
+
+    int of(long user) {
+        return byUser.getOrDefault(user, 0);
+    }
+
+    void add(long user) {
+        total++;
+        byUser.merge(user, 1, Integer::sum);
+    }
+
+    void remove(long user) {
+        total--;
+        byUser.merge(user, -1, Integer::sum);
+        byUser.remove(user, 0);
+    }
+}
