@@ -179,7 +179,8 @@ public final class GrpcServers {
                         PEER_CONNECTIONS_MAX,
                         pipeline -> addHandlers(pipeline, peerTls, Optional.empty()),
                         peerTls::evictOldest);
-        var gateway = new HttpGateway(memory, context.pool(), hosts, etcdVersion);
+        var gateway =
+                new HttpGateway(memory, context.pool(), hosts, etcdVersion, this::isCatchingUp);
         clientConnections =
                 new ConnectionTracker(
                         connectionsMax,
@@ -505,5 +506,9 @@ public final class GrpcServers {
             Thread.currentThread().interrupt();
         }
         server.shutdownNow();
+    }
+
+    private boolean isCatchingUp() {
+        return etcd.isCatchingUp();
     }
 }

@@ -5,7 +5,7 @@ import java.util.Locale;
 
 /** The TCP ports of a node. */
 public enum Port {
-    /** gRPC's clients offer only HTTP/2. Those that offer both, such as curl, want the HTTP API. */
+    /** A client that names no protocol wants the HTTP API. One that offers both gets HTTP/2. */
     CLIENT(Protocol.HTTP_1, Protocol.HTTP_2),
     PEER(Protocol.HTTP_2),
     HTTP(Protocol.HTTP_1);

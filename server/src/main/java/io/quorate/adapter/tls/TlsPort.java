@@ -10,6 +10,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 import javax.net.ssl.SSLEngine;
@@ -105,6 +106,9 @@ public final class TlsPort {
 
         private final PendingHandshakes.Entry entry;
 
+        /** The thread of the handshake sets it. */
+        private volatile boolean offersBoth;
+
         Admission(PendingHandshakes.Entry entry) {
             this.entry = entry;
         }
@@ -145,13 +149,29 @@ public final class TlsPort {
                                     context,
                                     TrustedCas.Usage.SERVER,
                                     port.protocols(),
-                                    TlsPort.this::askForCertificate);
+                                    this::configure);
             result.addListener(
                     done -> {
                         if (done.isSuccess()) admit(context, result.getNow());
                         else refuse(context, done.cause());
                     });
             return true;
+        }
+
+        private void configure(SSLEngine engine) {
+            askForCertificate(engine);
+            if (port == Port.CLIENT)
+                engine.setHandshakeApplicationProtocolSelector((_, offered) -> choose(offered));
+        }
+
+        /**
+         * A proxy that offers both protocols can pass gRPC on only over HTTP/2. Null refuses all.
+         */
+        private String choose(List<String> offered) {
+            boolean hasHttp1 = offered.contains(Protocol.HTTP_1.alpn());
+            boolean hasHttp2 = offered.contains(Protocol.HTTP_2.alpn());
+            offersBoth = hasHttp1 && hasHttp2;
+            return hasHttp2 ? Protocol.HTTP_2.alpn() : hasHttp1 ? Protocol.HTTP_1.alpn() : null;
         }
 
         /** Who is no node stays at the peer port only to hear that it is denied. */
@@ -164,7 +184,10 @@ public final class TlsPort {
                             .findAny()
                             .orElse(port.protocols().getFirst());
             if (port != Port.PEER || identity.flatMap(Identity::node).isPresent()) entry.finish();
-            context.pipeline().fireUserEventTriggered(new Negotiated(protocol, true, identity));
+            context.pipeline()
+                    .fireUserEventTriggered(
+                            new Negotiated(
+                                    offersBoth ? Protocol.MIXED_HTTP_2 : protocol, true, identity));
         }
 
         private void refuse(ChannelHandlerContext context, Throwable cause) {

@@ -172,11 +172,11 @@ class OtherTlsClientsIT {
         String get = curl + " https://" + withUsers.clientAddress() + "/v1/kv/default/other";
         assertSays("PERMISSION_DENIED", SystemCommands.run(withKey(apiKey, get)));
         assertSays(
-                "HTTP/1.1 200",
+                "HTTP/2 200",
                 SystemCommands.run(
                         withKey(apiKey, get.replace("/default/other", "/default/k -X DELETE"))));
-        assertSays("HTTP/1.1 401", SystemCommands.run(words(get)));
-        assertSays("HTTP/1.1 401", SystemCommands.run(withKey(wrongKey(), get)));
+        assertSays("HTTP/2 401", SystemCommands.run(words(get)));
+        assertSays("HTTP/2 401", SystemCommands.run(withKey(wrongKey(), get)));
     }
 
     @Test

@@ -9,11 +9,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.util.JsonFormat;
 
 import io.grpc.StatusRuntimeException;
 import io.quorate.deploy.harness.InProcessKvctl;
 import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
+import io.quorate.deploy.harness.SystemCommands;
 import io.quorate.deploy.operations.Eventually;
 import io.quorate.etcd.ClusterGrpc;
 import io.quorate.etcd.Etcd;
@@ -430,5 +432,37 @@ class EtcdApiIT {
                 "INVALID_ARGUMENT: etcdserver: request is too large",
                 () -> follower.range(prefix("pods/")));
         assertEquals(10_000, follower.delete(bytes("pods/"), bytes("pods/~")).getDeleted());
+    }
+
+    @Test
+    void aRangeOfMoreThan16MiBComesAsJsonAndATransactionDeletesHalfOfIt() throws Exception {
+        for (String half : List.of("routes/a/", "routes/b/")) follower.putMany(half, 100, 90_000);
+        String range = "{\"key\":\"cm91dGVzLw==\",\"range_end\":\"cm91dGVzMA==\"}";
+        String json =
+                SystemCommands.run(
+                        "curl",
+                        "-sf",
+                        "-d",
+                        range,
+                        "http://" + cluster.nodes().getFirst().clientAddress() + "/v3/kv/range");
+        var parsed = Etcd.RangeResponse.newBuilder();
+        JsonFormat.parser().merge(json, parsed);
+        assertEquals(200, parsed.getCount());
+        assertTrue(parsed.getKvsList().equals(follower.range(prefix("routes/")).getKvsList()));
+
+        var delete =
+                Etcd.DeleteRangeRequest.newBuilder()
+                        .setKey(bytes("routes/a/"))
+                        .setRangeEnd(bytes("routes/a0"));
+        var txn =
+                Etcd.TxnRequest.newBuilder()
+                        .addSuccess(Etcd.RequestOp.newBuilder().setRequestDeleteRange(delete));
+        assertEquals(
+                100,
+                follower.call(KVGrpc.getTxnMethod(), txn.build())
+                        .getResponses(0)
+                        .getResponseDeleteRange()
+                        .getDeleted());
+        follower.delete(bytes("routes/"), bytes("routes0"));
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.deploy.etcd;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,6 +13,7 @@ import io.quorate.deploy.harness.KvdNode;
 import io.quorate.deploy.harness.LocalCluster;
 import io.quorate.deploy.harness.LongTimeoutClient;
 import io.quorate.deploy.operations.Eventually;
+import io.quorate.etcd.Etcd;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -35,6 +37,8 @@ class EtcdOutageIT {
 
     private static final String KEY = Base64.getEncoder().encodeToString("k".getBytes(UTF_8));
     private static final String WATCH = "{\"create_request\":{\"key\":\"" + KEY + "\"}}";
+
+    private static final int WATCHES_MAX = 20_000;
 
     private final HttpClient http = HttpClient.newHttpClient();
     private LocalCluster cluster;
@@ -176,5 +180,61 @@ class EtcdOutageIT {
                 "can only promote a learner member",
                 "/v3/cluster/member/promote",
                 "{\"ID\":" + id + "}");
+    }
+
+    @Test
+    void aRemovedMemberTurnsClientsAwayButTellsItsStatus() {
+        put();
+        cluster.changeMembers("member", "remove", "--force", "n1");
+
+        String range = "{\"key\":\"" + KEY + "\",\"serializable\":true}";
+        awaitAnswer("there is no connection available", "/v3/kv/range", range);
+        awaitAnswer("\"member_id\"", "/v3/maintenance/status", "{}");
+    }
+
+    @Test
+    void theFirstAnswerOfAMemberThatStartsIsCurrent() {
+        KvdNode third = cluster.joining("n3");
+        cluster.changeMembers("member", "add", "--wait", third.member());
+        node.terminate();
+        put();
+        cluster.start(node);
+
+        String range = "{\"key\":\"" + KEY + "\",\"serializable\":true}";
+        String first =
+                Eventually.get(
+                        () -> {
+                            String answer =
+                                    assertDoesNotThrow(
+                                            () -> post("/v3/kv/range", range, false).next());
+                            assertTrue(answer.contains("\"header\""), answer);
+                            return answer;
+                        });
+        assertTrue(first.contains("\"kvs\""), first);
+    }
+
+    @Test
+    void oneWatchTooManyIsRefusedAlone() throws Exception {
+        try (var client = new EtcdClient(node.clientAddress())) {
+            var stream =
+                    client.watch(
+                            Etcd.WatchCreateRequest.newBuilder().setKey(EtcdClient.bytes("k")));
+            var heavy =
+                    Etcd.WatchRequest.newBuilder()
+                            .setCreateRequest(
+                                    Etcd.WatchCreateRequest.newBuilder()
+                                            .setKey(EtcdClient.bytes("x".repeat(8_192))))
+                            .build();
+            Etcd.WatchResponse last = stream.read();
+            for (int i = 0; i < WATCHES_MAX && !last.getCanceled(); i++) {
+                stream.write(heavy);
+                last = stream.read();
+            }
+            assertTrue(last.getCancelReason().contains("too many requests"), last::toString);
+
+            put();
+            assertEquals(1, stream.read().getEventsCount());
+            stream.cancel("the test has its event", null);
+        }
     }
 }

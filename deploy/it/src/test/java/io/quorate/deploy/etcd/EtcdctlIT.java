@@ -101,7 +101,17 @@ class EtcdctlIT {
             get app/a
             --user root:secret user delete ann
             --user root:secret user list
+            --user root:secret role grant-permission root --prefix readwrite /
             --user root:secret auth disable
+            user get root
+            role get app
+            user revoke-role root root
+            role delete root
+            auth enable
+            --user root:secret auth disable
+            user delete root
+            user list
+            auth enable
             """;
 
     private static RunningProgram start(String address, String command) {

@@ -68,6 +68,7 @@ final class AuthSwitch {
                 SignInRequest.newBuilder()
                         .setUser(request.getName())
                         .setPassword(request.getPassword())
+                        .setSliding(true)
                         .build();
         CompletableFuture<Void> current = isOpen(call) ? call.caughtUp() : completedFuture(null);
         return current.thenCompose(
@@ -100,6 +101,15 @@ final class AuthSwitch {
                         _ -> {
                             boolean isOff = isOpen(call) || !accounts(call).isEnabled();
                             if (isOff && !canRootSignIn(call)) throw EtcdError.NO_ROOT.exception();
+                            if (isOpen(call)
+                                    && accounts(call).named(User.ROOT).stream()
+                                            .noneMatch(
+                                                    root ->
+                                                            root.roles()
+                                                                    .contains(
+                                                                            AccountEditor
+                                                                                    .ROOT_ROLE)))
+                                throw EtcdError.ROOT_LACKS_ROLE.exception();
                             return prepare(call, _ -> true);
                         })
                 .thenCompose(_ -> EtcdAuth.user(call, User.ANONYMOUS))

@@ -45,9 +45,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
@@ -60,8 +60,8 @@ public final class EtcdApi {
 
     private static final Logger LOG = LoggerFactory.getLogger(EtcdApi.class);
 
-    /** So long after its start, a member may only have to hear from the leader yet. */
-    private static final long STARTING_NANOS = TimeUnit.SECONDS.toNanos(10);
+    /** The calls by which an operator looks at one member. It answers them in any state. */
+    private static final Set<String> OF_OPERATORS = Set.of("Status", "Alarm", "MemberList");
 
     private static final List<ServiceDescriptor> SERVICES =
             List.of(
@@ -112,8 +112,7 @@ public final class EtcdApi {
 
     private final Function<FirstGroup, EtcdNode> newNode;
     private final Map<String, ServerCallHandler<?, ?>> handlers = new HashMap<>();
-    private Optional<EtcdNode> node = Optional.empty();
-    private long servedNanos;
+    private volatile Optional<EtcdNode> node = Optional.empty();
 
     /**
      * @param own the services of Quorate's API behind their guard
@@ -140,6 +139,7 @@ public final class EtcdApi {
                                 byName,
                                 first,
                                 sync,
+                                new EtcdAvailability(loop, first, sync),
                                 responses,
                                 self.clusterId(),
                                 EtcdNode.memberId(self.node().name()),
@@ -251,16 +251,21 @@ public final class EtcdApi {
         return EtcdCall.authorization(headers);
     }
 
+    /** Whether this member turns etcd's clients away until it has caught up. Any thread may ask. */
+    public boolean isCatchingUp() {
+        return node.filter(its -> its.availability().wasBehind()).isPresent();
+    }
+
     /** Serves calls from now on. */
     public void serve(FirstGroup first) {
         node = Optional.of(newNode.apply(first));
-        servedNanos = System.nanoTime();
+        node.get().loop().execute(node.get().availability()::check);
     }
 
     /** Clients resume no stream after "no leader", and an orderly restart must not end theirs. */
     private EtcdError withoutLeader(MethodDescriptor<?, ?> method) {
-        boolean isStarting = node.isEmpty() || System.nanoTime() - servedNanos < STARTING_NANOS;
-        return isStarting && !method.getType().serverSendsOneMessage()
+        return node.orElseThrow().availability().isStarting()
+                        && !method.getType().serverSendsOneMessage()
                 ? EtcdError.TIMED_OUT
                 : EtcdError.NO_LEADER;
     }
@@ -308,7 +313,7 @@ public final class EtcdApi {
             MethodDescriptor<Q, A> method, BiFunction<EtcdCall, Q, CompletableFuture<A>> serve) {
         unary(
                 method,
-                (call, request) -> call.hasRevision().thenCompose(_ -> serve.apply(call, request)));
+                (call, request) -> call.isAdmitted().thenCompose(_ -> serve.apply(call, request)));
     }
 
     /** A change of users or roles. */
@@ -347,7 +352,10 @@ public final class EtcdApi {
         ServerCallHandler<Q, A> start =
                 (client, headers) -> {
                     if (node.isEmpty()
-                            || (EtcdCall.needsLeader(headers) && !node.get().first().hasLeader()))
+                            || (node.get().availability().turnsAway()
+                                    && !OF_OPERATORS.contains(method.getBareMethodName())))
+                        return refuse(client, EtcdAvailability.TURNED_AWAY);
+                    if (EtcdCall.needsLeader(headers) && !node.get().first().hasLeader())
                         return refuse(client, withoutLeader(method).status());
                     var call = new EtcdCall(node.get(), client, headers);
                     return new SimpleForwardingServerCallListener<>(

@@ -6,6 +6,8 @@ import static java.util.function.Predicate.not;
 import com.google.protobuf.Message;
 
 import io.grpc.MethodDescriptor;
+import io.quorate.adapter.grpc.users.RolesService;
+import io.quorate.adapter.grpc.users.UsersService;
 import io.quorate.core.access.AccountEditor;
 import io.quorate.core.access.User;
 import io.quorate.etcd.Etcd;
@@ -150,8 +152,19 @@ final class EtcdAuth {
                 EtcdError.ROLE_EXISTS);
     }
 
+    /** During the set-up the role root stays for anonymous, and only its other users lose it. */
     static CompletableFuture<Etcd.HeaderResponse> deleteRole(
             EtcdCall call, Etcd.RoleRequest request) {
+        if (request.getRole().equals(AccountEditor.ROOT_ROLE) && AuthSwitch.isOpen(call)) {
+            CompletableFuture<Etcd.HeaderResponse> revoked = unchanged(call);
+            for (User user : AuthSwitch.accounts(call).users().values()) {
+                if (!user.caller().isAnonymous() && user.roles().contains(request.getRole()))
+                    revoked =
+                            revoked.thenCompose(
+                                    _ -> revokeRole(call, user.name(), request.getRole()));
+            }
+            return revoked;
+        }
         return change(
                 call,
                 RolesGrpc.getDeleteMethod(),
@@ -170,11 +183,17 @@ final class EtcdAuth {
                                         .build());
     }
 
+    /** The role root may do everything, in etcd too, whatever its permissions are. */
+    private static CompletableFuture<Etcd.HeaderResponse> ofRoleRoot(EtcdCall call) {
+        return grants(call, AccountEditor.ROOT_ROLE).thenCompose(_ -> unchanged(call));
+    }
+
     /** It takes the place of the permission that the role has for the same keys. */
     static CompletableFuture<Etcd.HeaderResponse> grant(
             EtcdCall call, Etcd.RoleGrantPermissionRequest request) {
         Etcd.Permission permission = request.getPerm();
         List<RoleGrant> wanted = Permissions.toGrants(permission);
+        if (request.getName().equals(AccountEditor.ROOT_ROLE)) return ofRoleRoot(call);
         List<Right> rights = wanted.stream().map(RoleGrant::getRight).toList();
         return grants(call, request.getName())
                 .thenCompose(
@@ -207,6 +226,7 @@ final class EtcdAuth {
 
     static CompletableFuture<Etcd.HeaderResponse> revoke(
             EtcdCall call, Etcd.RoleRevokePermissionRequest request) {
+        if (request.getRole().equals(AccountEditor.ROOT_ROLE)) return ofRoleRoot(call);
         return grants(call, request.getRole())
                 .thenCompose(
                         held -> {
@@ -219,20 +239,21 @@ final class EtcdAuth {
                         });
     }
 
+    /** As in etcd, anybody may see users and roles while they are off. */
     private static CompletableFuture<List<UserDescription>> users(EtcdCall call) {
-        return noneWhileOff(
-                call.ask(UsersGrpc.getListMethod(), ListUsersRequest.getDefaultInstance())
-                        .thenApply(ListUsersResponse::getUsersList));
+        return EtcdErrors.recover(
+                        call.ask(UsersGrpc.getListMethod(), ListUsersRequest.getDefaultInstance()),
+                        ErrorReason.USERS_OFF,
+                        () -> UsersService.describe(AuthSwitch.accounts(call)).build())
+                .thenApply(ListUsersResponse::getUsersList);
     }
 
     private static CompletableFuture<List<RoleDescription>> roles(EtcdCall call) {
-        return noneWhileOff(
-                call.ask(RolesGrpc.getListMethod(), ListRolesRequest.getDefaultInstance())
-                        .thenApply(ListRolesResponse::getRolesList));
-    }
-
-    private static <T> CompletableFuture<List<T>> noneWhileOff(CompletableFuture<List<T>> list) {
-        return EtcdErrors.recover(list, ErrorReason.USERS_OFF, List::of);
+        return EtcdErrors.recover(
+                        call.ask(RolesGrpc.getListMethod(), ListRolesRequest.getDefaultInstance()),
+                        ErrorReason.USERS_OFF,
+                        () -> RolesService.describe(call.node().first().state()).build())
+                .thenApply(ListRolesResponse::getRolesList);
     }
 
     private static CompletableFuture<Etcd.HeaderResponse> unchanged(EtcdCall call) {

@@ -304,6 +304,10 @@ final class EtcdCall {
             }
             ErrorDetail detail = EtcdErrors.detail(failure.get());
             boolean hasTime = isPatient(waitsInItsPlace() ? System.nanoTime() : startNanos);
+            if (!hasResponded && mayPass(detail) && node.first().isRemoved().getAsBoolean()) {
+                result.completeExceptionally(EtcdAvailability.TURNED_AWAY.asRuntimeException());
+                return;
+            }
             if (hasResponded || !hasTime || !mayPass(detail)) {
                 result.completeExceptionally(failure.get());
                 return;
@@ -396,11 +400,16 @@ final class EtcdCall {
         return isApplied;
     }
 
+    /** Completes when this member may serve keys to the client. */
+    CompletableFuture<Void> isAdmitted() {
+        return node.availability().admit().thenCompose(_ -> hasRevision());
+    }
+
     /**
      * Completes when the cluster has a revision. Clients take 0 for "none", so the first call that
      * finds 0 alters the default keyspace to what it is, which makes revision 1.
      */
-    CompletableFuture<Void> hasRevision() {
+    private CompletableFuture<Void> hasRevision() {
         if (node.revision() > 0) return completedFuture(null);
         // At revision 0 it has no limit.
         var noChange =

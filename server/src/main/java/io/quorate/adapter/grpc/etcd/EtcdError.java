@@ -27,6 +27,7 @@ enum EtcdError {
     NO_LEADER(Status.Code.UNAVAILABLE, "no leader"),
     TIMED_OUT(Status.Code.UNAVAILABLE, "request timed out"),
     NO_ROOT(Status.Code.FAILED_PRECONDITION, "root user does not exist"),
+    ROOT_LACKS_ROLE(Status.Code.FAILED_PRECONDITION, "root user does not have root role"),
     AUTH_OFF(Status.Code.FAILED_PRECONDITION, "authentication is not enabled"),
     WRONG_PASSWORD(
             Status.Code.INVALID_ARGUMENT, "authentication failed, invalid user ID or password"),

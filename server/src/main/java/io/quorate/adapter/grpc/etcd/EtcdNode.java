@@ -23,6 +23,7 @@ record EtcdNode(
         Map<String, ServerCallHandler<?, ?>> own,
         EtcdApi.FirstGroup first,
         RightsSync sync,
+        EtcdAvailability availability,
         ResponseBudget responses,
         long clusterId,
         long memberId,

@@ -2,8 +2,13 @@ package io.quorate.adapter.grpc.etcd;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
+import com.google.protobuf.UnsafeByteOperations;
+
 import io.quorate.adapter.grpc.memory.ResponseBudget;
 import io.quorate.etcd.Etcd;
+import io.quorate.etcd.Mvcc;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.KeyValue;
@@ -11,6 +16,7 @@ import io.quorate.v1.KvGrpc;
 import io.quorate.v1.RangeResponse;
 import io.quorate.v1.RequestContext;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -20,8 +26,8 @@ import java.util.concurrent.CompletableFuture;
  */
 final class EtcdRanges {
 
-    /** What a key takes on the heap beside its bytes. */
-    private static final int KEY_OVERHEAD_BYTES = 160;
+    /** What an encoded key takes on the heap beside its bytes. */
+    private static final int KEY_OVERHEAD_BYTES = 40;
 
     private CompletableFuture<?> lastTurn = completedFuture(null);
 
@@ -112,9 +118,9 @@ final class EtcdRanges {
 
     private static CompletableFuture<Etcd.RangeResponse.Builder> counted(
             EtcdCall call, RangeQuery query, Pages pages) {
-        Etcd.RangeResponse.Builder response = pages.response;
+        Etcd.RangeResponse.Builder response = pages.response();
         if (!response.getMore() && !query.isFiltered())
-            return completedFuture(response.setCount(response.getKvsCount()));
+            return completedFuture(response.setCount(pages.keys));
         return count(call, query, RangeQuery.at(response.getHeader().getRevision()), response);
     }
 
@@ -139,6 +145,11 @@ final class EtcdRanges {
         private final RangeQuery query;
         private final boolean takesOnlyOne;
         private final Etcd.RangeResponse.Builder response = Etcd.RangeResponse.newBuilder();
+
+        /** The keys of a range of many pages. As objects they would take four times the heap. */
+        private final UnknownFieldSet.Field.Builder encoded = UnknownFieldSet.Field.newBuilder();
+
+        private long keys;
         private long bytes;
         private boolean isComplete;
 
@@ -146,6 +157,26 @@ final class EtcdRanges {
             this.call = call;
             this.query = query;
             this.takesOnlyOne = takesOnlyOne;
+        }
+
+        /** On the wire, an unknown field with the number of the keys is the keys. */
+        Etcd.RangeResponse.Builder response() {
+            if (takesOnlyOne) return response;
+            return response.setUnknownFields(
+                    UnknownFieldSet.newBuilder()
+                            .addField(Etcd.RangeResponse.KVS_FIELD_NUMBER, encoded.build())
+                            .build());
+        }
+
+        private void addEncoded(List<Mvcc.KeyValue> kvs) {
+            ByteString all =
+                    ByteString.copyFrom(kvs.stream().map(Mvcc.KeyValue::toByteString).toList());
+            ByteString flat = UnsafeByteOperations.unsafeWrap(all.toByteArray());
+            int at = 0;
+            for (Mvcc.KeyValue kv : kvs) {
+                encoded.addLengthDelimited(flat.substring(at, at + kv.getSerializedSize()));
+                at += kv.getSerializedSize();
+            }
         }
 
         CompletableFuture<Void> gather() {
@@ -163,8 +194,10 @@ final class EtcdRanges {
             isComplete = page.getLast();
             if (takesOnlyOne && !isComplete) return false;
             response.getHeaderBuilder().setRevision(page.getHeader().getRevision());
-            response.addAllKvs(EtcdKeys.toEtcd(page.getKvsList()))
-                    .setMore(page.getMore() || !isComplete);
+            response.setMore(page.getMore() || !isComplete);
+            keys += page.getKvsCount();
+            if (takesOnlyOne) response.addAllKvs(EtcdKeys.toEtcd(page.getKvsList()));
+            else addEncoded(EtcdKeys.toEtcd(page.getKvsList()));
             bytes += page.getSerializedSize() + (long) KEY_OVERHEAD_BYTES * page.getKvsCount();
             long budget = call.node().responses().bytesMax();
             if (isComplete) return true;

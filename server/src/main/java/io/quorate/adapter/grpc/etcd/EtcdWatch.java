@@ -2,6 +2,7 @@ package io.quorate.adapter.grpc.etcd;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.adapter.grpc.watch.WatchService;
 import io.quorate.etcd.Etcd;
 import io.quorate.etcd.Mvcc;
@@ -241,6 +242,12 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
                 if (isCreated) stream.fail(EtcdError.TIMED_OUT.exception());
                 else refuse(stream.unauthenticated().status());
             }
+            // The other watches of the stream must not end with it.
+            case OVERLOADED -> {
+                if (GrpcErrors.isTooManyWatches(why.getStatus()))
+                    refuse(EtcdError.TOO_MANY_REQUESTS.status());
+                else stream.fail(why);
+            }
             default -> stream.fail(why);
         }
     }
@@ -251,6 +258,7 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
                 switch (why.getCode()) {
                     case PERMISSION_DENIED -> "PermissionDenied";
                     case UNAUTHENTICATED -> "Unauthenticated";
+                    case RESOURCE_EXHAUSTED -> "ResourceExhausted";
                     default -> "InvalidArgument";
                 };
         String reason = "rpc error: code = " + code + " desc = " + why.getDescription();

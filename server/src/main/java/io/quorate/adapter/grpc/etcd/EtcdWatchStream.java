@@ -93,7 +93,7 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
         if (request.hasCreateRequest()) {
             isBusy = true;
             Etcd.WatchCreateRequest create = bounded(request.getCreateRequest());
-            EtcdApi.whenDone(call, call.hasRevision(), responses, _ -> create(create));
+            EtcdApi.whenDone(call, call.isAdmitted(), responses, _ -> create(create));
         } else if (request.hasCancelRequest()) {
             cancel(request.getCancelRequest().getWatchId());
         } else if (request.hasProgressRequest() && !watches.isEmpty()) {

@@ -30,7 +30,9 @@ import java.io.InputStream;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
 /** etcd's API as JSON, as its gRPC gateway serves it. */
@@ -96,8 +98,10 @@ final class EtcdJsonApi implements HttpApi {
                     entry("election/resign", ElectionGrpc.getResignMethod()));
 
     private final String version;
+    private final BooleanSupplier isCatchingUp;
 
-    EtcdJsonApi(String version) {
+    EtcdJsonApi(String version, BooleanSupplier isCatchingUp) {
+        this.isCatchingUp = isCatchingUp;
         this.version = version;
     }
 
@@ -122,7 +126,11 @@ final class EtcdJsonApi implements HttpApi {
                     HealthGrpc.getCheckMethod(),
                     List.of(HealthCheckRequest.getDefaultInstance()),
                     Map.of(),
-                    new Probe(path.equals("/version"), isSerializable(request), version));
+                    new Probe(
+                            path.equals("/version"),
+                            isSerializable(request),
+                            isCatchingUp.getAsBoolean(),
+                            version));
         MethodDescriptor<?, ?> method = METHODS.get(PREFIX.matcher(path).replaceFirst(""));
         if (method == null)
             throw new HttpRefusal(HttpResponseStatus.NOT_FOUND, "etcd has no such call");
@@ -190,7 +198,16 @@ final class EtcdJsonApi implements HttpApi {
     }
 
     /** One object, or for a stream a line for each response. */
-    private record Results(MethodDescriptor<?, ?> method) implements Responder {
+    private record Results(MethodDescriptor<?, ?> method, Optional<RangeParts> parts)
+            implements Responder {
+
+        Results(MethodDescriptor<?, ?> method) {
+            this(
+                    method,
+                    method.equals(KVGrpc.getRangeMethod())
+                            ? Optional.of(new RangeParts())
+                            : Optional.empty());
+        }
 
         @Override
         public void respond(InputStream message, ResponseWriter out) throws IOException {
@@ -208,7 +225,8 @@ final class EtcdJsonApi implements HttpApi {
         public void fail(Status status, ResponseWriter out) {
             HttpResponseStatus http = httpStatus(status);
             if (method.getType().serverSendsOneMessage()) {
-                error(http, status.getCode(), status.getMessage(), out);
+                if (out.isStreaming()) out.abort();
+                else error(http, status.getCode(), status.getMessage(), out);
                 return;
             }
             if (!out.isStreaming()) out.begin(http, ResponseWriter.JSON);
@@ -231,15 +249,17 @@ final class EtcdJsonApi implements HttpApi {
      *
      * @param isSerializable whether it only asks if this member answers, with or without a leader
      */
-    private record Probe(boolean isVersion, boolean isSerializable, String version)
+    private record Probe(
+            boolean isVersion, boolean isSerializable, boolean isCatchingUp, String version)
             implements Responder {
 
         @Override
         public void respond(InputStream message, ResponseWriter out) throws IOException {
             boolean isServing =
                     isSerializable
-                            || HealthCheckResponse.parseFrom(message).getStatus()
-                                    == HealthCheckResponse.ServingStatus.SERVING;
+                            || (!isCatchingUp
+                                    && HealthCheckResponse.parseFrom(message).getStatus()
+                                            == HealthCheckResponse.ServingStatus.SERVING);
             out.begin(
                     isVersion || isServing
                             ? HttpResponseStatus.OK

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import com.google.rpc.Code;
 import com.google.rpc.Status;
 
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufInputStream;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -119,16 +118,13 @@ final class Exchange {
     void advance() {
         if (isBusy || isClosed || tunnelled.isEmpty()) return;
         HttpApi.Responder its = responder.orElseThrow();
-        Optional<ByteBuf> response = tunnelled.get().poll();
+        Optional<TunnelCall.Response> response =
+                tunnelled.get().poll(() -> its.parts().isPresent());
         Optional<Status> end = tunnelled.get().end();
         if (response.isPresent()) {
             write(
-                    response.get().readableBytes(),
-                    () -> {
-                        try (var message = new ByteBufInputStream(response.get(), true)) {
-                            its.respond(message, out);
-                        }
-                    },
+                    response.get().bytes().readableBytes(),
+                    () -> translate(response.get(), its),
                     false);
         } else if (end.isPresent()) {
             write(
@@ -137,6 +133,16 @@ final class Exchange {
                         if (end.get().getCode() != Code.OK_VALUE) its.fail(end.get(), out);
                     },
                     true);
+        }
+    }
+
+    private void translate(TunnelCall.Response response, HttpApi.Responder by) throws IOException {
+        try (var message = new ByteBufInputStream(response.bytes(), true)) {
+            switch (response.extent()) {
+                case WHOLE -> by.respond(message, out);
+                case PART -> by.parts().orElseThrow().add(message, out);
+                case LAST_PART -> by.parts().orElseThrow().finish(message, out);
+            }
         }
     }
 

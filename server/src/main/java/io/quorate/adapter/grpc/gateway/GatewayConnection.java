@@ -193,6 +193,7 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
         HttpRequest request = reading.orElseThrow();
         reading = Optional.empty();
         boolean isChunked = isHttp11(request);
+        boolean hasBody = !request.method().equals(HttpMethod.HEAD);
         exchange =
                 Optional.of(
                         new Exchange(
@@ -200,7 +201,7 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
                                 apiOfUri.apply(request.uri()),
                                 memory,
                                 pool,
-                                () -> new ResponseWriter.Framing(isChunked, !isClosing),
+                                () -> new ResponseWriter.Framing(isChunked, !isClosing, hasBody),
                                 this::afterResponse));
         return exchange.get();
     }

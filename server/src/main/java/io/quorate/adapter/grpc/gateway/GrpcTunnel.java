@@ -1,39 +1,66 @@
 package io.quorate.adapter.grpc.gateway;
 
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersFrame;
+import io.netty.handler.codec.http2.DefaultHttp2WindowUpdateFrame;
 import io.netty.handler.codec.http2.Http2ChannelDuplexHandler;
+import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
 import io.netty.handler.codec.http2.Http2FrameStream;
+import io.netty.handler.codec.http2.Http2GoAwayFrame;
 import io.netty.handler.codec.http2.Http2StreamFrame;
 import io.netty.util.ReferenceCountUtil;
 
 import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.function.BiFunction;
 
 /**
  * An HTTP/2 client within a connection's pipeline. The gRPC server behind it takes it for the other
- * end of the socket. It has one call at a time. On the loop.
+ * end of the socket. On the loop.
  */
 final class GrpcTunnel extends ChannelOutboundHandlerAdapter {
 
     /** The event for the pipeline when gRPC wants to close the connection. */
     record Closing() {}
 
+    /** The client's end of one stream. */
+    interface Stream {
+
+        void received(Http2StreamFrame frame);
+
+        /** A response or the end may have arrived. */
+        void progress();
+
+        /** The server has closed the connection. */
+        void abort();
+
+        /** Whether it wants to hear no more. */
+        boolean isClosed();
+    }
+
     private final EmbeddedChannel client = new EmbeddedChannel();
     private final Frames frames = new Frames();
     private final ArrayDeque<Object> fromServer = new ArrayDeque<>();
     private ChannelHandlerContext server;
-    private Optional<TunnelCall> current = Optional.empty();
+    private Runnable onGoAway = () -> {};
+    private final Map<Http2FrameStream, Stream> streams = new LinkedHashMap<>();
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
         server = context;
+    }
+
+    /** Sets what runs when the server takes no new calls on this connection. */
+    void onGoAway(Runnable action) {
+        onGoAway = action;
     }
 
     /** Greets the server. */
@@ -63,11 +90,32 @@ final class GrpcTunnel extends ChannelOutboundHandlerAdapter {
                         .path("/" + method);
         headers.add("content-type", "application/grpc").add("te", "trailers");
         metadata.forEach(headers::add);
-        Http2FrameStream stream = frames.newStream();
-        var call = new TunnelCall(client, stream, onProgress);
-        current = Optional.of(call);
+        TunnelCall call = open((channel, stream) -> new TunnelCall(channel, stream, onProgress));
         var _ = call.write(new DefaultHttp2HeadersFrame(headers));
         return call;
+    }
+
+    /**
+     * @param maker gets the channel to which the stream's frames are written
+     */
+    <S extends Stream> S open(BiFunction<Channel, Http2FrameStream, S> maker) {
+        Http2FrameStream stream = frames.newStream();
+        S made = maker.apply(client, stream);
+        streams.put(stream, made);
+        return made;
+    }
+
+    /** Lets each of so many streams use its whole window, so that one that waits stops no other. */
+    void shareWindow(int count) {
+        var _ =
+                client.writeAndFlush(
+                        new DefaultHttp2WindowUpdateFrame(
+                                2 * count * Http2CodecUtil.DEFAULT_WINDOW_SIZE));
+    }
+
+    private List<Stream> openStreams() {
+        streams.values().removeIf(Stream::isClosed);
+        return List.copyOf(streams.values());
     }
 
     @Override
@@ -85,7 +133,7 @@ final class GrpcTunnel extends ChannelOutboundHandlerAdapter {
     private void deliver() {
         while (!fromServer.isEmpty()) client.pipeline().fireChannelRead(fromServer.poll());
         client.pipeline().fireChannelReadComplete();
-        current.ifPresent(TunnelCall::progress);
+        openStreams().forEach(Stream::progress);
     }
 
     /** The last response may still be on its way through the translation. */
@@ -96,9 +144,16 @@ final class GrpcTunnel extends ChannelOutboundHandlerAdapter {
                 .execute(
                         () -> {
                             deliver();
-                            current.ifPresent(TunnelCall::abort);
+                            abortAll();
                             context.pipeline().fireUserEventTriggered(new Closing());
                         });
+    }
+
+    private void abortAll() {
+        for (Stream stream : openStreams()) {
+            stream.abort();
+            stream.progress();
+        }
     }
 
     private final class ToServer extends ChannelOutboundHandlerAdapter {
@@ -120,14 +175,15 @@ final class GrpcTunnel extends ChannelOutboundHandlerAdapter {
 
         @Override
         public void channelRead(ChannelHandlerContext context, Object frame) {
-            if (frame instanceof Http2StreamFrame ofCall)
-                current.ifPresent(call -> call.received(ofCall));
+            if (frame instanceof Http2StreamFrame its && streams.containsKey(its.stream()))
+                streams.get(its.stream()).received(its);
+            if (frame instanceof Http2GoAwayFrame) onGoAway.run();
             ReferenceCountUtil.release(frame);
         }
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            current.ifPresent(TunnelCall::abort);
+            abortAll();
         }
     }
 }

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** An API over HTTP, as a translation to gRPC and back. It may run on any thread. */
 interface HttpApi {
@@ -28,6 +29,11 @@ interface HttpApi {
         void respond(InputStream message, ResponseWriter out) throws IOException;
 
         void fail(Status status, ResponseWriter out) throws IOException;
+
+        /** What translates a response that is too large to be held whole, if that can be done. */
+        default Optional<RangeParts> parts() {
+            return Optional.empty();
+        }
     }
 
     /** Adds a header of the request to the metadata of its call, if it is there. */

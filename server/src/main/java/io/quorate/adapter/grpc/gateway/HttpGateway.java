@@ -1,11 +1,17 @@
 package io.quorate.adapter.grpc.gateway;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.handler.codec.http.HttpDecoderConfig;
@@ -20,8 +26,12 @@ import io.quorate.adapter.tls.Protocol;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
-/** Finds the connections that speak HTTP/1.1, and puts a translation between them and gRPC. */
+/**
+ * Finds the connections that may use the HTTP routes, and puts a translation between them and gRPC.
+ */
 @Sharable
 public final class HttpGateway extends ChannelInboundHandlerAdapter {
 
@@ -30,6 +40,16 @@ public final class HttpGateway extends ChannelInboundHandlerAdapter {
 
     private static final int HEADER_BYTES_MAX = 16 << 10;
     private static final int KEEP_ALIVE_PROBES = 4;
+
+    private static final String TOO_MANY =
+            """
+            HTTP/1.1 429 Too Many Requests\r
+            content-type: text/plain\r
+            retry-after: 1\r
+            connection: close\r
+            \r
+            this member is overloaded (limit reached: HTTP connections)
+            """;
 
     /** Guards against DNS rebinding. */
     public interface Hosts {
@@ -41,24 +61,49 @@ public final class HttpGateway extends ChannelInboundHandlerAdapter {
     private final Hosts hosts;
     private final EtcdJsonApi etcd;
     private final Uploads uploads;
+    private final GatewaySlots slots;
 
     /**
      * @param pool translates large messages; must not be the loop
+     * @param isCatchingUp whether etcd's API turns clients away; any thread asks
      */
-    public HttpGateway(CallMemory memory, Executor pool, Hosts hosts, String etcdVersion) {
+    public HttpGateway(
+            CallMemory memory,
+            Executor pool,
+            Hosts hosts,
+            String etcdVersion,
+            BooleanSupplier isCatchingUp) {
         this.memory = memory;
         this.pool = pool;
         this.hosts = hosts;
-        this.etcd = new EtcdJsonApi(etcdVersion);
+        this.etcd = new EtcdJsonApi(etcdVersion, isCatchingUp);
         this.uploads = new Uploads(memory.requests());
+        this.slots = new GatewaySlots(memory.heapBytes());
     }
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
-        if (event instanceof Negotiated connection && connection.protocol() == Protocol.HTTP_1)
-            translate(context, connection);
-        else context.fireUserEventTriggered(event);
+        if (!(event instanceof Negotiated connection) || connection.protocol() == Protocol.HTTP_2)
+            context.fireUserEventTriggered(event);
+        else if (slots.take(context.channel())) translate(context, connection);
+        else refuse(context, connection);
         if (event instanceof Negotiated && !context.isRemoved()) context.pipeline().remove(this);
+    }
+
+    private void refuse(ChannelHandlerContext context, Negotiated connection) {
+        memory.requests().countRefusal();
+        context.pipeline()
+                .addAfter(
+                        context.name(),
+                        null,
+                        new SimpleChannelInboundHandler<ByteBuf>() {
+                            @Override
+                            protected void channelRead0(
+                                    ChannelHandlerContext unused, ByteBuf dropped) {}
+                        });
+        String answer = connection.protocol() == Protocol.HTTP_1 ? TOO_MANY : "";
+        context.writeAndFlush(Unpooled.copiedBuffer(answer, US_ASCII))
+                .addListener(ChannelFutureListener.CLOSE);
     }
 
     /** gRPC greets as soon as it gets the event, and reads only from then on. */
@@ -69,21 +114,30 @@ public final class HttpGateway extends ChannelInboundHandlerAdapter {
                         .setMaxInitialLineLength(REQUEST_LINE_BYTES_MAX)
                         .setMaxHeaderSize(HEADER_BYTES_MAX);
         var keys = new KeyApi(host -> hosts.isOwn(host, connection.isEncrypted()));
-        for (ChannelHandler handler :
-                List.of(
-                        tunnel,
+        Supplier<GatewayConnection> translations =
+                () ->
                         new GatewayConnection(
                                 tunnel,
                                 uri -> EtcdJsonApi.serves(uri) ? etcd : keys,
                                 uploads,
                                 memory,
-                                pool),
-                        new HttpRequestDecoder(limits),
-                        new HttpResponseEncoder()))
-            context.pipeline().addAfter(context.name(), null, handler);
+                                pool);
+        boolean isMixed = connection.protocol() == Protocol.MIXED_HTTP_2;
+        List<ChannelHandler> handlers =
+                isMixed
+                        ? new MixedConnection(tunnel, translations, slots).handlers()
+                        : List.of(
+                                new HttpResponseEncoder(),
+                                new HttpRequestDecoder(limits),
+                                translations.get());
+        ChannelHandlerContext last = context;
+        for (ChannelHandler handler : handlers)
+            last = context.pipeline().addAfter(last.name(), null, handler).context(handler);
+        context.pipeline().addAfter(last.name(), null, tunnel);
         useTcpKeepAlive(context.channel());
         context.fireUserEventTriggered(connection);
         tunnel.connect();
+        if (isMixed) tunnel.shareWindow(MixedConnection.STREAMS_MAX);
     }
 
     /** HTTP/1.1 has no pings, and the client of a watch is silent. */

@@ -109,8 +109,13 @@ final class ResponseWriter {
         body().writeBytes(bytes.asReadOnlyByteBuffer());
     }
 
-    /** How the connection is to go on after the response. */
-    record Framing(boolean isChunked, boolean staysOpen) {}
+    /** How the connection is to go on after the response, which has no body after a HEAD. */
+    record Framing(boolean isChunked, boolean staysOpen, boolean hasBody) {
+
+        Framing(boolean isChunked, boolean staysOpen) {
+            this(isChunked, staysOpen, true);
+        }
+    }
 
     /** Sends what is written, if the response streams or has its end. */
     ChannelFuture send(ChannelHandlerContext context, boolean isLast, Framing framing) {
@@ -126,6 +131,7 @@ final class ResponseWriter {
             var _ = context.write(head);
             isHeadSent = true;
         }
+        if (!framing.hasBody()) body.clear();
         return context.writeAndFlush(
                 isLast ? new DefaultLastHttpContent(body) : new DefaultHttpContent(body));
     }

@@ -30,15 +30,29 @@ import java.nio.channels.ClosedChannelException;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * One gRPC call through a {@link GrpcTunnel}. The server may send more only while responses are
  * asked for, so a client that does not read holds the call back. On the loop.
  */
-final class TunnelCall {
+final class TunnelCall implements GrpcTunnel.Stream {
 
-    /** A response is in memory three times while it is translated. */
+    /** A response is in memory three times while it is translated. A larger one needs parts. */
     static final int RESPONSE_BYTES_MAX = 16 << 20;
+
+    /** The least size of a part of a response, but for the last. */
+    private static final int PART_BYTES = 256 << 10;
+
+    /** Which bytes of a response. */
+    enum Extent {
+        WHOLE,
+        PART,
+        LAST_PART
+    }
+
+    /** Bytes that the caller has to release. */
+    record Response(ByteBuf bytes, Extent extent) {}
 
     /** Before each message stand a flag for compression, and the length. */
     private static final int PREFIX_BYTES = 5;
@@ -53,6 +67,8 @@ final class TunnelCall {
     private final CoalescingBufferQueue received;
     private int nextSize = NO_SIZE;
     private int unacknowledged;
+    private boolean isInParts;
+    private boolean isClosed;
     private Optional<Status> end = Optional.empty();
 
     TunnelCall(Channel client, Http2FrameStream stream, Runnable onProgress) {
@@ -90,8 +106,9 @@ final class TunnelCall {
                         });
     }
 
-    void received(Http2StreamFrame frame) {
-        if (!stream.equals(frame.stream()) || end.isPresent()) return;
+    @Override
+    public void received(Http2StreamFrame frame) {
+        if (end.isPresent()) return;
         switch (frame) {
             case Http2DataFrame data -> {
                 received.add(data.content().retain());
@@ -124,7 +141,13 @@ final class TunnelCall {
         }
     }
 
-    void progress() {
+    @Override
+    public boolean isClosed() {
+        return isClosed;
+    }
+
+    @Override
+    public void progress() {
         onProgress.run();
     }
 
@@ -137,7 +160,8 @@ final class TunnelCall {
     }
 
     /** Ends the call, unless it has ended. It may have been done. */
-    void abort() {
+    @Override
+    public void abort() {
         if (end.isEmpty())
             end = Optional.of(status(Code.UNAVAILABLE, "the member has ended the call"));
     }
@@ -147,15 +171,24 @@ final class TunnelCall {
     }
 
     /**
-     * The next response, which the caller has to release. If it is not whole yet, asks for more.
+     * The next response. If it is not whole yet, asks for more.
+     *
+     * @param takesParts whether the caller can translate a large response part by part
      */
-    Optional<ByteBuf> poll() {
+    Optional<Response> poll(BooleanSupplier takesParts) {
         if (nextSize == NO_SIZE && received.readableBytes() >= PREFIX_BYTES) {
             ByteBuf prefix = received.remove(PREFIX_BYTES, client.newPromise());
             nextSize = prefix.skipBytes(1).readInt();
             prefix.release();
+            isInParts = nextSize > RESPONSE_BYTES_MAX && takesParts.getAsBoolean();
         }
-        if (nextSize > RESPONSE_BYTES_MAX) {
+        if (isInParts && received.readableBytes() >= Math.min(nextSize, PART_BYTES)) {
+            ByteBuf part = received.remove(Math.min(nextSize, PART_BYTES), client.newPromise());
+            nextSize -= part.readableBytes();
+            isInParts = nextSize > 0;
+            if (!isInParts) nextSize = NO_SIZE;
+            return Optional.of(new Response(part, isInParts ? Extent.PART : Extent.LAST_PART));
+        } else if (nextSize > RESPONSE_BYTES_MAX && !isInParts) {
             end =
                     Optional.of(
                             status(
@@ -167,7 +200,7 @@ final class TunnelCall {
                             ? Unpooled.EMPTY_BUFFER
                             : received.remove(nextSize, client.newPromise());
             nextSize = NO_SIZE;
-            return Optional.of(response);
+            return Optional.of(new Response(response, Extent.WHOLE));
         } else if (unacknowledged > 0 && end.isEmpty()) {
             var _ = write(new DefaultHttp2WindowUpdateFrame(unacknowledged));
             unacknowledged = 0;
@@ -182,6 +215,7 @@ final class TunnelCall {
 
     /** Frees what has arrived, and cancels the call if the server has not ended it. */
     void close() {
+        isClosed = true;
         abort();
         received.releaseAndFailAll(new ClosedChannelException());
         if (stream.state().remoteSideOpen() || stream.state().localSideOpen()) {

@@ -110,4 +110,9 @@ public record CallMemory(
                 new ResponseBudget(bufferBytesMax, buffers::pinnedDirectMemory, System::nanoTime),
                 buffers);
     }
+
+    /** The heap that these budgets are made for, in bytes. */
+    public long heapBytes() {
+        return (long) callsMax * BYTES_PER_CALL;
+    }
 }

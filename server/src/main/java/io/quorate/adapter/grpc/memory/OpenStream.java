@@ -1,5 +1,6 @@
 package io.quorate.adapter.grpc.memory;
 
+import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
@@ -17,7 +18,7 @@ record OpenStream(ChannelHandlerContext context, Http2ConnectionHandler http, Ht
     static List<OpenStream> allOf(ConnectionTracker connections) {
         List<OpenStream> all = new ArrayList<>();
         for (Channel connection : connections.open()) {
-            var http = connection.pipeline().get(Http2ConnectionHandler.class);
+            var http = connection.pipeline().get(GrpcHttp2ConnectionHandler.class);
             if (http == null) continue;
             ChannelHandlerContext context = connection.pipeline().context(http);
             try {
@@ -33,7 +34,7 @@ record OpenStream(ChannelHandlerContext context, Http2ConnectionHandler http, Ht
 
     /** The stream that a connection's client has opened last. */
     static OpenStream newestOf(Channel connection) {
-        var http = connection.pipeline().get(Http2ConnectionHandler.class);
+        var http = connection.pipeline().get(GrpcHttp2ConnectionHandler.class);
         Http2Stream newest =
                 http.connection().stream(http.connection().remote().lastStreamCreated());
         return new OpenStream(connection.pipeline().context(http), http, newest);

@@ -10,6 +10,7 @@ import io.grpc.Context;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.quorate.adapter.grpc.access.ServiceFixture;
 import io.quorate.adapter.grpc.auth.RightsSync;
@@ -19,10 +20,15 @@ import io.quorate.core.engine.Members;
 import io.quorate.etcd.Etcd;
 import io.quorate.etcd.EtcdLock;
 import io.quorate.replica.api.Failure;
+import io.quorate.v1.ErrorReason;
 import io.quorate.v1.Fence;
+import io.quorate.v1.KvGrpc;
 import io.quorate.v1.LockRequest;
 import io.quorate.v1.LockResponse;
 import io.quorate.v1.LocksGrpc;
+import io.quorate.v1.RangeContent;
+import io.quorate.v1.RangeRequest;
+import io.quorate.v1.RangeResponse;
 import io.quorate.v1.ResponseHeader;
 import io.quorate.v1.UnlockRequest;
 
@@ -49,6 +55,7 @@ final class EtcdCallTest {
     private final ServiceFixture follower = new ServiceFixture();
     private final List<Fence> unlocked = new ArrayList<>();
     private boolean isFenced;
+    private int counts;
     private final EtcdCall call =
             new EtcdCall(node(), Attributes.EMPTY, Optional.empty(), Context.ROOT);
 
@@ -75,10 +82,18 @@ final class EtcdCallTest {
                 new RightsSync(
                         loop.eventLoop(), follower.turns::post, System::nanoTime, Optional.empty());
         return new EtcdNode(
-                loop.eventLoop(), leader(), first, sync, follower.responseBudget, 7, 1, "3.5.0");
+                loop.eventLoop(),
+                leader(),
+                first,
+                sync,
+                new EtcdAvailability(loop.eventLoop(), first, sync),
+                follower.responseBudget,
+                7,
+                1,
+                "3.5.0");
     }
 
-    /** It grants each lock at once. */
+    /** It grants each lock at once. A compaction passes the first count of a range. */
     private Map<String, ServerCallHandler<?, ?>> leader() {
         var held = LockResponse.newBuilder().setHeader(WRITE).setFence(PLACE).setHeld(true).build();
         return Map.of(
@@ -87,7 +102,36 @@ final class EtcdCallTest {
                         (_, to) -> Responses.send(to, held)),
                 LocksGrpc.getUnlockMethod().getFullMethodName(),
                 ServerCalls.<UnlockRequest, Void>asyncUnaryCall(
-                        (request, _) -> unlocked.add(request.getFence())));
+                        (request, _) -> unlocked.add(request.getFence())),
+                KvGrpc.getRangeMethod().getFullMethodName(),
+                ServerCalls.asyncServerStreamingCall(this::range));
+    }
+
+    private void range(RangeRequest request, StreamObserver<RangeResponse> to) {
+        if (request.getContent() == RangeContent.RANGE_CONTENT_COUNT && counts++ == 0)
+            to.onError(follower.failures.of(new Failure.Compacted(5, 6)));
+        else
+            Responses.send(
+                    to,
+                    RangeResponse.newBuilder().setHeader(WRITE).setMore(true).setCount(9).build());
+    }
+
+    @Test
+    void aCompactionBetweenTheKeysAndTheirCountFailsOnlyARangeOfThePast() {
+        var range =
+                Etcd.RangeRequest.newBuilder()
+                        .setKey(ByteString.copyFromUtf8("a"))
+                        .setRangeEnd(ByteString.copyFromUtf8("b"))
+                        .setLimit(1)
+                        .setSerializable(true);
+        var current = new EtcdRanges().range(call, range.build());
+        loop.runPendingTasks();
+        assertEquals(9, current.resultNow().getCount());
+
+        counts = 0;
+        var past = new EtcdRanges().range(call, range.setRevision(5).build());
+        loop.runPendingTasks();
+        assertEquals(ErrorReason.COMPACTED, EtcdErrors.detail(past.exceptionNow()).getReason());
     }
 
     private void turn(Optional<Failure> failure) {
