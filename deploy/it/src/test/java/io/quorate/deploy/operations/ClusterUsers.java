@@ -28,6 +28,8 @@ final class ClusterUsers {
 
     private static final String APP = "app";
     private static final String GUEST = "guest";
+    private static final String OF_ETCD = "go";
+    private static final String ETCD_PASSWORD = "the-password-of-go";
     private static final String PASSWORD = "the password of app";
 
     private final KvClient root;
@@ -46,6 +48,11 @@ final class ClusterUsers {
         TestUsers.turnOn(root);
         appKey = Optional.of(add(APP, PASSWORD, onAllKeys(Grant.ALL_KEYSPACES)));
         guestKey = Optional.of(add(GUEST, "", List.of(Grant.of(Right.OBSERVE))));
+        add(
+                OF_ETCD,
+                ETCD_PASSWORD,
+                Stream.concat(onAllKeys("default").stream(), Stream.of(Grant.of(Right.LEASE)))
+                        .toList());
     }
 
     /** Returns an API key of the new user. One whose response is lost is of no use. */
@@ -78,6 +85,14 @@ final class ClusterUsers {
                                                 ? Credentials.password(APP, PASSWORD)
                                                 : Credentials.apiKey(key)))
                 .orElse(builder);
+    }
+
+    /**
+     * The user and the password of etcd's clients, as etcdctl takes them; empty while users are
+     * off.
+     */
+    Optional<String> ofEtcd() {
+        return appKey.map(_ -> OF_ETCD + ":" + ETCD_PASSWORD);
     }
 
     /** The API key for the console; empty while users are off. */

@@ -17,6 +17,7 @@ import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -76,15 +77,27 @@ class OperationsIT {
                 load.awaitService();
                 load.resetStats();
                 var operator = new Operator(cluster, load, checks, random);
+                Optional<GoClients> go = Optional.empty();
                 for (int i = 0; i < steps.size(); i++) {
-                    String name = "seed %d, step %d, %s".formatted(seed, i + 1, steps.get(i));
+                    Procedure step = steps.get(i);
+                    String name = "seed %d, step %d, %s".formatted(seed, i + 1, step);
                     try {
-                        run(name, steps.get(i), operator, load, checks);
+                        if (step.restartsGoClients()) {
+                            go.ifPresent(GoClients::close);
+                            go = Optional.empty();
+                        } else if (go.isEmpty() && OperatedMember.isThisBuild()) {
+                            go = Optional.of(new GoClients(cluster, "go" + i));
+                            go.get().start();
+                        }
+                        run(name, step, operator, load, checks);
+                        go.ifPresent(GoClients::check);
                     } catch (AssertionError | RuntimeException failed) {
+                        go.ifPresent(GoClients::close);
                         load.stats().failures().forEach(it -> System.out.println("  " + it));
                         throw new AssertionError(name + ": " + failed.getMessage(), failed);
                     }
                 }
+                go.ifPresent(GoClients::close);
             }
         }
     }

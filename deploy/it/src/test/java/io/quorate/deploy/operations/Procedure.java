@@ -41,6 +41,13 @@ enum Procedure {
     private static final List<Procedure> OF_SECURITY = List.of(ROTATE_CA, CHANGE_RIGHTS, STRANGERS);
     private static final List<Procedure> OF_DISASTERS = List.of(REWIND, SWITCHOVER, PROMOTE);
 
+    /**
+     * Go's client reads its CA only once, and a new history ends its tokens and watches. Its
+     * programs have to start again then.
+     */
+    private static final List<Procedure> RESTARTING_GO_CLIENTS =
+            List.of(ROTATE_CA, RESTORE, PROMOTE);
+
     final Consumer<Operator> procedure;
 
     /** The reasons of failed calls that can be true only during this operation. */
@@ -49,6 +56,10 @@ enum Procedure {
     Procedure(Consumer<Operator> procedure, Reason... reasons) {
         this.procedure = procedure;
         this.reasons = List.of(reasons);
+    }
+
+    boolean restartsGoClients() {
+        return RESTARTING_GO_CLIENTS.contains(this);
     }
 
     static Procedure named(String name) {
