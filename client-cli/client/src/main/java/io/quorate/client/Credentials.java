@@ -56,12 +56,12 @@ public final class Credentials {
     }
 
     /**
-     * The API key in a file, which is read now. A final line end is not part of it.
+     * The API key in a file, which is read now. White space around it is not part of it.
      *
      * @throws IllegalArgumentException if the file cannot be read, or holds no API key
      */
     public static Credentials apiKeyFile(Path file) {
-        return apiKey(file + ": ", read(file));
+        return apiKey(file + ": ", read(file).strip());
     }
 
     private static Credentials apiKey(String source, String key) {

@@ -27,7 +27,7 @@ final class CredentialsTest {
             assertEquals(" pä ss ", Credentials.passwordFile("a", file(content)).secret());
         }
         assertEquals("a\n", Credentials.passwordFile("a", file("a\n\n")).secret());
-        assertEquals("key", Credentials.apiKeyFile(file("key\r\n")).secret());
+        assertEquals("key", Credentials.apiKeyFile(file("key \r\n\r\n")).secret());
         String longest = "x".repeat(1_024);
         assertEquals(longest, Credentials.passwordFile("a", file(longest + "\r\n")).secret());
     }
