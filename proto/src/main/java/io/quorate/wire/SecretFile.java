@@ -31,9 +31,7 @@ public final class SecretFile {
         String secret;
         try (InputStream in = Files.newInputStream(file)) {
             byte[] bytes = in.readNBytes(bytesMax + DRESSING_BYTES_MAX + 1);
-            String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-            if (text.indexOf('\0') >= 0) throw new CharacterCodingException();
-            secret = text.replaceFirst("\\A\uFEFF", "").replaceFirst("\r?\n\\z", "");
+            secret = decode(bytes);
         } catch (CharacterCodingException notText) {
             throw new IllegalArgumentException(file + " is not UTF-8", notText);
         } catch (IOException failed) {
@@ -49,5 +47,16 @@ public final class SecretFile {
         return failed instanceof FileSystemException at && at.getReason() != null
                 ? at.getReason()
                 : failed.getMessage();
+    }
+
+    /**
+     * The secret in a file's bytes.
+     *
+     * @throws CharacterCodingException if they are not UTF-8, or have the zero bytes of UTF-16
+     */
+    public static String decode(byte[] file) throws CharacterCodingException {
+        String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(file)).toString();
+        if (text.indexOf('\0') >= 0) throw new CharacterCodingException();
+        return text.replaceFirst("\\A\uFEFF", "").replaceFirst("\r?\n\\z", "");
     }
 }

@@ -221,6 +221,7 @@ final class AccessPoliciesTest {
         if (demand.equals("VISIBLE")) return Set.of(RIGHT_LEASE);
         Set<Right> others = EnumSet.range(RIGHT_READ, RIGHT_BACKUP);
         others.remove(lacking);
+        if (lacking == Right.RIGHT_LOCK) others.remove(RIGHT_READ);
         if (lacking == RIGHT_OBSERVE) others.removeAll(Set.of(RIGHT_OPERATE, RIGHT_BACKUP));
         return others;
     }

@@ -94,7 +94,7 @@ final class ResetRootTest {
                                     .enable(EnableAuthRequest.getDefaultInstance()));
             assertTrue(outcomeOf(restart).contains("already"));
 
-            Files.writeString(file, " in time \r\n");
+            Files.writeString(file, "\uFEFF in time \r\n");
             assertTrue(outcomeOf(restart).startsWith("root has the password in"));
             done(() -> signIn(node.anonymous(), "root", " in time "));
         }

@@ -10,8 +10,8 @@ import java.util.Optional;
  * @param clusterId the cluster's identity, equal on all its members
  * @param node the id of the member that answered
  * @param term the term that the member was in
- * @param epoch how often the cluster's state had been restored; revisions of different epochs
- *     cannot be compared
+ * @param epoch how often the cluster had been restored, promoted or left to a sole survivor;
+ *     revisions of different epochs cannot be compared
  * @param revision of a write: the revision it made; of a read: the one it reflects
  * @param level the level that a read met; empty for a write
  * @param group the group to which term and revision belong; those of two groups cannot be compared

@@ -42,7 +42,7 @@ public final class History {
     /**
      * Raises the revision to at least this one, before keys of another store are imported. It
      * changes no key. A watch or a read at a skipped revision fails with {@code COMPACTED}, so that
-     * a client of the other store reads again. It needs the right to write any key.
+     * a client of the other store reads again. It needs the right to write at least one key.
      *
      * @param revision 1 to 2^32
      * @return the group's newest revision

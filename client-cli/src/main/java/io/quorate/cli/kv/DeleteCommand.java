@@ -47,9 +47,9 @@ import java.util.stream.Stream;
         footer = {
             "",
             "If none of the keys exists, the exit code is 1. One change deletes at most 128 named",
-            "keys or 10,000 keys of a range, with 2 MiB of values. More are deleted in parts, each",
-            "as one change. If that ends early, kvctl says how many keys are deleted, and the exit",
-            "code is 4. In a quorum keyspace each key is a change of its own.",
+            "keys with 16 MiB of values, or 10,000 keys of a range with 2 MiB. More are deleted in",
+            "parts, each as one change. If that ends early, kvctl says how many keys are deleted,",
+            "and the exit code is 4. In a quorum keyspace each key is a change of its own.",
             "",
             "Examples:",
             "  kvctl delete greeting",

@@ -239,7 +239,8 @@ enum Setting {
             "DURATION",
             fixed("300ms"),
             "A member stands for election when it has heard nothing from the leader for this long,"
-                    + " or for up to twice as long. Must be more than twice --heartbeat."),
+                    + " or for up to twice as long, and up to 2s more on a busy machine. Must be"
+                    + " more than twice --heartbeat."),
     LEADER_LEASE(
             Group.CONSENSUS,
             "on|off",

@@ -4,14 +4,13 @@ import io.quorate.adapter.grpc.auth.Secrets;
 import io.quorate.adapter.grpc.users.RootAccount;
 import io.quorate.boot.exit.StartupException;
 import io.quorate.boot.storage.RootResetFile;
+import io.quorate.wire.SecretFile;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -51,17 +50,11 @@ public final class RootPasswordReset implements AutoCloseable {
         this.rounds = rounds;
     }
 
-    /** Reads the password. A final line end is not part of it. */
+    /** Reads the password. A byte order mark and a final line end are not part of it. */
     public static RootPasswordReset read(Path file, Path dataDir, int rounds)
             throws StartupException {
         try (var in = Files.newInputStream(file)) {
-            var bytes = ByteBuffer.wrap(in.readNBytes(FILE_BYTES_MAX));
-            String password =
-                    StandardCharsets.UTF_8
-                            .newDecoder()
-                            .decode(bytes)
-                            .toString()
-                            .replaceFirst("\r?\n\\z", "");
+            String password = SecretFile.decode(in.readNBytes(FILE_BYTES_MAX));
             Optional<String> invalid = Secrets.whyInvalidPassword(password);
             if (invalid.isPresent()) throw new IOException(invalid.get());
             if (password.lines().count() > 1 || password.endsWith("\n"))

@@ -15,8 +15,8 @@ import java.util.function.BinaryOperator;
  * and others (1994, section 5.1) keep sets of writes, or vectors where the sets grow.
  *
  * @param clusterId the cluster that the revisions belong to; 0 before the first response
- * @param epoch how often that cluster's state had been restored. The same revision of another epoch
- *     is another change
+ * @param epoch how often that cluster had been restored, promoted or left to a sole survivor. The
+ *     same revision of another epoch is another change
  * @param groups the floors of each group, by its number
  * @param vectors not used; tokens keep them
  * @param rings the floors of each quorum keyspace, by the number of its ring

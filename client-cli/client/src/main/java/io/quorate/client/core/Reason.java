@@ -44,7 +44,7 @@ public enum Reason {
     /** The session's token belongs to another cluster. */
     FOREIGN_TOKEN(RetryAction.NONE),
     /**
-     * The session's token is from another epoch: the cluster was restored from a snapshot in
+     * The session's token is from another epoch: a restore, a promotion or a sole survivor came in
      * between. Begin a new session.
      */
     OTHER_EPOCH(RetryAction.NONE),

@@ -106,7 +106,7 @@ class KeyCommandsIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"300, 1", "4, 1048576"})
+    @CsvSource({"300, 1", "17, 1048576"})
     void whatIsTooMuchForOneChangeIsDoneInParts(int count, int valueBytes) {
         List<String> keys = IntStream.range(0, count).mapToObj(i -> "many/" + i).toList();
         String rest = "\t" + "v".repeat(valueBytes) + "\n";

@@ -158,15 +158,15 @@ class RewindIT {
 
     @Test
     void aFullKeyspaceGoesBackWithManyKeysAndTheLargestValues() {
-        KvClient full = create("full", " --max-keys 1003");
-        for (int i = 0; i < 3; i++) put(full, "large" + i, "g".repeat(Limits.VALUE_BYTES_MAX));
+        KvClient full = create("full", " --max-keys 1011");
+        for (int i = 0; i < 11; i++) put(full, "large" + i, "g".repeat(Limits.VALUE_BYTES_MAX));
         put(full, "large0", "small");
         put(full, "large1", "small");
         long good = putMany(full, "a", 1_000, "good");
         Map<Bytes, Bytes> before = all(full);
         full.delete(Keys.prefix(Bytes.utf8("a")));
         putMany(full, "b", 1_000, "bad");
-        for (int i = 0; i < 3; i++) put(full, "large" + i, "b".repeat(Limits.VALUE_BYTES_MAX));
+        for (int i = 0; i < 11; i++) put(full, "large" + i, "b".repeat(Limits.VALUE_BYTES_MAX));
         kvctl(0, "rewind --keyspace full --prefix= --to-revision " + good);
         assertTrue(before.equals(all(full)));
     }

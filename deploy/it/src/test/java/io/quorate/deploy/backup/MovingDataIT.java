@@ -252,8 +252,8 @@ class MovingDataIT {
 
     @Test
     void smallValuesReplaceMoreBytesThanOneTransactionMay() {
-        kvctl(0, "import", lines(5, "x".repeat(Limits.VALUE_BYTES_MAX)));
-        assertHas("imported 5 keys", kvctl(0, "import", lines(5, "v")).text());
+        kvctl(0, "import", lines(11, "x".repeat(Limits.VALUE_BYTES_MAX)));
+        assertHas("imported 11 keys", kvctl(0, "import", lines(11, "v")).text());
         assertEquals(Set.of(utf8("v")), Set.copyOf(held().values()));
     }
 

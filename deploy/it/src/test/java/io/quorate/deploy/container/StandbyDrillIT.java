@@ -49,7 +49,7 @@ class StandbyDrillIT {
     private static final Duration DEADLINE = Duration.ofMinutes(3);
 
     private static final Pattern BLOCK = Pattern.compile("(?s)```console\n.*?```");
-    private static final String VARYING = "\\d+\\.\\ds|revision \\d+|entry \\d+";
+    private static final String VARYING = "\\d+\\.\\ds|(revision|entry|stay: default) \\d+";
 
     private final Map<String, String> variables = new TreeMap<>();
     private final List<String> endpoints = new ArrayList<>();
