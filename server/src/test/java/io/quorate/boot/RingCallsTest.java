@@ -237,7 +237,7 @@ final class RingCallsTest {
 
     @Test
     void aResolveMergesAgainIfOthersFillTheKeyMeanwhile() {
-        Bytes large = Bytes.wrap(new byte[1 << 20]);
+        Bytes large = Bytes.wrap(new byte[(1 << 20) + 256]);
         List<Integer> merged = new ArrayList<>();
         carts.put(KEY, A);
         carts.resolve(
@@ -256,7 +256,7 @@ final class RingCallsTest {
     /** The node has the smallest segments, whose batches are smaller than this row. */
     @Test
     void theLargestSiblingsPassTheJournalAndReachTheClient() {
-        Bytes large = Bytes.wrap(new byte[1 << 20]);
+        Bytes large = Bytes.wrap(new byte[(1 << 20) + 256]);
         for (int i = 0; i < 5; i++) carts.put(KEY, large);
         assertRefused(Reason.SIBLINGS_FULL, () -> carts.put(KEY, large));
         assertEquals(5, carts.siblings(KEY).values().size());
