@@ -111,9 +111,11 @@ public final class TestCertificates {
     /** Writes tls.crt and tls.key without a common name, which etcd's gRPC proxy would refuse. */
     public synchronized void issueWithoutName(Path directory) {
         String command =
-                "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -days 2 -subj /O=proxy"
+                "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -days 2"
+                        + " -subj /O=proxy"
                         + " -addext basicConstraints=CA:FALSE -addext extendedKeyUsage=clientAuth"
-                        + " -CA %1$s/ca.crt -CAkey %1$s/ca.key -out %2$s/tls.crt -keyout %2$s/tls.key";
+                        + " -CA %1$s/ca.crt -CAkey %1$s/ca.key"
+                        + " -out %2$s/tls.crt -keyout %2$s/tls.key";
         SystemCommands.run(command.formatted(trusted.getFirst(), directory).split(" "));
     }
 
