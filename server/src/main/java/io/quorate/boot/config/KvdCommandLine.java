@@ -158,7 +158,7 @@ public final class KvdCommandLine {
                                         SOLE_SURVIVOR,
                                         "Make this node, while it is down, the only member, then"
                                                 + " exit. For a cluster whose majority has lost its"
-                                                + " disks for good. It begins a new epoch, and"
+                                                + " disks permanently. It begins a new epoch, and"
                                                 + " fences the old members.")
                                 .build());
                 options.addArg(

@@ -41,7 +41,7 @@ import java.util.TreeMap;
  * members may have acknowledged, and continues with itself as the only member. The others count as
  * removed, so their ids cannot be used again. As after a promotion, a new epoch begins, and members
  * that come back are fenced. No majority decides this. It is for operators who know that the disks
- * of the others are gone for good.
+ * of the others are permanently lost.
  */
 public final class SoleSurvivor {
 

@@ -65,11 +65,7 @@ public final class AccountEditor {
      * clients, authentication is off then.
      */
     public void allowRemovalOfRoot() {
-        mayRemoveRoot = hasRoleRoot(User.ANONYMOUS);
-    }
-
-    private boolean hasRoleRoot(String user) {
-        return before.named(user).filter(its -> its.roles().contains(ROOT_ROLE)).isPresent();
+        mayRemoveRoot = before.hasRoleRoot(User.ANONYMOUS);
     }
 
     /** The accounts after a change that was not refused. */
@@ -181,7 +177,9 @@ public final class AccountEditor {
     private Optional<AccountRefusal> revokeRole(User user, String role) {
         if (user.name().equals(User.ROOT) && role.equals(ROOT_ROLE) && !mayRemoveRoot)
             return invalid("the user 'root' cannot lose the role 'root'");
-        if (user.name().equals(User.ANONYMOUS) && role.equals(ROOT_ROLE) && !hasRoleRoot(User.ROOT))
+        if (user.name().equals(User.ANONYMOUS)
+                && role.equals(ROOT_ROLE)
+                && !before.hasRoleRoot(User.ROOT))
             return invalid("first add the user 'root', and give it the role 'root'");
         return user.roles().contains(role)
                 ? put(user.withRoles(its -> its.remove(role)))

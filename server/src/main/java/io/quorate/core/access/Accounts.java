@@ -117,4 +117,9 @@ public record Accounts(
     public String toString() {
         return "accounts of revision " + version;
     }
+
+    /** Whether a user exists and has the role root. */
+    public boolean hasRoleRoot(String user) {
+        return named(user).filter(its -> its.roles().contains(AccountEditor.ROOT_ROLE)).isPresent();
+    }
 }

@@ -101,14 +101,7 @@ final class AuthSwitch {
                         _ -> {
                             boolean isOff = isOpen(call) || !accounts(call).isEnabled();
                             if (isOff && !canRootSignIn(call)) throw EtcdError.NO_ROOT.exception();
-                            if (isOpen(call)
-                                    && accounts(call).named(User.ROOT).stream()
-                                            .noneMatch(
-                                                    root ->
-                                                            root.roles()
-                                                                    .contains(
-                                                                            AccountEditor
-                                                                                    .ROOT_ROLE)))
+                            if (isOpen(call) && !accounts(call).hasRoleRoot(User.ROOT))
                                 throw EtcdError.ROOT_LACKS_ROLE.exception();
                             return prepare(call, _ -> true);
                         })

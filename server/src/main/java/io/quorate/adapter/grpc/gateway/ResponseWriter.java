@@ -110,12 +110,7 @@ final class ResponseWriter {
     }
 
     /** How the connection is to go on after the response, which has no body after a HEAD. */
-    record Framing(boolean isChunked, boolean staysOpen, boolean hasBody) {
-
-        Framing(boolean isChunked, boolean staysOpen) {
-            this(isChunked, staysOpen, true);
-        }
-    }
+    record Framing(boolean isChunked, boolean staysOpen, boolean hasBody) {}
 
     /** Sends what is written, if the response streams or has its end. */
     ChannelFuture send(ChannelHandlerContext context, boolean isLast, Framing framing) {

@@ -26,7 +26,7 @@ final class ChangeFeed {
     /** A page ends once its events for all readers have so many bytes. */
     private static final int EVENT_BYTES_MAX = 1 << 20;
 
-    /** A reader, and what it has got so far. */
+    /** A reader, and its events in this page. */
     private static final class Share {
         private final int number;
         private final FeedReader reader;
@@ -94,13 +94,17 @@ final class ChangeFeed {
             for (; changes.isValid(); changes.next()) {
                 ChangeId change = RowLayout.changeId(changes.key());
                 if (rows++ == rowsMax || read > READ_BYTES_MAX || open.isEmpty()) return change;
-                if (shares.size() > 1 && eventBytes > EVENT_BYTES_MAX) return change;
+                if (isPageFull()) return change;
                 Bytes value = changes.value();
                 read += value.size();
                 offer(change, value);
             }
         }
         return end;
+    }
+
+    private boolean isPageFull() {
+        return shares.size() > 1 && eventBytes > EVENT_BYTES_MAX;
     }
 
     private void offer(ChangeId change, Bytes value) {
@@ -127,8 +131,7 @@ final class ChangeFeed {
     private void add(Share share, KeyEvent event) {
         share.bytes += event.bytes();
         // One change may be for all readers. Those that wait get it from the next page.
-        boolean isPageFull = shares.size() > 1 && eventBytes > EVENT_BYTES_MAX;
-        if (isPageFull || (share.bytes > bytesMax && !share.events.isEmpty())) {
+        if (isPageFull() || (share.bytes > bytesMax && !share.events.isEmpty())) {
             share.cut = Optional.of(event.change());
             open.remove(share.reader.filter().span(), share.number);
         } else {
