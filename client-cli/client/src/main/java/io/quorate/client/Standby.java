@@ -84,8 +84,6 @@ public final class Standby {
      * @param lags what each group may lose; none if the promotion was complete before
      * @param tornKeyspaces they keep parts of transactions across groups, or lack some
      * @param emptiedKeyspaces quorum keyspaces that lose all their keys
-     * @param lastRevisions the last one that stays, by the keyspaces of the lags; empty below
-     *     cluster version 9
      */
     public record Promotion(
             Header header,
@@ -93,19 +91,21 @@ public final class Standby {
             List<String> voters,
             List<Lag> lags,
             List<String> tornKeyspaces,
-            List<String> emptiedKeyspaces,
-            Map<String, Long> lastRevisions)
+            List<String> emptiedKeyspaces)
+            implements CallResult {}
+
+    /**
+     * A promotion, and where it cuts each history.
+     *
+     * @param lastRevisions the last one that stays, by the keyspaces of the lags; empty below
+     *     cluster version 9
+     */
+    public record PromotionReport(Promotion promotion, Map<String, Long> lastRevisions)
             implements CallResult {
 
-        /** One that names no revisions. */
-        public Promotion(
-                Header header,
-                long epoch,
-                List<String> voters,
-                List<Lag> lags,
-                List<String> tornKeyspaces,
-                List<String> emptiedKeyspaces) {
-            this(header, epoch, voters, lags, tornKeyspaces, emptiedKeyspaces, Map.of());
+        @Override
+        public Header header() {
+            return promotion.header();
         }
     }
 
@@ -168,6 +168,11 @@ public final class Standby {
      *     other, repeat it
      */
     public Promotion promote(String site, Member coordinator, Mode mode) {
+        return promoteWithReport(site, coordinator, mode).promotion();
+    }
+
+    /** The same as {@link #promote}, with the last revisions that stay. */
+    public PromotionReport promoteWithReport(String site, Member coordinator, Mode mode) {
         var request =
                 PromoteSiteRequest.newBuilder()
                         .setSite(site)
@@ -235,14 +240,15 @@ public final class Standby {
                 .toList();
     }
 
-    private static Promotion read(PromoteSiteResponse response) {
-        return new Promotion(
-                Wire.header(response.getHeader()),
-                response.getEpoch(),
-                List.copyOf(response.getVotersList()),
-                read(response.getLagsList()),
-                List.copyOf(response.getTornKeyspacesList()),
-                List.copyOf(response.getEmptiedKeyspacesList()),
-                Map.copyOf(response.getLastRevisionsMap()));
+    private static PromotionReport read(PromoteSiteResponse response) {
+        var promotion =
+                new Promotion(
+                        Wire.header(response.getHeader()),
+                        response.getEpoch(),
+                        List.copyOf(response.getVotersList()),
+                        read(response.getLagsList()),
+                        List.copyOf(response.getTornKeyspacesList()),
+                        List.copyOf(response.getEmptiedKeyspacesList()));
+        return new PromotionReport(promotion, Map.copyOf(response.getLastRevisionsMap()));
     }
 }

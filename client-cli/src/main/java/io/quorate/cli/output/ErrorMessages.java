@@ -157,8 +157,7 @@ public final class ErrorMessages {
             case FUTURE_REVISION -> "the revision does not exist yet";
             case BEHIND -> "no member that answers has caught up with the session";
             case FOREIGN_TOKEN -> "the session belongs to another cluster";
-            case OTHER_EPOCH ->
-                    "the cluster was restored from a backup or recovered, and the session is older";
+            case OTHER_EPOCH -> "the cluster was restored from a backup, and the session is older";
             case FUTURE_FLOOR -> "the session is ahead of the cluster's data";
             case TOO_LARGE -> "the request is too large for one change";
             case CLIENT_UNKNOWN -> "the cluster no longer knows this client";

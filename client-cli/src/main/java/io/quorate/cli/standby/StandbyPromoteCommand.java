@@ -62,21 +62,22 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
         Duration timeout =
                 PATIENCE.plus(status.timeout().orElse(Duration.ZERO)).plus(globals().timeout());
         Standby patient = client.with(client.options().withTimeout(timeout)).standby();
-        Standby.Promotion plan = patient.promote(site, coordinator, Standby.Mode.DRY_RUN);
+        Standby.PromotionReport plan =
+                patient.promoteWithReport(site, coordinator, Standby.Mode.DRY_RUN);
         if (!wantsJson()) describe(plan, status, streams);
         if (isDryRun) {
             if (wantsJson()) streams.line(json(plan, status, false));
             return ExitCode.DONE;
         }
-        if (asks && !plan.lags().isEmpty() && !isConfirmed(streams)) {
+        if (asks && !plan.promotion().lags().isEmpty() && !isConfirmed(streams)) {
             streams.err().println("kvctl standby promote: not confirmed; nothing was changed.");
             return ExitCode.NOT_FOUND_OR_REFUSED;
         }
 
-        Standby.Promotion done;
+        Standby.PromotionReport done;
         try {
             done =
-                    patient.promote(
+                    patient.promoteWithReport(
                             site,
                             coordinator,
                             allowsTorn ? Standby.Mode.ALLOW_TORN : Standby.Mode.WHOLE);
@@ -85,16 +86,17 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
             return interrupted(why, streams);
         }
         boolean isAsDescribed =
-                done.voters().equals(plan.voters())
-                        && done.tornKeyspaces().equals(plan.tornKeyspaces())
+                done.promotion().voters().equals(plan.promotion().voters())
+                        && done.promotion().tornKeyspaces().equals(plan.promotion().tornKeyspaces())
                         && done.lastRevisions().equals(plan.lastRevisions());
         if (!wantsJson() && !isAsDescribed) describe(done, status, streams);
-        if (awaitPrimary(() -> client.standby().status(coordinator), done.epoch(), streams)
-                .isEmpty()) return ExitCode.UNREACHABLE;
+        long epoch = done.promotion().epoch();
+        if (awaitPrimary(() -> client.standby().status(coordinator), epoch, streams).isEmpty())
+            return ExitCode.UNREACHABLE;
         streams.line(
                 wantsJson()
                         ? json(done, status, true)
-                        : site + " is the primary site, in epoch " + done.epoch());
+                        : site + " is the primary site, in epoch " + epoch);
         return ExitCode.DONE;
     }
 
@@ -137,8 +139,9 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
                                         asked, globals().endpoints().getFirst(), Standby.State.UP));
     }
 
-    private void describe(Standby.Promotion plan, Standby.Status status, Streams streams)
+    private void describe(Standby.PromotionReport report, Standby.Status status, Streams streams)
             throws IOException {
+        Standby.Promotion plan = report.promotion();
         if (plan.lags().isEmpty()) {
             streams.line(site + " was promoted already");
             return;
@@ -153,10 +156,10 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
                             .map(behind -> "the writes of the last " + LagFormatter.seconds(behind))
                             .orElse("the writes of an unknown time"));
         table.print(streams);
-        if (!plan.lastRevisions().isEmpty())
+        if (!report.lastRevisions().isEmpty())
             streams.line(
                     "last revisions that stay: "
-                            + new TreeMap<>(plan.lastRevisions())
+                            + new TreeMap<>(report.lastRevisions())
                                     .entrySet().stream()
                                             .map(its -> its.getKey() + " " + its.getValue())
                                             .collect(Collectors.joining(", ")));
@@ -189,7 +192,8 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
                 .toList();
     }
 
-    private String json(Standby.Promotion plan, Standby.Status status, boolean isDone) {
+    private String json(Standby.PromotionReport report, Standby.Status status, boolean isDone) {
+        Standby.Promotion plan = report.promotion();
         Json json =
                 new Json()
                         .object()
@@ -199,7 +203,7 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
                         .field("voters", plan.voters())
                         .field("left_out", leftOut(plan, status));
         LagFormatter.json(json, plan.lags()).object("last_revisions");
-        new TreeMap<>(plan.lastRevisions())
+        new TreeMap<>(report.lastRevisions())
                 .forEach((keyspace, revision) -> json.field(keyspace, revision.longValue()));
         return json.end()
                 .field("torn_keyspaces", plan.tornKeyspaces())
