@@ -226,4 +226,22 @@ final class RaftReplicaTest extends ElectingReplicaContract {
                 .filter(member -> member != than)
                 .anyMatch(member -> member.status().engine().role() == EngineStatus.Role.LEADER);
     }
+
+    @Test
+    void aLeaderThatHasHandedOverWaitsForTheSlackBeforeItGoesOn() {
+        ReplicaCluster cluster = cluster(ReplicaLimits.defaults());
+        cluster.putUntilDone("warm", "up");
+        cluster.setTimeoutSlack(2_000);
+        cluster.disturb(
+                message ->
+                        message instanceof RaftMessage.TimeoutNow
+                                ? ReplicaCluster.Fate.LOST
+                                : ReplicaCluster.Fate.IN_TIME);
+        var transfer = new RecordedChange();
+        cluster.leader().post(new ReplicaInput.Transfer(Optional.empty(), transfer));
+        cluster.run(2_000);
+        assertEquals(Optional.empty(), transfer.failure());
+        cluster.run(1_000);
+        assertEquals(Optional.of(new Failure.TransferTimedOut()), transfer.failure());
+    }
 }

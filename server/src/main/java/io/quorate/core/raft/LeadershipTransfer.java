@@ -36,8 +36,13 @@ final class LeadershipTransfer {
             long deadlineNanos,
             boolean isTimeoutNowSent) {
 
-        ActiveTransfer withTimeoutNowSent() {
-            return new ActiveTransfer(request, to, applyUntilNanos, deadlineNanos, true);
+        /**
+         * The target may campaign late on a busy machine. If the leader had taken writes by then,
+         * the target would depose it and lose the election. So the leader waits for the slack too.
+         */
+        ActiveTransfer withTimeoutNowSent(long slackNanos) {
+            return new ActiveTransfer(
+                    request, to, applyUntilNanos, deadlineNanos + slackNanos, true);
         }
     }
 
@@ -171,7 +176,7 @@ final class LeadershipTransfer {
         if (!holdsAll(now.to())) return;
         boolean isAllApplied = state.log.appliedIndex() == state.log.lastIndex();
         if (!isAllApplied && !isPast(now.applyUntilNanos())) return;
-        active = Optional.of(now.withTimeoutNowSent());
+        active = Optional.of(now.withTimeoutNowSent(state.slackNanos));
         sendTimeoutNow(now.to());
     }
 
