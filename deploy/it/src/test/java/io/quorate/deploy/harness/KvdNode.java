@@ -39,6 +39,7 @@ public final class KvdNode implements AutoCloseable {
     private volatile boolean isKilled;
     private Path distribution = Distribution.home();
     private boolean hasLongElectionTimeout;
+    private boolean hasShippedTimeouts;
 
     /** The cluster that its certificate names; empty while it has none. */
     private Optional<String> certifiedFor = Optional.empty();
@@ -114,25 +115,32 @@ public final class KvdNode implements AutoCloseable {
     }
 
     private List<String> flags(String how, String cluster) {
-        return List.of(
-                "--id",
-                id,
-                "--data-dir",
-                dataDir.toString(),
-                "--client-listen",
-                clientAddress(),
-                "--peer-listen",
-                peerAddress(),
-                "--http-listen",
-                httpAddress(),
-                how,
-                cluster,
-                "--journal-segment-size",
-                "8MiB",
-                "--election-timeout",
-                hasLongElectionTimeout ? "5s" : "1s",
-                "--heartbeat",
-                "100ms");
+        List<String> flags =
+                new ArrayList<>(
+                        List.of(
+                                "--id",
+                                id,
+                                "--data-dir",
+                                dataDir.toString(),
+                                "--client-listen",
+                                clientAddress(),
+                                "--peer-listen",
+                                peerAddress(),
+                                "--http-listen",
+                                httpAddress(),
+                                how,
+                                cluster,
+                                "--journal-segment-size",
+                                "8MiB"));
+        if (hasShippedTimeouts) return flags;
+        String timeout = hasLongElectionTimeout ? "5s" : "1s";
+        flags.addAll(List.of("--election-timeout", timeout, "--heartbeat", "100ms"));
+        return flags;
+    }
+
+    /** It has the default timeouts of {@code kvd} from its next start on. */
+    void useShippedTimeouts() {
+        hasShippedTimeouts = true;
     }
 
     /** Whether it gets an election timeout that outlasts stalls, from its next start on. */

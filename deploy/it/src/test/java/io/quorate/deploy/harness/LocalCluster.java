@@ -69,6 +69,13 @@ public final class LocalCluster implements AutoCloseable {
         return cluster.allStarted();
     }
 
+    /** As {@link #started}, with the default timeouts of {@code kvd}. */
+    public static LocalCluster startedWithShippedTimeouts(String test, int size) {
+        var cluster = new LocalCluster(test, size);
+        cluster.nodes.forEach(KvdNode::useShippedTimeouts);
+        return cluster.allStarted();
+    }
+
     /** Members n1 and so on, each in its own environment, all of them ready. */
     public static LocalCluster startedAt(
             String test, List<NodeEnvironment> environments, String... moreFlags) {

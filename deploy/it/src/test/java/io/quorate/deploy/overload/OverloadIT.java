@@ -41,7 +41,7 @@ class OverloadIT {
         long seed = Long.getLong("quorate.overload.seed", Long.getLong("quorate.seed", 1));
         String replay = "-Dquorate.overload.seed=" + seed;
         System.out.println("overload: " + replay);
-        try (var cluster = LocalCluster.started("overload", 3)) {
+        try (var cluster = ElectionCheck.start("overload", 3)) {
             cluster.awaitLeader();
             try (var callers = new RandomCalls(cluster.endpoints(), new Random(seed), CLIENTS)) {
                 long ends = System.nanoTime() + TIME.toNanos();
@@ -62,6 +62,7 @@ class OverloadIT {
                 assertEquals(List.of(), callers.untyped(), replay);
                 report(callers, cluster);
                 assertTrue(callers.done() > 0, "some are done");
+                ElectionCheck.verify(cluster, replay);
                 assertTrue(
                         LeaderlessTime.longest(cluster.nodes()).compareTo(LEADERLESS_MAX) < 0,
                         replay);

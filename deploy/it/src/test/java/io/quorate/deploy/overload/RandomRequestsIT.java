@@ -33,7 +33,7 @@ class RandomRequestsIT {
         long seed = Long.getLong("quorate.requests.seed", Long.getLong("quorate.seed", 1));
         String replay = "-Dquorate.requests.seed=" + seed;
         System.out.println("random requests: " + replay);
-        try (var cluster = LocalCluster.started("random-requests", MEMBERS);
+        try (var cluster = ElectionCheck.start("random-requests", MEMBERS);
                 var client = KvClient.of(cluster.endpoints().split(","));
                 var callers = new RandomCalls(cluster.endpoints(), new Random(seed))) {
             long ends = System.nanoTime() + TIME.toNanos();
@@ -44,6 +44,7 @@ class RandomRequestsIT {
             }
             System.out.println(callers.done() + " of " + callers.made() + " calls were answered");
             assertTrue(callers.done() > 0, "some are done");
+            ElectionCheck.verify(cluster, replay);
             for (KvdNode node : cluster.nodes()) {
                 node.kill();
                 node.awaitEnd();
