@@ -361,6 +361,24 @@ class RingFeaturesIT {
         assertEquals(RingWrites.KEYS_MAX / 64, lines("smembers --keyspace baskets other0").size());
     }
 
+    /** A set that is full stops the first run in a later batch. */
+    @Test
+    void aResumedImportAddsToTheSetsThatItHadBegun() throws IOException {
+        KvClient lists = create("lists", "--conflict set");
+        String half = "x".repeat(600_000);
+        List<String> rows = new ArrayList<>(List.of("key,value", "anna,milk", "full,a" + half));
+        for (int i = 0; i < RingWrites.KEYS_MAX; i++) rows.add("other" + i % 64 + "," + i);
+        rows.addAll(List.of("full,b" + half, "anna,tea"));
+        Path table = Files.write(directory.resolve("lists.csv"), rows);
+        String line = "import --keyspace lists --checkpoint " + table + ".done " + table;
+        kvctl(4, line);
+        lists.removeElement(Bytes.utf8("full"), Bytes.utf8("a" + half));
+
+        kvctl(0, line);
+
+        assertEquals(List.of("milk", "tea"), lines("smembers --keyspace lists anna"));
+    }
+
     /** The replica that is away may have an increment of an import that was interrupted. */
     @Test
     void anImportOfCountersWaitsForAllReplicas() throws IOException {
