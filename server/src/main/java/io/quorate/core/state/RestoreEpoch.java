@@ -18,7 +18,6 @@ import io.quorate.core.state.table.CorruptionCheckTable;
 import io.quorate.core.state.table.DirectoryTable;
 import io.quorate.core.state.table.InitialState;
 import io.quorate.core.state.table.KeyspaceRows;
-import io.quorate.core.state.table.RevisionJumps;
 import io.quorate.core.state.txn.TxnRows;
 import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.Store;
@@ -29,33 +28,14 @@ import io.quorate.core.store.StoreView;
 import java.util.Optional;
 
 /**
- * Begins a new epoch when a backup is restored, which turns the saved state into that of a new
- * cluster. The old cluster may have continued after the state was saved. It may have given out
- * revisions, numbers of keyspaces, and ids of clients and leases that the saved state does not
- * know, and their owners may now send requests to the new cluster. So all these numbers continue
- * far above those of the saved state, and on every member of the new cluster at the same place.
+ * Begins a {@link NewEpoch} when a backup is restored, which turns the saved state into that of a
+ * new cluster. Log indexes jump as far as revisions, on every member of the new cluster alike.
  *
  * <p>The new state has no members, no reports on states and no registered clients, because the
  * clients may have received responses that the saved table does not know. It has no open
  * transactions across groups: their prepared parts are dropped.
  */
-public final class RestoreEpoch {
-
-    /**
-     * The least jump of revisions and indexes. At 100,000 writes a second, that is eleven days of
-     * writes after the state was saved.
-     */
-    static final long JUMP_MIN = 100_000_000_000L;
-
-    /**
-     * The same or an older state may be restored again, when clients have already used the first
-     * restored cluster. So each new cluster jumps by one of this many distances. Even after a
-     * thousand restores, JSON can still represent the numbers exactly.
-     */
-    public static final int DISTANCES = 100;
-
-    /** How far the numbers of keyspaces jump. They have only 31 bits. */
-    static final int KEYSPACES_JUMP = 1_000_000;
+final class RestoreEpoch {
 
     /** Keeps each batch small. */
     private static final int ROWS_PER_BATCH = 10_000;
@@ -67,15 +47,9 @@ public final class RestoreEpoch {
     private final IncrementalDigest digest;
     private final StoreBatch batch;
     private final long clusterId;
-    private final long jump;
 
-    /**
-     * @param clusterId the new cluster's id, which is as good as random, and the same on all its
-     *     members
-     */
     RestoreEpoch(Store store, long clusterId) {
         this.clusterId = clusterId;
-        this.jump = JUMP_MIN * (1 + Long.remainderUnsigned(clusterId, DISTANCES));
         this.store = store;
         this.digest = new IncrementalDigest(store);
         this.batch = store.batch();
@@ -145,7 +119,9 @@ public final class RestoreEpoch {
         digest.delete(batch, RowLayout.MEMBERS_KEY);
         long epoch =
                 store.get(ColumnFamily.META, RowLayout.EPOCH_KEY).map(RowLayout::epoch).orElse(0L);
-        digest.put(batch, RowLayout.EPOCH_KEY, RowLayout.epoch(epoch + 1));
+        NewEpoch next = NewEpoch.ofRestore(epoch, clusterId);
+        RowLayout.Applied saved = saved();
+        next.write(saved.revision(), store, digest, batch);
         store.get(ColumnFamily.META, DirectoryTable.KEY)
                 .map(row -> Directory.decode(row).restored(clusterId).encode())
                 .ifPresent(row -> digest.put(batch, DirectoryTable.KEY, row));
@@ -154,19 +130,17 @@ public final class RestoreEpoch {
                 store.get(ColumnFamily.META, KeyspaceRows.LAST_KEY)
                         .map(KeyspaceRows::last)
                         .orElse(Keyspaces.DEFAULT);
-        int keyspacesFrom = Math.min(keyspaces, Integer.MAX_VALUE - KEYSPACES_JUMP);
-        digest.put(batch, KeyspaceRows.LAST_KEY, KeyspaceRows.last(keyspacesFrom + KEYSPACES_JUMP));
-        RowLayout.Applied saved = saved();
-        long revision = saved.revision() + jump;
-        var last = new LogId(saved.id().term(), saved.id().index() + jump);
+        int keyspacesFrom = Math.min(keyspaces, Integer.MAX_VALUE - next.keyspacesJump());
+        digest.put(
+                batch,
+                KeyspaceRows.LAST_KEY,
+                KeyspaceRows.last(keyspacesFrom + next.keyspacesJump()));
+        long revision = saved.revision() + next.jump();
+        var last = new LogId(saved.id().term(), saved.id().index() + next.jump());
         batch.put(
                 ColumnFamily.META,
                 RowLayout.APPLIED_KEY,
                 new RowLayout.Applied(last, revision).encode());
-        batch.put(
-                ColumnFamily.META,
-                RevisionJumps.KEY,
-                RevisionJumps.of(store).encodeWith(saved.revision(), revision));
     }
 
     /** Another group's copy may be from a later time than group 1, so it gets a new one. */

@@ -46,7 +46,7 @@ class PromotionEpochTest {
 
         assertEquals(1, first.state.epoch());
         assertEquals(Optional.of("kept"), first.get("k"));
-        assertTrue(first.state.revision() >= last + PromotionEpoch.JUMP_MIN);
+        assertTrue(first.state.revision() >= last + NewEpoch.FAILOVER_JUMP_MIN);
         assertEquals(last + 1, first.state.jumps().watchableFrom(last + 1));
         assertEquals(first.state.revision(), first.state.jumps().watchableFrom(last + 2));
     }
@@ -67,7 +67,8 @@ class PromotionEpochTest {
         promote(groups.c, 2);
 
         assertTrue(
-                groups.c.state.revision() >= groups.b.state.revision() + PromotionEpoch.JUMP_MIN);
+                groups.c.state.revision()
+                        >= groups.b.state.revision() + NewEpoch.FAILOVER_JUMP_MIN);
     }
 
     @Test
@@ -77,9 +78,9 @@ class PromotionEpochTest {
         // This cluster id has the shortest jump.
         assertTrue(restored.state.beginEpoch(0));
 
-        assertTrue(restored.state.revision() > first.state.revision() + PromotionEpoch.JUMP_MIN);
-        assertTrue(register(restored) > register(first) + PromotionEpoch.JUMP_MIN);
-        assertTrue(create(restored) > create(first) + PromotionEpoch.KEYSPACES_JUMP);
+        assertTrue(restored.state.revision() > first.state.revision() + NewEpoch.FAILOVER_JUMP_MIN);
+        assertTrue(register(restored) > register(first) + NewEpoch.FAILOVER_JUMP_MIN);
+        assertTrue(create(restored) > create(first) + NewEpoch.FAILOVER_KEYSPACES_JUMP);
     }
 
     @Test
@@ -103,7 +104,7 @@ class PromotionEpochTest {
 
         var put = new Command.Once(old, 1, 1, CommandCodec.encode(first.put("k", "v")));
         assertEquals(TxnGroups.refused(new Rejection.UnknownClient(old)), first.apply(put));
-        assertTrue(register(first) >= old + PromotionEpoch.JUMP_MIN);
+        assertTrue(register(first) >= old + NewEpoch.FAILOVER_JUMP_MIN);
     }
 
     private static long register(TxnGroups.Group in) {
@@ -115,7 +116,7 @@ class PromotionEpochTest {
     void numbersOfKeyspacesAreNotGivenAgain() {
         promote(first, 1);
 
-        assertTrue(create(first) > groups.c.keyspace + PromotionEpoch.KEYSPACES_JUMP);
+        assertTrue(create(first) > groups.c.keyspace + NewEpoch.FAILOVER_KEYSPACES_JUMP);
     }
 
     private static int create(TxnGroups.Group in) {
@@ -151,7 +152,7 @@ class PromotionEpochTest {
         first.apply(alone.entry(1, first.state.applied().index() + 1));
 
         assertEquals(1, first.state.epoch());
-        assertTrue(first.state.revision() >= PromotionEpoch.JUMP_MIN);
+        assertTrue(first.state.revision() >= NewEpoch.FAILOVER_JUMP_MIN);
         assertEquals(carts, first.state.directory().named("carts"));
         promote(first, 2);
         assertEquals(

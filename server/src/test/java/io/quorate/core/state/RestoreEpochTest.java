@@ -33,7 +33,7 @@ import java.util.Optional;
 class RestoreEpochTest {
 
     private static final long CLUSTER = 2;
-    private static final long JUMP = 3 * RestoreEpoch.JUMP_MIN;
+    private static final long JUMP = 3 * NewEpoch.RESTORE_JUMP_MIN;
     private static final long SECOND = 1_000_000_000;
 
     private final MemoryStore store = new MemoryStore();
@@ -114,7 +114,7 @@ class RestoreEpochTest {
         long first = machine.revision();
         var again = new KeyValueMachine(new MemoryStore());
         again.beginEpoch(2);
-        assertTrue(Math.abs(first - again.revision()) >= RestoreEpoch.JUMP_MIN - 1);
+        assertTrue(Math.abs(first - again.revision()) >= NewEpoch.RESTORE_JUMP_MIN - 1);
     }
 
     /** Else an ordered one waits for ever for a sequence that it has used already. */
@@ -141,7 +141,7 @@ class RestoreEpochTest {
         begin();
         apply(new Command.CreateKeyspace("two", create.replication(), create.limits()));
         int id = machine.keyspaces().named("two").orElseThrow().id();
-        assertEquals(before + RestoreEpoch.KEYSPACES_JUMP + 1, id);
+        assertEquals(before + NewEpoch.RESTORE_KEYSPACES_JUMP + 1, id);
     }
 
     @Test

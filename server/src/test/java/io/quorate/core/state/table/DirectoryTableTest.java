@@ -24,7 +24,7 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.placement.Zones;
 import io.quorate.core.state.KeyValueMachine;
-import io.quorate.core.state.RestoreEpoch;
+import io.quorate.core.state.NewEpoch;
 import io.quorate.core.state.digest.DigestScan;
 import io.quorate.core.store.MemoryStore;
 import io.quorate.core.store.Store;
@@ -103,7 +103,7 @@ final class DirectoryTableTest {
             InitialState.writeIfAbsent(
                     own, new KeyspaceLocation(new GroupId(number), home.keyspace(), ROUTE), 0);
             var group = new KeyValueMachine(own);
-            assertTrue(group.beginEpoch(RestoreEpoch.DISTANCES - 1));
+            assertTrue(group.beginEpoch(NewEpoch.DISTANCES - 1));
             Bytes grant = CommandCodec.encode(new Command.GrantLease(0, 60_000_000_000L));
             group.apply(List.of(Entry.command(1, group.applied().index() + 1, grant)));
             long lease = group.leases().getFirst();
