@@ -146,6 +146,7 @@ final class PromotionPhase {
         requireFence(chosen, voters);
         if (random.nextInt(3) == 0) addMember(voters);
         requireService(voters);
+        new ReturningClients(waiter, voters).verify(check.cut(GroupId.FIRST));
     }
 
     /** Returns the name of the site that is left. Its nodes are healed, and hear no client. */

@@ -121,6 +121,7 @@ public final class SoleSurvivorPhase {
         for (SimulatedGroup group : groups.all()) {
             status(survivor, group).ifPresent(shown -> checks.add(promise(survivor, group, shown)));
         }
+        EngineStatus first = status(survivor, groups.first()).orElseThrow();
         for (SimulatedHost host : cluster.hosts()) {
             if (host != survivor) host.loseDisk();
         }
@@ -138,6 +139,18 @@ public final class SoleSurvivorPhase {
         for (SimulatedGroup group : groups.all()) requireRights(survivor, group);
         for (SimulatedRing ring : groups.liveRings()) requireService(survivor, ring);
         if (groups.haveTxns()) requireEndOfTxns(survivor);
+        if (first.members().ids().size() > 1)
+            new ReturningClients(waiter, List.of(survivor)).verify(cut(first));
+    }
+
+    /** A log that may end in entries which the others have replaced has no such place. */
+    private long cut(EngineStatus shown) {
+        CommittedHistory history = world.history();
+        boolean isPrefix =
+                shown.commitIndex() == shown.lastIndex()
+                        || history.commands()
+                                .containsKey(new LogId(shown.lastTerm(), shown.lastIndex()));
+        return isPrefix ? Math.min(shown.lastIndex(), history.applied()) : history.applied();
     }
 
     /** It may have lost any vote or decision. No lock stays for that. */

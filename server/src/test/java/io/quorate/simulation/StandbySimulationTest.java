@@ -23,6 +23,8 @@ final class StandbySimulationTest {
                         Situation.MESSAGE_RELAYED,
                         Situation.SITE_PROMOTED,
                         Situation.PROMOTION_LOST_WRITES,
+                        Situation.FAILOVER_REFUSED_A_LOST_REVISION,
+                        Situation.FAILOVER_REFUSED_AN_OLD_CLIENT,
                         Situation.LAG_CHECKED,
                         Situation.OLD_SITE_STOPPED_BY_THE_TIMEOUT,
                         Situation.OLD_SITE_FENCED);

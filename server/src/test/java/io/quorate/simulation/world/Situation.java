@@ -305,6 +305,9 @@ public enum Situation {
     OLD_SITE_STOPPED_BY_THE_TIMEOUT(false),
     OLD_SITE_RETURNED_IN_A_PROMOTION(false),
     OLD_SITE_FENCED(false),
+    FAILOVER_REFUSED_A_LOST_REVISION(false),
+    FAILOVER_REFUSED_A_LOST_FENCE(false),
+    FAILOVER_REFUSED_AN_OLD_CLIENT(false),
     MEMBER_JOINED_AFTER_A_PROMOTION(false);
 
     private final boolean isWanted;
