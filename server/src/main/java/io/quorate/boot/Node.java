@@ -1,5 +1,6 @@
 package io.quorate.boot;
 
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.quorate.adapter.file.StateThread.Flush;
 import io.quorate.adapter.grpc.audit.AuditFile;
@@ -328,6 +329,11 @@ public final class Node implements AutoCloseable {
     private HealthProbes probes() {
         ReplicaMailbox mailbox = groups.first().served().mailbox();
         return new HealthProbes(mailbox, threads.loop()::run, network.health());
+    }
+
+    /** The thread that serves all groups and sockets. */
+    EventLoop eventLoop() {
+        return threads.eventLoop();
     }
 
     /** What {@code /readyz} says. It never completes if the node halts first. */

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
+import io.netty.channel.EventLoop;
 import io.quorate.adapter.tls.Await;
 import io.quorate.v1.AddUserRequest;
 import io.quorate.v1.ApiKeyRequest;
@@ -67,6 +68,10 @@ final class NodeWithUsers implements AutoCloseable {
     /** A connection of its own. */
     ManagedChannel connect() {
         return nodes.plain(nodes.clientPort(1));
+    }
+
+    EventLoop eventLoop() {
+        return nodes.eventLoop(1);
     }
 
     String address() {

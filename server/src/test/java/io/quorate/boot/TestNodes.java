@@ -9,6 +9,7 @@ import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.EventLoop;
 import io.quorate.adapter.tls.Await;
 import io.quorate.adapter.tls.TestCertificate;
 import io.quorate.boot.config.KvdConfig;
@@ -89,6 +90,10 @@ public final class TestNodes implements AutoCloseable {
 
     Address clientPort(int node) {
         return config(node).addresses().clientListen();
+    }
+
+    EventLoop eventLoop(int node) {
+        return running.get(node).eventLoop();
     }
 
     /** Gives a running node other files. */
