@@ -64,9 +64,6 @@ final class ReturningClients {
         long last = old.revisionAt(old.applied());
         if (last > 0) resumeSession(new Floor(old.gap().epoch(), last));
         if (last > kept) resumeAt(last);
-        // With users on, these clients would be denied before anything else is checked.
-        if (old.commands().values().stream().anyMatch(Command.ChangeAccounts.class::isInstance))
-            return;
         renewRegistrations(cut);
         renewLostLeases(cut);
         writeBehindLostLocks(kept, last);

@@ -9,6 +9,7 @@ import io.quorate.core.command.Keyspaces;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.Effect;
+import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
@@ -148,8 +149,10 @@ public final class SoleSurvivorPhase {
         CommittedHistory history = world.history();
         boolean isPrefix =
                 shown.commitIndex() == shown.lastIndex()
-                        || history.commands()
-                                .containsKey(new LogId(shown.lastTerm(), shown.lastIndex()));
+                        || (world.invariants().kind() == EngineKind.RAFT
+                                && history.commands()
+                                        .containsKey(
+                                                new LogId(shown.lastTerm(), shown.lastIndex())));
         return isPrefix ? Math.min(shown.lastIndex(), history.applied()) : history.applied();
     }
 
