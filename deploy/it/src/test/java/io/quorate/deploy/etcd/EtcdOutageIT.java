@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.supplyAsync;
 
 import io.quorate.client.Bytes;
 import io.quorate.deploy.harness.EmbeddedNodes;
@@ -39,6 +40,9 @@ class EtcdOutageIT {
     private static final String WATCH = "{\"create_request\":{\"key\":\"" + KEY + "\"}}";
 
     private static final int WATCHES_MAX = 20_000;
+
+    /** A member that has had no leader for longer may say so to any call. */
+    private static final long ELECTION_NANOS_MAX = 5_000_000_000L;
 
     private final HttpClient http = HttpClient.newHttpClient();
     private LocalCluster cluster;
@@ -113,6 +117,30 @@ class EtcdOutageIT {
         put();
         assertNext("\"events\"", patient);
         assertNext("\"events\"", late);
+    }
+
+    @Test
+    void aWatchAndItsSignInWaitForAnElectionEvenIfTheyAskForALeader() {
+        put();
+        long startNanos = System.nanoTime();
+        cluster.node("n2").terminate();
+        cluster.node("n2").awaitEnd();
+        String range = "{\"key\":\"" + KEY + "\",\"serializable\":true}";
+        Eventually.holds(() -> assertNext("no leader", post("/v3/kv/range", range, true)));
+
+        String user = "{\"name\":\"ann\",\"password\":\"secret\"}";
+        var watched = supplyAsync(() -> firstLine("/v3/watch", WATCH, startNanos));
+        var signedIn = supplyAsync(() -> firstLine("/v3/auth/authenticate", user, startNanos));
+        cluster.startAll();
+
+        assertFalse(watched.join().contains("no leader"), watched::join);
+        assertFalse(signedIn.join().contains("no leader"), signedIn::join);
+    }
+
+    /** The first line of the answer; empty if it came after the outage had lasted too long. */
+    private String firstLine(String path, String json, long outageStartNanos) {
+        String line = post(path, json, true).next();
+        return System.nanoTime() - outageStartNanos < ELECTION_NANOS_MAX ? line : "";
     }
 
     private void compactPastOtherKeys() {

@@ -262,12 +262,14 @@ public final class EtcdApi {
         node.get().loop().execute(node.get().availability()::check);
     }
 
-    /** Clients resume no stream after "no leader", and an orderly restart must not end theirs. */
-    private EtcdError withoutLeader(MethodDescriptor<?, ?> method) {
-        return node.orElseThrow().availability().isStarting()
-                        && !method.getType().serverSendsOneMessage()
-                ? EtcdError.TIMED_OUT
-                : EtcdError.NO_LEADER;
+    /**
+     * Whether a call that asks for a leader waits for an election instead of failing at once. Go's
+     * client ends a stream for good after "no leader", also if only its sign-in gets that error.
+     */
+    private static boolean waitsForElection(MethodDescriptor<?, ?> method, FirstGroup first) {
+        return first.mayGetLeader()
+                && (!method.getType().serverSendsOneMessage()
+                        || method.equals(AuthGrpc.getAuthenticateMethod()));
     }
 
     /**
@@ -355,8 +357,11 @@ public final class EtcdApi {
                             || (node.get().availability().turnsAway()
                                     && !OF_OPERATORS.contains(method.getBareMethodName())))
                         return refuse(client, EtcdAvailability.TURNED_AWAY);
-                    if (EtcdCall.needsLeader(headers) && !node.get().first().hasLeader())
-                        return refuse(client, withoutLeader(method).status());
+                    FirstGroup first = node.get().first();
+                    if (EtcdCall.needsLeader(headers)
+                            && !first.hasLeader()
+                            && !waitsForElection(method, first))
+                        return refuse(client, EtcdError.NO_LEADER.status());
                     var call = new EtcdCall(node.get(), client, headers);
                     return new SimpleForwardingServerCallListener<>(
                             handler.apply(call, headers).startCall(client, headers)) {

@@ -69,7 +69,7 @@ final class EtcdAvailability {
                 });
     }
 
-    boolean isStarting() {
+    private boolean isStarting() {
         return System.nanoTime() - startNanos < STARTING_NANOS;
     }
 
