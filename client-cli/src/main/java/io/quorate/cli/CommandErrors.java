@@ -22,7 +22,7 @@ final class CommandErrors {
 
     private CommandErrors() {}
 
-    /** The command line is wrong. */
+    /** Reports a wrong command line, and returns the exit code. */
     static int usage(Streams streams, ParameterException wrong, GlobalOptions.Format format) {
         CommandLine command = wrong.getCommandLine();
         String name = command.getCommandSpec().qualifiedName();
@@ -64,7 +64,7 @@ final class CommandErrors {
                 .findFirst();
     }
 
-    /** The command failed while it ran. */
+    /** Reports a failure of a running command, and returns the exit code. */
     static int report(Streams streams, CommandLine command, Exception failure) throws Exception {
         Object subcommand = command.getCommandSpec().userObject();
         String verb = verb(command);
@@ -84,7 +84,7 @@ final class CommandErrors {
             }
             case Streams.BrokenStream broken -> report(streams, broken);
             case IOException broken -> {
-                // What the command has printed is not lost with the file.
+                // A file has failed, but the output printed so far must still be written.
                 streams.flush();
                 String why = FileErrors.message(broken);
                 String text = "kvctl " + verb + ": " + why + ".";

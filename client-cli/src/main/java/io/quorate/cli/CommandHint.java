@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Guesses which command somebody meant who typed one that does not exist. */
+/** Suggests the intended command when the user types one that does not exist. */
 final class CommandHint {
 
-    /** Commands of etcdctl, redis-cli and consul. */
+    /** Maps commands of etcdctl, redis-cli and consul to kvctl's equivalents. */
     private static final Map<String, String> OF_OTHER_TOOLS =
             Map.ofEntries(
                     entry("set", "put"),
@@ -62,8 +62,8 @@ final class CommandHint {
     private CommandHint() {}
 
     /**
-     * @param typed a word that is no command
-     * @param commands those that could stand there
+     * @param typed a word that is not a command
+     * @param commands the commands that are valid at that position
      */
     static Optional<String> of(String typed, Collection<String> commands) {
         String equivalent = OF_OTHER_TOOLS.getOrDefault(typed, "");
@@ -75,7 +75,7 @@ final class CommandHint {
                 .min(Comparator.comparingInt(command -> distance(typed, command)));
     }
 
-    /** How many letters to insert, drop, replace or swap with the next one. */
+    /** The edit distance: how many letters to insert, drop, replace or swap with the next one. */
     private static int distance(String a, String b) {
         int[][] of = new int[a.length() + 1][b.length() + 1];
         for (int i = 0; i <= a.length(); i++) {

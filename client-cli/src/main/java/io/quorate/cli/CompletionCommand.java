@@ -56,8 +56,8 @@ final class CompletionCommand implements Callable<Integer>, SharedOption.User {
     }
 
     /**
-     * The same script: it has zsh take bash's completions. The first line has zsh find it among its
-     * functions by the name {@code _kvctl}, and the last answers the request that it was found for.
+     * Wraps the bash script for zsh, which can use bash's completions. The first line lets zsh
+     * autoload it as {@code _kvctl}, and the last handles the completion that triggered the load.
      */
     private static String forZsh(String script) {
         return "#compdef kvctl\n"

@@ -6,10 +6,7 @@ import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/**
- * Writes help texts to standard output. picocli's writer would swallow failures, so this one keeps
- * them.
- */
+/** Writes help texts to standard output. Unlike picocli's writer, it remembers write failures. */
 final class HelpWriter extends Writer {
 
     private final Streams streams;

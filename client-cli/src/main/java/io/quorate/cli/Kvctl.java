@@ -198,7 +198,7 @@ public final class Kvctl implements Callable<Integer>, CommandContext {
         return Stream.concat(Stream.of(args).skip(1), Stream.of("--help")).toArray(String[]::new);
     }
 
-    /** In the order of the help. */
+    /** All subcommands by name, in the order in which the help lists them. */
     private static Map<String, Supplier<Callable<Integer>>> subcommands() {
         var all = new LinkedHashMap<String, Supplier<Callable<Integer>>>();
         all.put("put", PutCommand::new);
@@ -249,7 +249,7 @@ public final class Kvctl implements Callable<Integer>, CommandContext {
         return subcommands().keySet();
     }
 
-    /** The whole command line with every subcommand, to describe it. */
+    /** Builds the picocli model with every subcommand, for help and completion. */
     public static CommandLine whole(Streams streams) {
         var line =
                 new CommandLine(new Kvctl(streams, new Interruption(), new Clients.PerCommand()));
@@ -285,7 +285,7 @@ public final class Kvctl implements Callable<Integer>, CommandContext {
                 .optionListHeading("%n")
                 .commandListHeading("%nCommands:%n");
         if (command.getCommand() instanceof CommandGroup) {
-            // The help of each of its commands lists the options that the command uses.
+            // A command group lists no options. Each of its commands lists its own.
             var sections = new ArrayList<>(help.sectionKeys());
             sections.removeAll(List.of(SECTION_KEY_OPTION_LIST_HEADING, SECTION_KEY_OPTION_LIST));
             help.sectionKeys(sections);
@@ -327,7 +327,7 @@ public final class Kvctl implements Callable<Integer>, CommandContext {
                         (failure, command, _) -> CommandErrors.report(streams, command, failure));
     }
 
-    /** picocli's own default follows if this gives null. */
+    /** A shared option's value from the environment, or null to use picocli's own default. */
     private static String fromEnvironment(OptionSpec option, Map<String, String> environment) {
         if (!option.inherited() && option.scopeType() != ScopeType.INHERIT) return null;
         String value = environment.get(GlobalOptions.variable(option));

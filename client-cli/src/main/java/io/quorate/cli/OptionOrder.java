@@ -9,16 +9,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Lets each option stand on both sides of its command's name. picocli takes the options of a
- * command only after the name, as in {@code kvctl put --session F k v}.
+ * Allows each option before or after its command's name. picocli accepts the options of a command
+ * only after the name, as in {@code kvctl put --session F k v}.
  */
 final class OptionOrder {
 
     private OptionOrder() {}
 
     /**
-     * The command line with those options behind the name. It stays as it is if it has none, or if
-     * it is wrong, which picocli explains.
+     * Moves a command's options from before its name to after it. A wrong command line is returned
+     * unchanged, so that picocli reports the error.
      */
     static String[] behindCommand(CommandLine whole, String[] args) {
         List<String> before = new ArrayList<>();
@@ -47,13 +47,13 @@ final class OptionOrder {
         return before.toArray(String[]::new);
     }
 
-    /** Without the value in {@code --name=value} and {@code -nvalue}. */
+    /** The option's name, without the value in {@code --name=value} and {@code -nvalue}. */
     private static String name(String word) {
         if (word.startsWith("--")) return word.replaceFirst("(?s)=.*", "");
         return word.startsWith("-") && word.length() > 2 ? word.substring(0, 2) : word;
     }
 
-    /** An option of a command, or of one below it that the command line names. */
+    /** Finds an option of a command, or of a subcommand that the command line names. */
     private static Optional<OptionSpec> option(
             CommandLine command, String name, List<String> words) {
         if (!name.matches("--?[a-z].*")) return Optional.empty();

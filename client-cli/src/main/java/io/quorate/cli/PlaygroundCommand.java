@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 
-/** Runs the script that comes with the distribution. */
+/** Runs {@code playground.sh}, which comes with the distribution. */
 @Command(
         name = "playground",
         customSynopsis = {
@@ -40,10 +40,10 @@ import java.util.concurrent.Callable;
         })
 final class PlaygroundCommand implements Callable<Integer>, SharedOption.User {
 
-    /** The directory of the distribution, as the launcher tells it. */
+    /** The system property in which the launcher passes the distribution's directory. */
     private static final String HOME_PROPERTY = "quorate.home";
 
-    /** The script kills nodes that do not end within 15 seconds. */
+    /** How long to wait for the script to stop. It kills nodes that take over 15 seconds. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
     @ParentCommand private Kvctl kvctl;

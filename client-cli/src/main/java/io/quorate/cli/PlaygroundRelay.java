@@ -25,7 +25,7 @@ final class PlaygroundRelay {
     /** The fields {@code from} and {@code to} of the {@code Hello} that opens a link. */
     private static final Pattern HELLO = Pattern.compile("\\x1a\\x02n(\\d)\\x22\\x02n(\\d)");
 
-    /** A connection without a hello in its first bytes is no link, and is never cut. */
+    /** How many bytes to search for the hello. A connection without one is never cut. */
     private static final int OPENING_BYTES_MAX = 4096;
 
     private static final int BUFFER_BYTES = 64 * 1024;
@@ -33,7 +33,7 @@ final class PlaygroundRelay {
     private final Path cuts;
     private final Socket caller;
 
-    /** The file that cuts this connection. Shared by the threads of both directions. */
+    /** The file whose existence cuts this connection. Shared by the threads of both directions. */
     private volatile Optional<Path> cut = Optional.empty();
 
     private PlaygroundRelay(Path cuts, Socket caller) {
@@ -70,7 +70,7 @@ final class PlaygroundRelay {
         }
     }
 
-    /** Closes both sockets when one of them ends, or when the link is cut. */
+    /** Copies bytes in one direction. Closes both sockets when one ends, or the link is cut. */
     private void forward(Socket from, Socket to) {
         var opening = new StringBuilder();
         byte[] buffer = new byte[BUFFER_BYTES];

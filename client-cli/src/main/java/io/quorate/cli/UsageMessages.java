@@ -14,7 +14,7 @@ final class UsageMessages {
 
     private UsageMessages() {}
 
-    /** One line without a full stop. */
+    /** The error message, as one line without a final period. */
     static String of(ParameterException wrong, Map<String, String> environment) {
         if (wrong instanceof UnmatchedArgumentException unmatched) return unmatched(unmatched);
         String words = plain(wrong.getMessage());

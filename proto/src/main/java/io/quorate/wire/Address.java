@@ -19,7 +19,7 @@ public record Address(String host, int port) {
 
     private static final int PORT_DIGITS_MAX = 5;
 
-    /** The longest DNS name (RFC 1035, section 2.3.4) with brackets, colon and port. */
+    /** The longest address text: a DNS name (RFC 1035, section 2.3.4), brackets, colon and port. */
     private static final int CHARACTERS_MAX = 300;
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9.-]+");
@@ -75,7 +75,7 @@ public record Address(String host, int port) {
         throw invalid(text, "a port is 1 to 65535");
     }
 
-    /** gRPC reads a name as the authority of a URI, and throws if the URI has no host. */
+    /** Whether the name is a valid URI host. gRPC parses it as one, and throws if it is not. */
     private static boolean isHostOfUri(Address address) {
         try {
             return new URI("//" + address).getHost() != null;
@@ -110,7 +110,7 @@ public record Address(String host, int port) {
         return host.equals("0.0.0.0") || canonicalHost().equals("0:0:0:0:0:0:0:0");
     }
 
-    /** The same port with another host. */
+    /** A copy with another host and the same port. */
     public Address withHost(String another) {
         return new Address(another, port);
     }
@@ -134,7 +134,7 @@ public record Address(String host, int port) {
         return isSix() && isLiteral() ? IpLiteral.parse(host).getHostAddress() : host;
     }
 
-    /** For binding or dialling; asks the resolver. Unresolved if the name is not known. */
+    /** Resolves the address for binding or connecting. An unknown name stays unresolved. */
     public InetSocketAddress toSocketAddress() {
         return new InetSocketAddress(host, port);
     }

@@ -15,14 +15,14 @@ public record AddressSyntax(HostKind kind, String host, String portText) {
 
     /** What stands before the last colon. */
     public enum HostKind {
-        /** Nothing, or there is no colon. */
+        /** The host is empty, or there is no colon. */
         MISSING,
         IPV4,
-        /** Digits and dots that are not four bytes. */
+        /** Digits and dots that are not a valid four-part IPv4 address. */
         INVALID_IPV4,
-        /** A link-local one may name its network interface. */
+        /** An IPv6 address in brackets. A link-local one may name its network interface. */
         IPV6,
-        /** Brackets around something else. */
+        /** Brackets around something that is not an IPv6 address. */
         INVALID_IPV6,
         /** Colons without brackets. */
         UNBRACKETED_IPV6,

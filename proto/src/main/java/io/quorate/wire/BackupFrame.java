@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The frame of a backup file; {@code docs/operators/snapshots.md} has the bytes. A head is followed
- * by one part for each group: a manifest, and the files that it lists. Version 1 has only the part
- * of group 1. The frame does not look into manifests or files.
+ * The container format of a backup file, specified in {@code docs/operators/snapshots.md}. A header
+ * is followed by one part for each group: a manifest, and the files that it lists. Version 1 has
+ * only the part of group 1. This class does not interpret manifests or files.
  */
 public final class BackupFrame {
 
@@ -31,15 +31,15 @@ public final class BackupFrame {
     private static final byte[] MAGIC = "QUORATES".getBytes(StandardCharsets.US_ASCII);
     private static final int VERSION_ONE_GROUP = 1;
 
-    /** The list of groups begins with a random name. */
+    /** The size of the random name with which the list of groups begins. */
     private static final int NAME_BYTES = 16;
 
-    /** More than the size of the largest manifest. */
+    /** The limit on a manifest or group list when reading; above the largest real manifest. */
     private static final int HASHED_BYTES_MAX = 8 << 20;
 
     private BackupFrame() {}
 
-    /** The hash of everything in a backup. */
+    /** A new SHA-256 digest, the hash that backups use throughout. */
     public static MessageDigest sha256() {
         try {
             return MessageDigest.getInstance("SHA-256");
@@ -48,9 +48,7 @@ public final class BackupFrame {
         }
     }
 
-    /**
-     * Writes the head. Two backups with the same state of group 1 differ by a random name in it.
-     */
+    /** Writes the header. Its random name tells apart backups with the same state of group 1. */
     public static void writeHead(OutputStream out, Collection<Integer> otherGroups)
             throws IOException {
         out.write(MAGIC);
@@ -80,7 +78,7 @@ public final class BackupFrame {
     /** Makes the exceptions for a file that is not a whole backup, in the words of one program. */
     public interface Errors {
 
-        /** The reason is a clause such as "it is cut short". */
+        /** The exception for a corrupt file. The reason is a clause such as "it is cut short". */
         IOException corrupt(String why);
 
         IOException notABackup();
@@ -134,7 +132,9 @@ public final class BackupFrame {
             return readWithHash("manifest");
         }
 
-        /** Reads exactly so many bytes of the current part's files. The caller checks them. */
+        /**
+         * Reads exactly {@code length} bytes of the current part's files. The caller verifies them.
+         */
         public void readContent(byte[] into, int length) throws IOException {
             if (in.readNBytes(into, 0, length) < length) throw errors.corrupt("it is cut short");
         }

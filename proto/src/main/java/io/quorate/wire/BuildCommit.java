@@ -10,7 +10,7 @@ public final class BuildCommit {
 
     private BuildCommit() {}
 
-    /** As in {@code 84d3e00a1b2c}, with {@code -dirty} for a changed tree. Empty if unknown. */
+    /** The commit, such as {@code 84d3e00a1b2c}, with {@code -dirty} if modified; or empty. */
     public static Optional<String> current() {
         return Optional.of(System.getProperty("quorate.commit", ""))
                 .filter(hash -> !hash.isEmpty());

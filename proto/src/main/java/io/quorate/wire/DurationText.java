@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /** Durations as kvd and kvctl read them: {@code 500ms}, {@code 1.5s}, {@code 1h30m}, {@code 7d}. */
 public final class DurationText {
 
-    /** The unit of each group of {@link #FORM}. */
+    /** The time unit of each capturing group of {@link #FORM}. */
     private static final List<ChronoUnit> UNITS =
             List.of(
                     ChronoUnit.DAYS,
@@ -29,7 +29,7 @@ public final class DurationText {
                             .map(unit -> "(?:([0-9]{1,12}(?:\\.[0-9]{1,3})?)" + unit + ")?")
                             .collect(Collectors.joining()));
 
-    /** Callers may count its milliseconds in a long. */
+    /** The longest duration, so that callers can hold its milliseconds in a long. */
     private static final Duration LONGEST = Duration.ofMillis(Long.MAX_VALUE);
 
     private DurationText() {}

@@ -5,11 +5,11 @@ import io.grpc.Metadata;
 /** The header that names the group which a call is for. A call without it is for group 1. */
 public final class GroupHeader {
 
-    /** Its value is the group's number in decimal digits. */
+    /** The header's key. Its value is the group's number in decimal digits. */
     public static final Metadata.Key<String> KEY =
             Metadata.Key.of("quorate-group", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** In place of a number: the member finds the group by the keyspace, also in a session. */
+    /** The header value that lets the member find the group by keyspace, even in a session. */
     public static final String AUTO = "auto";
 
     private GroupHeader() {}

@@ -32,7 +32,7 @@ public final class HandshakeErrors {
         }
     }
 
-    /** One line. Empty if the failure is not one of TLS. */
+    /** Describes a TLS failure in one line. Empty for any other failure. */
     public static Optional<String> describe(Throwable failure) {
         var it = new HandshakeErrors(failure);
         return it.has(SSLException.class) ? Optional.of(PREFIX + it.cause()) : Optional.empty();
@@ -72,7 +72,7 @@ public final class HandshakeErrors {
         return List.of(texts).stream().anyMatch(text -> messages.indexOf(text) >= 0);
     }
 
-    /** It may quote the server's certificate. */
+    /** The root cause's message, truncated and sanitized: it may quote the server's certificate. */
     private String lastMessage() {
         String text = String.valueOf(causes.get(causes.size() - 1).getMessage());
         return text.substring(0, Math.min(text.length(), CHARACTERS_MAX)).replaceAll("[^ -~]", "?");

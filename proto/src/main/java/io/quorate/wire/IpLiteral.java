@@ -22,7 +22,7 @@ public final class IpLiteral {
     public static InetAddress parse(String text) {
         try {
             boolean isSix = text.indexOf(':') >= 0;
-            // In brackets the JDK accepts an IPv6 address and nothing that it would look up.
+            // The brackets make the JDK accept only an IPv6 literal, and never do a DNS lookup.
             return isSix
                     ? InetAddress.getByName("[" + text + "]")
                     : InetAddress.getByAddress(four(text));
@@ -31,7 +31,7 @@ public final class IpLiteral {
         }
     }
 
-    /** The last number stands for all remaining bytes: in 127.1 it stands for three. */
+    /** Parses an IPv4 address. The last number fills all remaining bytes: three in 127.1. */
     private static byte[] four(String text) {
         String[] numbers = text.split("\\.", -1);
         int last = numbers.length - 1;

@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
  */
 public record PemFile(Path path, String text) {
 
-    /** Several times a bundle of all public CAs. */
+    /** The largest PEM file: several times the size of a bundle of all public CAs. */
     private static final int BYTES_MAX = 1 << 20;
 
     private static final String BEGIN = "-----BEGIN ";
@@ -69,7 +69,7 @@ public record PemFile(Path path, String text) {
         throw new CertificateFileException(path, problem);
     }
 
-    /** A file that is still being written must not pass for one with fewer blocks. */
+    /** The file's blocks. Throws if one is cut off, as in a file that is still being written. */
     List<Block> blocks() throws CertificateFileException {
         List<Block> blocks =
                 BLOCK.matcher(text)
@@ -82,7 +82,7 @@ public record PemFile(Path path, String text) {
         return blocks;
     }
 
-    /** Its certificates in their order; at least one. */
+    /** The file's certificates in order; at least one. */
     public List<X509Certificate> certificates() throws CertificateFileException {
         List<X509Certificate> all = new ArrayList<>();
         for (Block block : blocks()) {
@@ -102,7 +102,7 @@ public record PemFile(Path path, String text) {
         return all;
     }
 
-    /** Its key, which must be that of the first certificate in another file. */
+    /** The file's private key, which must match the first certificate in {@code chain}. */
     public PrivateKey privateKey(PemFile chain) throws CertificateFileException {
         return PrivateKeys.read(this, chain.certificates().get(0).getPublicKey(), chain.path);
     }
@@ -111,7 +111,7 @@ public record PemFile(Path path, String text) {
         return new CertificateFileException(path, cause);
     }
 
-    /** The text may be a secret. */
+    /** Only the path, because the content may be a secret. */
     @Override
     public String toString() {
         return path.toString();

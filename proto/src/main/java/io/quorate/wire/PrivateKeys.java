@@ -67,8 +67,9 @@ final class PrivateKeys {
     }
 
     /**
-     * The JDK reads only PKCS#8, which is a key in PKCS#1 or SEC1 after the name of its algorithm
-     * (RFC 5208, section 5). The public key begins with the same name (RFC 5280, section 4.1).
+     * Wraps a PKCS#1 or SEC1 key as PKCS#8, the only format that the JDK reads. That prefixes the
+     * algorithm identifier (RFC 5208, section 5), which is copied from the public key (RFC 5280,
+     * section 4.1).
      */
     private static byte[] pkcs8(byte[] key, PublicKey pair) {
         byte[] info = pair.getEncoded();

@@ -15,7 +15,7 @@ import java.nio.file.Path;
 /** Reads a file that holds one password or API key, in UTF-8. No message shows the secret. */
 public final class SecretFile {
 
-    /** A byte order mark and a line end. */
+    /** The extra bytes allowed around a secret: a byte order mark and a line end. */
     private static final int DRESSING_BYTES_MAX = 5;
 
     private SecretFile() {}

@@ -11,10 +11,10 @@ import java.util.Base64;
 /** The text form of a session's token: a prefix, and the token's bytes in base64url. */
 public final class TokenText {
 
-    /** What it is, and its version. No token begins so in its binary form. */
+    /** The prefix of a token's text, with the format's version. No binary token begins with it. */
     public static final String PREFIX = "q1.";
 
-    /** The same if it names other groups than 1. Clients that know no groups refuse that. */
+    /** The prefix of a token that names groups other than 1, which older clients reject. */
     public static final String PREFIX_OF_GROUPS = "q2.";
 
     /** The longest text that is read; a token is far shorter. */
@@ -48,9 +48,9 @@ public final class TokenText {
     }
 
     /**
-     * The binary form. White space around the text does not count.
+     * Decodes a token's text to its binary form, ignoring surrounding white space.
      *
-     * @throws IllegalArgumentException with the reason, if the text is no token's
+     * @throws IllegalArgumentException with the reason, if the text is not a token
      */
     public static ByteString decode(String text) {
         String trimmed = text.strip();

@@ -6,7 +6,7 @@ import io.quorate.adapter.metrics.NodeMetrics;
 import java.util.EnumMap;
 import java.util.Map;
 
-/** Passes what clients' calls do on to the metrics. */
+/** Records client calls, sign-ins and refusals in the metrics. */
 final class CallCounter implements CallListener {
 
     private enum SignIn {

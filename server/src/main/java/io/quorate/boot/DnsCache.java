@@ -10,19 +10,15 @@ final class DnsCache {
 
     private static final String NEGATIVE_TTL_PROPERTY = "networkaddress.cache.negative.ttl";
 
-    /**
-     * Much shorter than the wait for a restarting member, and long enough to avoid too many
-     * look-ups.
-     */
+    /** The DNS cache time: far shorter than a member's restart, yet enough to limit lookups. */
     private static final String TTL_SECONDS = "1";
 
     private DnsCache() {}
 
     /**
-     * Sets the limits, before any name is looked up. A restarted container may have another
-     * address, and while it is down its name has none. By default a JVM remembers an address for 30
-     * seconds and a missing one for 10, and for so long two of three members would not find each
-     * other.
+     * Sets the TTLs; call it before any lookup. A restarted container may have a new address, and
+     * has none while it is down. By default a JVM caches an address for 30 seconds and a failed
+     * lookup for 10, which would keep members from finding each other for that long.
      */
     static void shortenTtl() {
         Security.setProperty(TTL_PROPERTY, TTL_SECONDS);

@@ -30,15 +30,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Opens and closes the replicas of all groups and rings on this node. A thread of its own stores
- * each new directory, and then opens and closes replicas until they match it. Any thread may call
- * this.
+ * Opens and closes the replicas of all groups and rings on this node. A dedicated thread persists
+ * each new keyspace directory (the list of keyspaces and their groups), then opens and closes
+ * replicas to match it. Thread-safe.
  */
 final class GroupHost {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupHost.class);
 
-    /** How long to wait after the disk has refused something, or for the work of an ended group. */
+    /** The retry delay after a disk error, and the timeout for closing a removed group. */
     private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
 
     private final NodeContext node;
@@ -56,8 +56,8 @@ final class GroupHost {
     private final HistoryAlarm historyAlarm = new HistoryAlarm();
 
     /**
-     * The groups that found no file descriptors at the start. They may have records in the journal,
-     * which only a start reads, and must not begin anew without their votes.
+     * The groups not opened at startup for lack of file descriptors. They stay closed until a
+     * restart: only startup reads the journal, and without it they would forget their votes.
      */
     private final Set<GroupId> unopened = new TreeSet<>();
 
@@ -145,7 +145,9 @@ final class GroupHost {
         return closing.isEmpty();
     }
 
-    /** Returns whether that worked. Files that stay must not keep other groups from opening. */
+    /**
+     * Deletes the files of removed groups. On failure it returns false, so others can still open.
+     */
     private boolean deleteEnded() throws IOException {
         boolean areAllGone = true;
         for (GroupId ended : stored.endedOnDisk(dataDir())) {
@@ -179,7 +181,9 @@ final class GroupHost {
         }
     }
 
-    /** Moves descriptors from clients to one more store. Returns false if there are none. */
+    /**
+     * Reserves file descriptors for one more store, out of the clients' share. False if too few.
+     */
     private boolean reserveDescriptors(KeyspaceLocation location) {
         FileDescriptorBudget descriptors = node.budgets().descriptors();
         int stores = replicas.size() + closing.size() + 1;
@@ -240,12 +244,12 @@ final class GroupHost {
         };
     }
 
-    /** Follows no more directories. */
+    /** Stops reacting to changes of the keyspace directory. */
     void stopFollowing() {
         thread.close();
     }
 
-    /** Transfers all leaderships, so that no group has a pause. */
+    /** Transfers all leaderships before a shutdown, so that no group waits for an election. */
     void transferLeaderships(Duration timeout) {
         var all =
                 replicas.ofKind(HostedGroup.class)
@@ -265,10 +269,10 @@ final class GroupHost {
     }
 
     /**
-     * Closes all stores, when the loop has ended. If one fails, it closes the others without a
+     * Closes all stores; call it after the loop has ended. If one fails, the others close without a
      * flush.
      *
-     * @return false if work on one of them takes longer than the timeout
+     * @return false if a store's background task outlasts the timeout
      */
     boolean close(Duration timeout, Flush flush) throws IOException {
         closing.addAll(replicas.all());

@@ -44,7 +44,7 @@ final class HealthProbes {
      * its disk does not hang, and it has caught up after its start.
      */
     CompletionStage<Result> readiness() {
-        // A read would wait for a disk that hangs.
+        // Fail at once, because a read would block on the stalled disk.
         if (health.isDiskStalled()) return completedStage(new Result.No(NodeHealth.DISK_HANGS));
         return read(
                 mailbox,
@@ -53,7 +53,7 @@ final class HealthProbes {
                 failure -> new Result.No(describe(failure)));
     }
 
-    /** Also says yes without a majority, if the node can serve some other keyspace. */
+    /** {@code /readyz/any}. Also passes without a quorum, if another keyspace can be served. */
     CompletionStage<Result> readinessForAnyKeyspace() {
         return CompletableFuture.supplyAsync(health::servesOtherKeyspace, loop)
                 .thenCompose(serves -> serves ? completedStage(new Result.Yes()) : readiness());
@@ -64,7 +64,7 @@ final class HealthProbes {
         return health.whyNotReady().<Result>map(Result.No::new).orElseGet(Result.Yes::new);
     }
 
-    /** Both functions run where the read ends, so {@code ifServed} runs on the loop. */
+    /** Posts a read, and maps its outcome to a probe result. {@code ifServed} runs on the loop. */
     private static CompletionStage<Result> read(
             ReplicaMailbox mailbox,
             ReadLevel level,

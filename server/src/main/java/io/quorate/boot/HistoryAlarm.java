@@ -6,8 +6,8 @@ import org.slf4j.LoggerFactory;
 import java.time.Duration;
 
 /**
- * Warns long before history fills the disk: when it has taken a quarter of the space that it could
- * take. One thread checks, and any thread may read the result.
+ * Warns long before MVCC history fills the disk: once it is a quarter of its own size plus the free
+ * space. One thread checks, and any thread may read the result.
  */
 final class HistoryAlarm {
 
@@ -18,7 +18,7 @@ final class HistoryAlarm {
     private static final long CHECKS_A_WARNING = Duration.ofHours(1).dividedBy(PERIOD);
     private static final int PART_OF_SPACE = 4;
 
-    /** Less history is not what fills a disk. */
+    /** The history size below which no warning is raised, however full the disk is. */
     private static final long HISTORY_BYTES_MIN = 32 << 20;
 
     private volatile boolean isRaised;

@@ -10,10 +10,10 @@ import java.util.function.LongSupplier;
 /**
  * What a node gets from the process in which it runs.
  *
- * @param fatal learns of failures that no node survives; it must end the process, or halt the node
- * @param threadPrefix goes before the name of the node's loop, which writes most lines of the log
- * @param linesDropped the lines of the log that nobody read in time
- * @param linesSuppressed the lines of the log whose kind came too often
+ * @param fatal called with unrecoverable failures; it must end the process, or halt the node
+ * @param threadPrefix the prefix of the event loop's thread name, which appears in most log lines
+ * @param linesDropped counts log lines dropped because the output was too slow
+ * @param linesSuppressed counts log lines dropped by the rate limit
  */
 public record HostProcess(
         Consumer<Throwable> fatal,

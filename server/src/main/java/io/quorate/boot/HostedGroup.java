@@ -122,18 +122,18 @@ final class HostedGroup implements HostedReplica {
                         node.threads().diskStats().of(id, state));
     }
 
-    /** Any thread may call this. */
+    /** The replica's status. Any thread may call this. */
     ReplicaStatus status() {
         return status.get();
     }
 
-    /** On the loop. */
+    /** Must be called on the event loop. */
     GroupSample stats(String keyspace) {
         return new GroupSample(
                 id, keyspace, replica.status(), served.storage().storeBytes(), digests);
     }
 
-    /** Those of all groups. On the loop. */
+    /** The transaction statistics of all groups on this node. Call only on the event loop. */
     TxnStats txnStats() {
         return node.reconciler().txns().stats();
     }
@@ -143,7 +143,7 @@ final class HostedGroup implements HostedReplica {
         return stores.stats();
     }
 
-    /** On the loop. */
+    /** Must be called on the event loop. */
     ReplicaHealth health() {
         return replica.health();
     }

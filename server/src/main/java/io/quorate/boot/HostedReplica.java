@@ -15,28 +15,28 @@ import java.util.Optional;
  */
 interface HostedReplica {
 
-    /** Takes part in its group and serves clients from now on. On the loop. */
+    /** Starts taking part in the group and serving clients. Call only on the event loop. */
     void register();
 
     /** Stops serving, because its group has ended. On the loop. */
     void unregister();
 
-    /** Whether it has completed the last change of the cluster's members. On the loop. */
+    /** Whether the replica has completed the cluster's last membership change. On the loop. */
     boolean hasSyncedMembers(Members cluster);
 
-    /** How far it has caught up since this node started. On the loop. */
+    /** How far the replica has caught up since this node started. Call only on the loop. */
     Progress progress();
 
     /** Whether its keyspace can be read or written through this node. On the loop. */
     boolean canServe();
 
-    /** Whether its store takes no writes until this node is started again. */
+    /** Whether a disk quota has stopped the store's writes until this node restarts. */
     boolean isStoppedByQuota();
 
     /** The statistics of its store; empty if that is closed. Any thread may call this. */
     Optional<RocksStats> storeStats();
 
-    /** Begins no more work on its disk. */
+    /** Stops the replica from starting new background disk tasks. */
     void stopWork();
 
     /**

@@ -77,7 +77,8 @@ final class HostedRing implements HostedReplica {
                         replica::ring,
                         replica::status,
                         node.peers()::up,
-                        // A fenced node is removed, and may have the only copy of the keys.
+                        // A fenced node counts as removed, but keeps serving: it may have the only
+                        // copy.
                         () -> node.peers().isRemoved() && node.loop().scheduler().fence().isEmpty(),
                         () ->
                                 node.reconciler()
@@ -90,7 +91,7 @@ final class HostedRing implements HostedReplica {
         return served;
     }
 
-    /** On the loop. */
+    /** Must be called on the event loop. */
     RingSample stats() {
         return new RingSample(id, served.keyspace().name(), replica.status());
     }

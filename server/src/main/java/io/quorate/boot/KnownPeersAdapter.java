@@ -9,7 +9,7 @@ import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Connects the handshake to the known peers in the data directory. */
+/** Lets the peer handshake check disk ids against those recorded in the data directory. */
 final class KnownPeersAdapter implements IncarnationCheck.PeerIncarnations {
 
     private final KnownPeers known;
@@ -18,7 +18,7 @@ final class KnownPeersAdapter implements IncarnationCheck.PeerIncarnations {
         this.known = known;
     }
 
-    /** Writes a first meeting to the disk before it returns. This happens once for each peer. */
+    /** Durably records a new peer's disk id. Returns the recorded id if this one differs. */
     @Override
     public Optional<Long> register(NodeId peer, long incarnation) {
         OptionalLong before = known.incarnationOf(peer);

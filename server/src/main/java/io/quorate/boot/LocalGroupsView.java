@@ -14,7 +14,7 @@ import io.quorate.replica.txn.TxnDriver;
 
 import java.util.List;
 
-/** Shows the groups and rings of this node to the services. On the loop. */
+/** The view that the API services have of this node's groups and rings. For the event loop. */
 record LocalGroupsView(
         ReplicaRegistry replicas,
         GroupReconciler reconciler,

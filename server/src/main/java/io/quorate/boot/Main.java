@@ -20,7 +20,7 @@ public final class Main {
     /** Ends the process with an {@link ExitCode}. */
     public static void main(String[] arguments) {
         DnsCache.shortenTtl();
-        // A node has no use for the name that a client sends, and the JDK refuses many such names.
+        // Ignore SNI: a node does not need it, and the JDK rejects many names that clients send.
         System.setProperty("jdk.tls.server.disableExtensions", "server_name");
         switch (KvdCommandLine.read(List.of(arguments), System.getenv())) {
             case KvdCommandLine.Action.Print print -> {
@@ -61,7 +61,7 @@ public final class Main {
     private static void run(KvdConfig config) {
         Logging.start(config.operation().logLevel());
         Logger log = LoggerFactory.getLogger(Main.class);
-        // The JVM's own handler would wait for standard error.
+        // Log uncaught exceptions, because the JVM's default handler can block on standard error.
         Thread.setDefaultUncaughtExceptionHandler(
                 (_, failure) -> log.error("a thread has ended: {}", failure.getMessage(), failure));
         try {
@@ -74,12 +74,15 @@ public final class Main {
             log.debug("cannot start", why);
             cannotStart(why);
         } catch (RuntimeException | Error failure) {
-            // Threads that have started already would keep the process alive.
+            // Halt, because threads that have already started would keep the process alive.
             halt(log, failure);
         }
     }
 
-    /** The runtime has no archive of its own, so a JVM that shares classes uses the launcher's. */
+    /**
+     * Logs if class data sharing (CDS) is off. The bundled runtime has no default archive, so
+     * sharing means that the launcher's archive is in use.
+     */
     private static void reportUnusedClassArchive(Logger log) {
         if (System.getProperty("java.vm.info", "").contains("sharing")) return;
         log.info(
@@ -88,7 +91,7 @@ public final class Main {
                         + " and it does not fit ZGC or a heap of 32 GiB and more");
     }
 
-    /** A JVM that is told to stop exits with 143 by default, which looks like a failure. */
+    /** Shuts down and exits with 0. The JVM's default after SIGTERM, 143, looks like a failure. */
     private static void stop(NodeSupervisor node) {
         node.close();
         Logging.flush();

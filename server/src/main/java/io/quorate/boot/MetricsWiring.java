@@ -19,7 +19,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Passes statistics from the adapters to the metrics, because these do not know each other. */
+/** Passes statistics from other adapters to the metrics, as adapters do not know each other. */
 final class MetricsWiring {
 
     private MetricsWiring() {}
@@ -83,7 +83,7 @@ final class MetricsWiring {
             free = files.getUsableSpace();
             size = files.getTotalSpace();
         } catch (IOException unknown) {
-            // If a file system does not tell its size, 0 of 0 bytes are left.
+            // Report 0 of 0 bytes if the file system's size is unknown.
         }
         return new DiskSample(stats.journalFirstIndex(), stats.journalBytes(), free, size);
     }

@@ -79,16 +79,17 @@ public final class Node implements AutoCloseable {
     /**
      * Starts a node.
      *
-     * @param config with the cluster that {@code ClusterIdResolver} has found
+     * @param config the configuration, with the cluster id that {@code ClusterIdResolver} has found
      * @throws StartupException if a certificate, the data directory or an address is not available;
-     *     nothing is then open
+     *     nothing is left open
      */
     public static Node start(KvdConfig config, HostProcess host) throws StartupException {
         return start(config, readRootReset(config), host);
     }
 
     /**
-     * As {@link #start}, after a node has run in this process: operators delete root's password.
+     * Like {@link #start}, for a restart in the same process. The file with root's new password may
+     * be missing, since operators delete it after use.
      */
     static Node restart(KvdConfig config, HostProcess host) throws StartupException {
         boolean hasFile = config.users().resetRoot().filter(Files::exists).isPresent();
@@ -170,7 +171,7 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /** Refuses wrong certificates and password files, as {@link #start} would. */
+    /** Validates the certificates and the password file, as {@link #start} would. */
     static void checkFiles(KvdConfig config) throws StartupException {
         var _ = readRootReset(config);
         openTls(config).close();
@@ -209,13 +210,16 @@ public final class Node implements AutoCloseable {
         metrics.watch(status().engine().members().ids(), this::status, this::metricsSnapshot);
     }
 
-    /** The node promises nothing more, even if its process goes on. Any thread may call this. */
+    /**
+     * Handles a fatal error: the node acknowledges nothing more, even if its process lives on. Any
+     * thread may call this.
+     */
     private void fail(Throwable failure) {
         stopTurns();
         host.fatal().accept(failure);
     }
 
-    /** The first step of {@link #halt}, which never waits. Any thread may call this. */
+    /** Halts the loop and the journal without blocking: step one of {@link #halt}. Thread-safe. */
     void stopTurns() {
         isHalted = true;
         threads.loop().halt();
@@ -227,7 +231,10 @@ public final class Node implements AutoCloseable {
         return groups.first().status();
     }
 
-    /** Whoever reaches a peer port in plain text can pose as a member, and so as any user. */
+    /**
+     * Refuses to start with authentication on and a plain-text peer port beyond loopback: anyone
+     * who reaches that port could pose as a member, and so as any user.
+     */
     private static void requireClosedPeerPort(KvdConfig config, NodeStorage storage)
             throws StartupException {
         boolean areUsersOn = storage.first().state().accounts().isEnabled();
@@ -240,7 +247,10 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /** The console calls with the node's own certificate. */
+    /**
+     * Warns that, while authentication is off, the console bypasses required client certificates,
+     * because it calls with the node's own.
+     */
     private static void warnOfOpenConsole(KvdConfig config, NodeStorage storage) {
         if (config.tls().clientCerts() != TlsSettings.ClientCerts.DEMAND
                 || config.users().areRequired()
@@ -264,7 +274,7 @@ public final class Node implements AutoCloseable {
     }
 
     private void listen(KvdConfig config) throws StartupException {
-        // Until the loop has registered group 1, the HTTP port would take users for off.
+        // Wait until group 1 is registered, or the HTTP port would treat authentication as off.
         threads.awaitLoop();
         try {
             network.servers().start();
@@ -341,7 +351,10 @@ public final class Node implements AutoCloseable {
         return probes().readiness().thenApply(HealthProbe.Result.Yes.class::isInstance);
     }
 
-    /** Holds the threads that serve the ports, from the return of this call until the end comes. */
+    /**
+     * Blocks the threads that serve the ports until {@code end} completes. Returns once they are
+     * blocked.
+     */
     void pauseUntil(CompletableFuture<?> end) {
         pause(threads.eventLoop(), end);
         http.ifPresent(server -> pause(server.thread(), end));
@@ -357,17 +370,17 @@ public final class Node implements AutoCloseable {
         begun.join();
     }
 
-    /** Reads the certificates now, and not at the next turn of their timer. */
+    /** Reloads the certificates now, without waiting for the timer. */
     void reloadCertificates() {
         network.tls().reload();
     }
 
-    /** Completes when a promotion needs this node to start again. */
+    /** Completes when the promotion of a standby site requires this node to restart. */
     CompletableFuture<Void> restartRequest() {
         return network.standby().restartRequest();
     }
 
-    /** Whether a store takes no writes until this node is started again. */
+    /** Whether a disk quota has stopped a store's writes until this node restarts. */
     boolean isStoppedByQuota() {
         return threads.replicas().isStoppedByQuota();
     }
@@ -416,8 +429,8 @@ public final class Node implements AutoCloseable {
     }
 
     /**
-     * Stops as a killed process does: it responds to nobody, hands nothing over, and writes nothing
-     * more. It leaves no thread and no open file.
+     * Stops like a killed process: no more responses or writes, and no leadership transfer. It
+     * leaves no thread and no open file.
      *
      * @param timeout as for {@link #close(Duration)}
      */
@@ -437,7 +450,7 @@ public final class Node implements AutoCloseable {
     /** Ends the threads and closes the files, after the gRPC servers have ended. */
     private void release(Duration timeout) {
         threads.eventLoop().execute(network.peers()::close);
-        // Probes are served as long as clients are. Metrics need the journal and the stores.
+        // Close HTTP after the client port, but before the journal and stores that metrics read.
         http.ifPresent(HttpServer::close);
         console.client().close();
         network.tls().close();
@@ -466,7 +479,7 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /** A store that still works on a snapshot keeps the directory locked. */
+    /** Unlocks the data directory, unless a store is still open for snapshot work. */
     private void unlockDirectory() throws IOException {
         storage.budgets().stores().stopThreads();
         if (!groups.host().hasOpenStores()) storage.directory().close();

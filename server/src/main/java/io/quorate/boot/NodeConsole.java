@@ -10,7 +10,7 @@ import io.quorate.boot.console.ClusterConsole;
 import io.quorate.boot.console.ConsoleAuthority;
 import io.quorate.wire.Address;
 
-/** The last stage of a node: the web console, with the client and the statistics that it reads. */
+/** The last stage of building a node: the web console, with its internal client and statistics. */
 record NodeConsole(
         EventLoopGroup loops,
         InternalClient client,

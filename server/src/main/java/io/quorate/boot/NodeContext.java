@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 /**
  * The parts of a node that all its groups share.
  *
- * @param fatal learns of failures that no node survives
+ * @param fatal called with unrecoverable failures
  */
 record NodeContext(
         KvdConfig config,

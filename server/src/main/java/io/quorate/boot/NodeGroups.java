@@ -4,8 +4,8 @@ import io.quorate.boot.storage.NodeStorage;
 import io.quorate.core.engine.GroupId;
 
 /**
- * The fourth stage of a node: the replica of group 1, the host that will open all others, and the
- * failure detector that they share.
+ * The fourth stage of building a node: the replica of group 1, the host that will open all other
+ * replicas, and the failure detector that they share.
  */
 record NodeGroups(HostedGroup first, GroupHost host, SwimWiring swim) {
 

@@ -53,12 +53,12 @@ final class NodeHealth {
         this.events = events;
     }
 
-    /** Any thread may call this. */
+    /** Whether the journal's disk has stalled. Any thread may call this. */
     boolean isDiskStalled() {
         return scheduler.isDiskStalled();
     }
 
-    /** The loop calls this after each pass. */
+    /** Logs disk stalls and tracks catch-up after a start. The loop calls this after each pass. */
     void check(long now) {
         nowNanos = now;
         if (wasDiskStalled != scheduler.isDiskStalled()) reportDisk();
@@ -77,7 +77,7 @@ final class NodeHealth {
         }
     }
 
-    /** Group 1 has just served a linearizable read, so the directory is current. */
+    /** Marks group 1 as caught up after a linearizable read, so the keyspace list is current. */
     void confirmFirstGroup() {
         if (gate.isOpen()) return;
         var known = new TreeMap<GroupId, Progress>();
@@ -98,7 +98,7 @@ final class NodeHealth {
         return replicas.find(group).map(HostedReplica::progress).orElse(Progress.BEHIND);
     }
 
-    /** Why no client should be sent here, whatever group 1 can do; empty if nothing is known. */
+    /** Why this node is not ready, apart from the read check in group 1; empty if no reason. */
     Optional<String> whyNotReady() {
         if (scheduler.isDiskStalled()) return Optional.of(DISK_HANGS);
         Optional<Failure.Fenced> fence = scheduler.fence();
@@ -116,7 +116,7 @@ final class NodeHealth {
                 .anyMatch(HostedReplica::canServe);
     }
 
-    /** The words that follow this member's name, one phrase for each problem. */
+    /** This node's problems, each as a phrase that follows the member's name in status output. */
     List<String> problems() {
         List<String> problems = new ArrayList<>();
         if (!scheduler.hasSpace()) problems.add(ReplicaHealth.DISK_FULL.predicate());

@@ -17,10 +17,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Runs a node, and starts it again in this process for the promotion of its site, or if a disk
- * quota has stopped its store and there is free space again. RocksDB goes on by itself after a full
- * disk, but after a used-up quota only a new opening helps. That loses what the store has in
- * memory, so the node replays its journal, as at any start. Any thread may pause or stop it.
+ * Runs a node, and restarts it within this process when its standby site is promoted, or when space
+ * is free again after a disk quota stopped its store. RocksDB resumes by itself after a full disk,
+ * but must be reopened after a quota error. That loses the memtables, so the node replays its
+ * journal, as at any start. Any thread may pause or stop it.
  */
 public final class NodeSupervisor implements AutoCloseable {
 
@@ -35,20 +35,20 @@ public final class NodeSupervisor implements AutoCloseable {
      */
     private static final Duration RESTART_INTERVAL_MIN = Duration.ofMinutes(1);
 
-    /** The next node needs the data directory, so it waits for the check of a large snapshot. */
+    /** How long a stop waits for snapshot work, which keeps the data directory locked. */
     private static final Duration SNAPSHOT_WORK_MAX = Duration.ofHours(1);
 
-    /** A frozen node owes its clients nothing, and the promotion waits for it. */
+    /** The drain timeout before a promotion. It is short, as the node is already frozen. */
     private static final Duration FROZEN_DRAIN_MAX = Duration.ofMillis(200);
 
     private final KvdConfig config;
     private final HostProcess host;
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    /** Empty while the next node starts, because the heap may be too small for two. */
+    /** The running node. Cleared during a restart, because the heap may be too small for two. */
     private volatile Optional<Node> node;
 
-    /** Incomplete while the node is paused. */
+    /** Completes when a paused node may resume; already complete if it is not paused. */
     private volatile CompletableFuture<Void> resumption = CompletableFuture.completedFuture(null);
 
     private NodeSupervisor(KvdConfig config, HostProcess host) throws StartupException {
@@ -97,7 +97,7 @@ public final class NodeSupervisor implements AutoCloseable {
      * @throws StartupException if it cannot start; nothing is then open
      */
     public static NodeSupervisor start(KvdConfig config, HostProcess host) throws StartupException {
-        // A restore cannot be repeated with corrected flags.
+        // Check the files first, because a restore cannot be rerun with corrected flags.
         if (config.cluster().restoreFrom().isPresent()) Node.checkFiles(config);
         var supervisor = new NodeSupervisor(ClusterIdResolver.resolve(config), host);
         supervisor.inBackground("restarting", supervisor::run);
@@ -114,7 +114,8 @@ public final class NodeSupervisor implements AutoCloseable {
                     restartAfterQuota();
                     pause = RESTART_INTERVAL_MIN;
                 } else if (pause.compareTo(RESTART_INTERVAL_MIN) < 0) {
-                    // A trial uses the quota up for a moment, also for others who share it.
+                    // Back off: each free space probe briefly uses up the quota, which others may
+                    // share.
                     pause = pause.plus(CHECK_INTERVAL);
                 }
             }
@@ -147,7 +148,7 @@ public final class NodeSupervisor implements AutoCloseable {
         resumption.complete(null);
     }
 
-    /** Stops the node, after a restart that is under way. The process is about to end. */
+    /** Stops the node before the process exits. Waits for any restart in progress. */
     @Override
     public void close() {
         end(Node::close);

@@ -15,11 +15,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 
 /**
- * The second stage of a node: its event loop, the journal's thread and the read pool. The loop and
- * the journal do not run yet.
+ * The second stage of building a node: its event loop, the journal's thread and the read pool. The
+ * loop and the journal do not run yet.
  *
- * @param pool for long reads
- * @param replicas those that the loop will run; still empty
+ * @param pool runs long reads
+ * @param replicas the replicas that the loop will run; still empty
  */
 record NodeThreads(
         EventLoopGroup loops,

@@ -19,7 +19,7 @@ final class RaftFactory {
 
     static Engine engine(
             NodeId self, KvdConfig.Consensus config, RecoveredState recovered, LogMemory memory) {
-        // If members drew the same timeouts, every election would split the votes.
+        // Seed randomly: with equal timeouts on all members, every election would split the vote.
         var random = new SplittableRandom(new SecureRandom().nextLong());
         return new RaftEngine(raftConfig(config), self, recovered, random, memory);
     }

@@ -7,9 +7,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Threads for work that would block the loop: ranges, reads of the past, and pages of watches. An
- * unexpected failure there, such as a corrupt block, ends the node as it would on the loop, because
- * its callers would otherwise wait for ever.
+ * Threads for work that would block the event loop: range reads, reads at old revisions, and watch
+ * catch-up. An unexpected failure there, such as a corrupt block, stops the node as it would on the
+ * loop, because its callers would otherwise wait forever.
  */
 final class ReadPool {
 
@@ -20,8 +20,8 @@ final class ReadPool {
     /**
      * Starts the threads.
      *
-     * @param isStopping whether the loop, which takes the responses, has ended or is about to
-     * @param fatal learns of what a task throws; it must end the node
+     * @param isStopping whether the loop, which receives the responses, has ended or is about to
+     * @param fatal called with anything that a task throws; it must stop the node
      */
     static ExecutorService start(BooleanSupplier isStopping, Consumer<Throwable> fatal) {
         return Executors.newFixedThreadPool(

@@ -98,12 +98,12 @@ final class ReplicaRegistry {
         return replicas.values().stream().filter(kind::isInstance).map(kind::cast);
     }
 
-    /** The groups and rings that stay closed, because this process may open too few files. */
+    /** The groups and rings that stay closed for lack of file descriptors. */
     Set<GroupId> withoutDescriptors() {
         return Collections.unmodifiableSet(withoutDescriptors);
     }
 
-    /** Returns false if the group was marked already. */
+    /** Marks a group as closed for lack of file descriptors. Returns false if it already was. */
     boolean markWithoutDescriptors(GroupId group) {
         return withoutDescriptors.add(group);
     }
@@ -112,7 +112,7 @@ final class ReplicaRegistry {
         withoutDescriptors.removeIf(directory::hasEnded);
     }
 
-    /** Whether a store takes no writes until this node is started again. */
+    /** Whether a disk quota has stopped a store's writes until this node restarts. */
     boolean isStoppedByQuota() {
         return replicas.values().stream().anyMatch(HostedReplica::isStoppedByQuota);
     }

@@ -33,7 +33,7 @@ final class ServingGate implements LostDiskGuard.Owner {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServingGate.class);
 
-    /** How long to wait before the status is written again. */
+    /** The delay before a failed write of the status is retried. */
     static final long RETRY_SECONDS = 5;
 
     private final KvdConfig config;
@@ -76,7 +76,7 @@ final class ServingGate implements LostDiskGuard.Owner {
         return current instanceof DataDirStatus.Refused;
     }
 
-    /** Registers the watches of a group, because they serve its state too. */
+    /** Registers a group's watches, so that they are stopped too if this node is refused. */
     void register(WatchHub hub) {
         watches.add(hub);
         if (current instanceof DataDirStatus.Refused refused) refuseClients(refused.by());
@@ -88,7 +88,7 @@ final class ServingGate implements LostDiskGuard.Owner {
             scheduler.post(GroupId.FIRST, new ReplicaInput.Accepted());
     }
 
-    /** The group of these watches has ended. */
+    /** Unregisters the watches of a group that has been removed. */
     void unregister(WatchHub hub) {
         watches.remove(hub);
     }
@@ -141,8 +141,7 @@ final class ServingGate implements LostDiskGuard.Owner {
                                     + " not answer",
                             Quantities.format(config.cluster().newClusterWait()));
             case DataDirStatus.Unconfirmed _ -> {
-                // A joining node is accepted by members that have their disks, so lost disks of
-                // others do not matter.
+                // No warning when joining: the members that accept a joiner have their disks.
                 if (config.isJoining()) return;
                 LOG.warn(
                         "this node now takes part, although not every member has answered. If the"

@@ -33,12 +33,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Connects the {@link StandbyDriver} to the node, and logs what becomes of the node's fence. */
+/** Connects the {@link StandbyDriver} to the node, and logs when the node is fenced or unfenced. */
 final class StandbyWiring implements StandbyHost {
 
     private static final Logger LOG = LoggerFactory.getLogger(StandbyWiring.class);
 
-    /** How long to wait after the disk has refused the file. */
+    /** The delay before a failed write of the promotion file is retried. */
     private static final long RETRY_SECONDS = 1;
 
     private final Path dataDir;
@@ -105,7 +105,7 @@ final class StandbyWiring implements StandbyHost {
         };
     }
 
-    /** The loop calls this after each pass. */
+    /** Runs the standby driver and applies any change of fencing. Called after each loop pass. */
     void run(long nowNanos, GrpcServers servers) {
         driver.run(nowNanos);
         Optional<String> fence = driver.fence();

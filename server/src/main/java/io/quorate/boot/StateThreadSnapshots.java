@@ -7,7 +7,7 @@ import io.quorate.core.Bytes;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Takes and reads snapshots for clients, on the thread of the states. */
+/** Takes and reads snapshots for clients, on the group's background state thread. */
 final class StateThreadSnapshots implements SnapshotSource {
 
     private final StateThread states;

@@ -32,10 +32,10 @@ final class SwimWiring implements FailureDetector.Host, ProbeLinks.Prober {
 
     private static final Logger LOG = LoggerFactory.getLogger(SwimWiring.class);
 
-    /** Faster probes would cost an idle node more than they are worth. */
+    /** The shortest probe period. Faster probes would cost an idle node too much. */
     private static final long PERIOD_NANOS_MIN = 200_000_000;
 
-    /** A heartbeat is at least a round trip, so operators of slow networks have set it. */
+    /** The probe period in heartbeats, which operators already tune to their round-trip time. */
     private static final int HEARTBEATS_PER_PERIOD = 4;
 
     private final NodeContext node;
@@ -65,7 +65,7 @@ final class SwimWiring implements FailureDetector.Host, ProbeLinks.Prober {
         links.attach(this);
     }
 
-    /** Takes the UDP port that has the number of the peers' TCP port. Not on the loop. */
+    /** Binds the UDP port with the same number as the TCP peer port. Do not call on the loop. */
     void listen() {
         detector.listen(node.config().addresses().peerListen().toSocketAddress());
     }

@@ -1,13 +1,13 @@
 package io.quorate.core;
 
 /**
- * Computes a machine's next timer deadline: the earliest of the times that its parts name. Times
- * are nanoseconds on the machine's clock, which may begin anywhere, so only their differences are
+ * Computes a state machine's next timer deadline: the earliest one that its parts request. Times
+ * are nanoseconds on a monotonic clock with an arbitrary zero, so only their differences are
  * compared.
  */
 public final class Alarm {
 
-    /** An alarm that nobody sets fires after an hour. So "never" needs no value of its own. */
+    /** The delay if no deadline is set: one hour, so "never" needs no special value. */
     public static final long SLEEP_NANOS_MAX = 3_600_000_000_000L;
 
     private final long nowNanos;
@@ -18,8 +18,8 @@ public final class Alarm {
     }
 
     /**
-     * The first multiple of a period after a time. Regular work of many machines on one clock falls
-     * together there, and so shares one wake-up and one packet.
+     * The first multiple of a period after a time. Aligning periodic work to these multiples lets
+     * many state machines share one wake-up and one packet.
      */
     public static long nextMultiple(long afterNanos, long periodNanos) {
         return afterNanos - Math.floorMod(afterNanos, periodNanos) + periodNanos;
@@ -30,27 +30,27 @@ public final class Alarm {
         return nowNanos;
     }
 
-    /** There is work at this time, or at once if it has passed. */
+    /** Requests a wake-up at this time, or at once if the time has passed. */
     public void at(long nanos) {
         after(nanos - nowNanos);
     }
 
-    /** There is work at this time, unless it has come already. */
+    /** Requests a wake-up at this time, but only if the time is in the future. */
     public void ifAhead(long nanos) {
         if (nanos - nowNanos > 0) at(nanos);
     }
 
-    /** There is work after this delay. */
+    /** Requests a wake-up after this delay. */
     public void after(long delayNanos) {
         sleepNanos = Math.clamp(delayNanos, 0, sleepNanos);
     }
 
-    /** There is work now. */
+    /** Requests an immediate wake-up. */
     public void atOnce() {
         sleepNanos = 0;
     }
 
-    /** When it fires: now or later. */
+    /** The earliest requested deadline, which is never in the past. */
     public long nanos() {
         return nowNanos + sleepNanos;
     }

@@ -4,12 +4,13 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * One group's share of a node-wide budget, such as a memory limit. A group that is busy alone may
- * use all of it. One loop owns all shares of a budget, but any thread may make {@link #newShare}.
+ * One group's share of a node-wide budget, such as a memory limit. If only one group is busy, it
+ * may use the whole budget. One event loop owns all shares of a budget, but any thread may call
+ * {@link #newShare}.
  */
 public final class BudgetShare {
 
-    /** Each share may hold the budget divided by this, even if the others have taken all of it. */
+    /** Each share is guaranteed the budget divided by this, even if the budget is used up. */
     private static final int GUARANTEED_DIVISOR = 256;
 
     private static final class Budget {
@@ -29,12 +30,12 @@ public final class BudgetShare {
         this.budget = budget;
     }
 
-    /** The first share of a new budget. */
+    /** Creates a budget, and returns its first share. */
     public static BudgetShare of(long max) {
         return new BudgetShare(new Budget(max));
     }
 
-    /** The most that so many shares of a budget can hold together. */
+    /** The most that the given number of shares of one budget can hold together. */
     public static long heldMax(long max, int shares) {
         return shares == 0 ? 0 : max + (shares - 1) * (max / GUARANTEED_DIVISOR);
     }
@@ -58,8 +59,9 @@ public final class BudgetShare {
     }
 
     /**
-     * How much of what it holds a cache may keep. If all hold too much, the largest ones shrink to
-     * a common level (max-min fairness). So the group that came first has no advantage.
+     * How much of its current holding a cache may keep. If the budget is exceeded, the largest
+     * shares shrink to a common level (max-min fairness), so the group that came first has no
+     * advantage.
      */
     public long retainLimit() {
         if (budget.held <= budget.max) return held;
@@ -68,7 +70,7 @@ public final class BudgetShare {
         return Math.min(held, level);
     }
 
-    /** What each holder above a level gets, if those below it keep theirs. */
+    /** The equal share of each holder above a level, if the others keep what they hold. */
     private long fairShareAbove(long level) {
         long left = budget.max;
         int above = 0;

@@ -3,12 +3,12 @@ package io.quorate.core;
 import java.io.IOException;
 
 /**
- * Closes a resource if the block that opens it fails in any way. The process may go on after a
- * failed start, and must not keep files or locks then.
+ * Closes a resource if the block that opens it fails in any way. The process may outlive a failed
+ * start, and must not leak files or locks.
  */
 public final class CloseGuard implements AutoCloseable {
 
-    /** Something that is open. */
+    /** An open resource, such as a file or a lock. */
     public interface Resource {
         void close() throws IOException;
     }
@@ -20,7 +20,7 @@ public final class CloseGuard implements AutoCloseable {
         this.resource = resource;
     }
 
-    /** The block has succeeded: the resource stays open, and belongs to this result. */
+    /** Marks the block as successful: the resource stays open, and the result owns it. */
     public <T> T keep(T result) {
         isKept = true;
         return result;

@@ -49,7 +49,7 @@ public record NodeId(String name) implements Comparable<NodeId> {
         return name;
     }
 
-    /** Some ids with commas between, for a message. */
+    /** Joins ids with commas, for use in a message. */
     public static String join(Collection<NodeId> nodes) {
         return nodes.stream().map(NodeId::name).collect(Collectors.joining(", "));
     }

@@ -4,8 +4,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * One group's {@link BudgetShare}s of a budget that the node has once for each peer. So a slow peer
- * takes nothing from the others.
+ * One group's {@link BudgetShare}s of the node's per-peer budgets. Each peer has its own budget, so
+ * a slow peer cannot starve the others.
  */
 public final class PeerBudgetShares {
     private final long max;
@@ -17,7 +17,7 @@ public final class PeerBudgetShares {
         this.ofNode = ofNode;
     }
 
-    /** The first shares of new budgets. */
+    /** Creates per-peer budgets, and returns the first group's shares of them. */
     public static PeerBudgetShares of(long max) {
         return new PeerBudgetShares(max, new TreeMap<>());
     }

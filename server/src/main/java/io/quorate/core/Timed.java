@@ -6,6 +6,6 @@ public interface Timed {
     /** Does the work that is due. An early call does no harm. */
     void tick(long nowNanos);
 
-    /** Says when the next tick has work to do. Called after every turn, so it must be cheap. */
+    /** Sets the alarm to the next deadline. Called after every turn, so it must be cheap. */
     void arm(Alarm alarm);
 }

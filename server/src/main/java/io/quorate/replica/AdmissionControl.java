@@ -25,7 +25,7 @@ final class AdmissionControl {
     /** The decision on a change of the membership. */
     sealed interface Decision {
 
-        /** The engine may try the change. */
+        /** The membership change is admitted, and the consensus engine may attempt it. */
         record Admitted(TargetMembership target) implements Decision {}
 
         /** The change is refused. */
@@ -54,7 +54,7 @@ final class AdmissionControl {
         this.state = state;
     }
 
-    /** Refuses everything from now on. */
+    /** Refuses all requests from now on, because the node is shutting down. */
     void stop() {
         stopping = true;
     }
@@ -73,7 +73,11 @@ final class AdmissionControl {
         return fence.isPresent() && !mayBeStale ? fence : whyNotRead();
     }
 
-    /** Why the leader must not take a write. One that ends a standby timeout must pass it. */
+    /**
+     * Why the leader must refuse a write; empty if it need not. A write that changes the sites
+     * passes even a fenced leader, because it may turn off the standby timeout that caused the
+     * fencing.
+     */
     Optional<Failure> whyNot(ReplicaInput.Write write) {
         return CommandCodec.setsSites(write.command()) ? whyNotLead() : whyNotWrite();
     }
@@ -85,7 +89,9 @@ final class AdmissionControl {
                 : Optional.of(new Failure.StateCorrupt());
     }
 
-    /** Why the leader must take no more writes, because of its own state or the other members'. */
+    /**
+     * Why the leader must refuse writes: it is fenced or corrupt, or the replicas have diverged.
+     */
     Optional<Failure> whyNotWrite() {
         if (fence.isPresent()) return fence;
         if (engineView.leads() && corruptionChecker.isHealthy() && corruptionChecker.isDiverged()) {
@@ -100,7 +106,10 @@ final class AdmissionControl {
         return mayLead ? Optional.empty() : Optional.of(new Failure.StateCorrupt());
     }
 
-    /** Why this node takes no writes. A node that does not lead names the leader. */
+    /**
+     * Why this node cannot propose writes; empty if it can. A full or overloaded follower also
+     * returns empty, so that the engine refuses the write and names the leader.
+     */
     Optional<Failure> whyNotPropose() {
         if (stopping) return Optional.of(new Failure.ShuttingDown());
         if (isIsolated) return fence;
@@ -111,8 +120,8 @@ final class AdmissionControl {
     }
 
     /**
-     * Decides on a requested change of the membership. Diverged states do not prevent one, because
-     * only the operator can tell which member has to go.
+     * Admits or refuses a membership change. Diverged replicas do not block a change, because only
+     * the operator can tell which member to remove.
      */
     Decision admit(MembershipChange change) {
         Optional<Failure> error = whyNotLead().or(this::whyNotPropose);
@@ -131,7 +140,7 @@ final class AdmissionControl {
         };
     }
 
-    /** Members of older releases cannot read a membership that counts a switchover. */
+    /** Whether the change is a site switchover that members of older releases could not decode. */
     private boolean takesVotesTooEarly(TargetMembership target) {
         return target.switchovers() > engineView.members().switchovers()
                 && state.isOfFirstGroup()
@@ -139,8 +148,9 @@ final class AdmissionControl {
     }
 
     /**
-     * Only the members that restored a backup have the rows of its rings. A ring that began on
-     * newcomers would be empty.
+     * Whether the change adds a member while a restored quorum keyspace has no replicas assigned
+     * yet. Only the members that restored the backup have its rows, so replicas on new members
+     * would be empty.
      */
     private boolean couldPlaceRingOnNewcomer(TargetMembership target) {
         Members members = engineView.members();
@@ -151,8 +161,8 @@ final class AdmissionControl {
     }
 
     /**
-     * The failure of a node that does not lead, because its knowledge of the members may be out of
-     * date.
+     * A NotLeader failure, unless this node leads. It takes precedence over other failures, because
+     * a follower's view of the membership may be stale.
      */
     Optional<Failure> notLeader() {
         if (engineView.leads()) return Optional.empty();
@@ -160,9 +170,8 @@ final class AdmissionControl {
     }
 
     /**
-     * Refuses a request because the limit of requests in flight is reached. If another node leads
-     * and the request needs the leader, the failure names it. Otherwise a client that takes this
-     * node for the leader would keep trying here.
+     * Refuses a request because too many are in flight. If the request needs the leader and another
+     * node leads, the failure names that leader, so that the client does not keep retrying here.
      */
     void refuse(ReplicaInput.Request request) {
         Failure overloaded = new Failure.Overloaded("mailbox");

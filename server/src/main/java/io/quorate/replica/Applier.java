@@ -14,22 +14,22 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * Applies committed entries to the state machine, in batches of bounded size. While the store is
- * stalled, the entries wait here in order, and every turn offers them again. They also wait here
- * while {@link ApplyDelay} lets them accumulate.
+ * Applies committed entries to the state machine, in batches of bounded size. Entries queue here
+ * while the store is stalled, and are retried in every turn of the event loop. They also queue
+ * while {@link ApplyDelay} collects a larger batch.
  */
 final class Applier {
 
-    /** How many batches one turn applies. A full one may take tens of milliseconds. */
+    /** The most batches applied in one turn. A full batch may take tens of milliseconds. */
     private static final int BATCHES_PER_TURN_MAX = 8;
 
     /**
-     * A turn applies no further batch once its batches have done the work of a full one: that is
-     * 30,000 small rows, or tens of milliseconds.
+     * The limit on apply work in one turn. It equals one full batch: 30,000 small rows, or tens of
+     * milliseconds.
      */
     private static final long WORK_PER_TURN_MAX = Limits.APPLY_WORK_BYTES_MAX;
 
-    /** How long entries wait before they are offered to a stalled store again. */
+    /** The delay before a batch is retried on a stalled store. */
     private static final long STALL_NANOS = 5_000_000;
 
     /** Receives each applied entry, in order. */
@@ -63,10 +63,10 @@ final class Applier {
     }
 
     /**
-     * Stops applying to this state. The log brings the waiting entries again when the state is
-     * replaced.
+     * Stops applying and drops the queued entries. The log delivers them again once a snapshot has
+     * replaced the state.
      *
-     * @return false if it had already stopped
+     * @return false if applying had already stopped
      */
     boolean abandon() {
         boolean isFirstTime = !isAbandoned;
@@ -75,13 +75,13 @@ final class Applier {
         return isFirstTime;
     }
 
-    /** Continues after the last entry of a new state. */
+    /** Resumes applying after a snapshot install, and skips the entries up to its index. */
     void skipTo(long index) {
         isAbandoned = false;
         while (!committed.isEmpty() && committed.peek().index() <= index) committed.poll();
     }
 
-    /** Whether so much waits for the store that the node should refuse new proposals. */
+    /** Whether the apply backlog is so long that the node should refuse new proposals. */
     boolean isOverloaded() {
         return committed.size() > limits.parkedEntriesMax();
     }
@@ -105,8 +105,8 @@ final class Applier {
     }
 
     /**
-     * Entries still wait after a turn: they are delayed, the turn had no time left, or the store is
-     * stalled.
+     * Schedules the next turn for entries that are still queued because they are delayed, the turn
+     * ran out of time, or the store is stalled.
      */
     void arm(Alarm alarm) {
         if (!delay.arm(alarm)) alarm.after(hasTime() ? STALL_NANOS : 0);
@@ -133,14 +133,17 @@ final class Applier {
     }
 
     /**
-     * Whether an entry compares digests. A batch ends with it, because the digest of exactly this
-     * state is needed.
+     * Whether an entry is a digest comparison. Such an entry ends its batch, because the comparison
+     * needs the digest of the state right after it.
      */
     static boolean comparesDigests(Entry entry) {
         return entry.kind() == Entry.Kind.COMMAND && CommandCodec.comparesDigests(entry.payload());
     }
 
-    /** Whether an entry may change locks. While reads wait for locks, a batch ends with it. */
+    /**
+     * Whether an entry belongs to a cross-group transaction, and so may change locks. While reads
+     * wait for locks, such an entry ends its batch.
+     */
     static boolean isAcrossGroups(Entry entry) {
         return entry.kind() == Entry.Kind.COMMAND && CommandCodec.isAcrossGroups(entry.payload());
     }

@@ -7,21 +7,20 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Delays applying committed entries, to batch them, while nobody needs the state. With many groups
- * each commits few entries at a time, and a batch of few costs the store twice as much for each
- * entry.
+ * Delays applying committed entries while nobody needs the state, to form larger batches. With many
+ * groups, each commits few entries at a time, and small batches double the store's cost per entry.
  *
- * <p>Entries wait only for a short time after a batch, so those of a quiet group do not wait.
+ * <p>The delay lasts only a short time after each batch, so a quiet group applies at once.
  */
 final class ApplyDelay {
 
-    /** The longest wait. */
+    /** The longest time for which applying is delayed. */
     static final long NANOS_MAX = 100_000_000;
 
-    /** This many bytes of entries are a batch that is worth its cost. */
+    /** The delay ends once this many bytes of entries are queued: enough for a batch. */
     static final int BYTES_MAX = 32 << 10;
 
-    /** No entry counts less, so those that wait are far fewer than an alert calls a lag. */
+    /** The least size charged per entry, which keeps the backlog far below the lag alert. */
     private static final int ENTRY_BYTES_MIN = 256;
 
     private final BooleanSupplier isStateNeeded;
@@ -35,13 +34,16 @@ final class ApplyDelay {
         this.isStateNeeded = isStateNeeded;
     }
 
-    /** All committed entries are applied, and the next ones may wait. */
+    /** Starts a new delay. Called when all committed entries have been applied. */
     void begin(long nowNanos) {
         bytesLeft = BYTES_MAX;
         endNanos = nowNanos + NANOS_MAX;
     }
 
-    /** Only plain commands wait. Other members wait for what follows from the others. */
+    /**
+     * Counts newly committed entries. Anything but a plain command ends the delay, because other
+     * members wait for its result.
+     */
     void committed(List<Entry> entries) {
         for (int i = 0; i < entries.size() && bytesLeft > 0; i++) {
             Entry entry = entries.get(i);
@@ -53,20 +55,20 @@ final class ApplyDelay {
         }
     }
 
-    /** Whether the committed entries still wait. */
+    /** Whether applying is still delayed. */
     boolean isActive(long nowNanos) {
         if (bytesLeft > 0 && (nowNanos - endNanos >= 0 || isStateNeeded.getAsBoolean())) end();
         return bytesLeft > 0;
     }
 
-    /** Ends the wait. Returns whether there was one. */
+    /** Ends the delay. Returns whether one was active. */
     boolean end() {
         boolean wasWaiting = bytesLeft > 0;
         bytesLeft = 0;
         return wasWaiting;
     }
 
-    /** Sets the alarm to the end of the wait. Returns whether there is one. */
+    /** Sets the timer to the end of the delay. Returns whether a delay is active. */
     boolean arm(Alarm alarm) {
         if (bytesLeft > 0) alarm.at(endNanos);
         return bytesLeft > 0;

@@ -6,18 +6,15 @@ import java.util.ArrayDeque;
 import java.util.function.Consumer;
 
 /**
- * Messages that may be sent only after an fsync of this node's journal, in the order of their
- * tickets.
+ * Messages that may be sent only after an fsync of this node's journal. They are ordered by ticket,
+ * the sequence number of the journal write that each waits for.
  */
 final class DeferredSends {
 
     private final ArrayDeque<Effect.SendOnceDurable> waiting = new ArrayDeque<>();
     private long durable;
 
-    /**
-     * Holds a message back until its ticket is durable. If it already is, the message leaves at
-     * once.
-     */
+    /** Holds a message until its journal write is durable, or sends it at once if it is. */
     void add(Effect.SendOnceDurable deferred, Consumer<Effect.SendOnceDurable> send) {
         if (deferred.ticket() <= durable && waiting.isEmpty()) {
             send.accept(deferred);
@@ -35,7 +32,7 @@ final class DeferredSends {
                 && next.message().replaces(last.message());
     }
 
-    /** Sends the messages that waited for a ticket. */
+    /** Sends the messages that waited for journal writes up to this ticket. */
     void durable(long ticket, Consumer<Effect.SendOnceDurable> send) {
         durable = Math.max(durable, ticket);
         while (!waiting.isEmpty() && waiting.peek().ticket() <= durable) {

@@ -22,14 +22,14 @@ import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
- * Lets the operator resolve a divergence, in which the members' states differ and no majority
- * agrees. Each copy of a state is a vote for it, so no member sends a snapshot until the operator
- * has chosen one, by naming it as the leader. That choice is in the log. Elections and restarts do
- * not change it: other leaders transfer the leadership back.
+ * Lets the operator resolve a divergence: the replicas' states differ, and no majority agrees.
+ * Copying a state would add a vote for it, so no member sends a snapshot until the operator chooses
+ * a state, by making its member the leader. The choice is recorded in the log and survives
+ * elections and restarts: any other leader transfers leadership back to the chosen member.
  */
 final class DivergenceResolver implements Timed {
 
-    /** How long a leader waits between two attempts to transfer the leadership back. */
+    /** The pause between attempts to transfer leadership back to the chosen member. */
     private static final long TRANSFER_BACK_NANOS = 3_000_000_000L;
 
     private final NodeId self;
@@ -40,13 +40,13 @@ final class DivergenceResolver implements Timed {
     private final HealthReports health;
     private final Consumer<Input> engine;
 
-    /** The transfers whose choice has just been applied. */
+    /** Leadership transfers that can start, because the operator's choice has been applied. */
     private final Queue<Input> chosen = new ArrayDeque<>();
 
     /**
-     * The commit index at which the operator named this node, while it led. If the quorum needs a
-     * member that waits for a snapshot, that choice cannot be committed before it is acted on. So
-     * it holds until anything more is committed, and from then on the log decides.
+     * The commit index at which the operator chose this node while it led. If the quorum needs a
+     * member that waits for a snapshot, the choice cannot commit until that snapshot is sent. So
+     * the choice counts provisionally until the commit index advances; after that the log decides.
      */
     private OptionalLong namedAtCommit = OptionalLong.empty();
 
@@ -78,9 +78,9 @@ final class DivergenceResolver implements Timed {
     }
 
     /**
-     * Whether a member must not get this node's state. A diverged group cannot raise its version.
-     * So below the one that records a choice, the leader sends snapshots to the new members that an
-     * operator adds.
+     * Whether this node must not send its snapshot to a member, because the group has diverged. A
+     * diverged group cannot raise its cluster version. If that version is too old to record the
+     * operator's choice, the leader still sends snapshots to new members that the operator adds.
      */
     boolean withholdsStateFrom(NodeId member) {
         if (!isDiverged() || namedAtCommit.equals(OptionalLong.of(engineView.commitIndex())))
@@ -89,7 +89,7 @@ final class DivergenceResolver implements Timed {
         return !engineView.leads() || engineView.members().voters().contains(member);
     }
 
-    /** Whether a request names the voter whose state is to stay. */
+    /** Whether a leadership transfer request chooses the state that resolves a divergence. */
     boolean isChoice(ReplicaInput.Transfer transfer) {
         return isDiverged()
                 && canRecordChoice()
@@ -98,7 +98,7 @@ final class DivergenceResolver implements Timed {
                         .isPresent();
     }
 
-    /** Records the choice, and then transfers the leadership. */
+    /** Records the operator's choice in the log, and then transfers leadership. */
     void choose(ReplicaInput.Transfer transfer) {
         Input.TransferLeadership input = changes.transfer(transfer);
         var keep = new Command.KeepState(transfer.to().orElseThrow());
@@ -121,7 +121,7 @@ final class DivergenceResolver implements Timed {
         writes.enqueue(new ReplicaInput.Write(CommandCodec.encode(keep), callback));
     }
 
-    /** The ticks of a leader's heartbeats are enough for transferring the leadership back. */
+    /** Starts due leadership transfers. Retries need no timer: heartbeats cause enough ticks. */
     @Override
     public void tick(long nowNanos) {
         while (!chosen.isEmpty()) {

@@ -5,7 +5,7 @@ import io.quorate.core.engine.JournalRecord;
 
 import java.util.ArrayDeque;
 
-/** Follows an engine's writes to the journal, and so knows its commit index on the disk. */
+/** Tracks the commit index that is durable on disk, by observing the engine's journal writes. */
 final class DurableCommit {
 
     private record Mark(long ticket, long index) {}

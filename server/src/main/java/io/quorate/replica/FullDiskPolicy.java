@@ -16,30 +16,29 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Decides which commands a leader still accepts in one turn when its disk is full: those that free
- * space, and those that they need. They use the space that the node has kept in reserve. A delete
- * first copies its values into the history, so deletes stop while a compaction still has enough
- * space.
+ * Decides which commands a leader with a full disk still accepts in one turn: those that free
+ * space, and their prerequisites. They use the node's reserved space. A delete first copies its
+ * values into the history, so deletes are refused early enough to leave space for a compaction.
  */
 final class FullDiskPolicy {
 
-    /** A compaction needs only a few rows, and a flush. */
+    /** The free space that a compaction needs: enough for a few rows and a flush. */
     private static final long COMPACTION_BYTES_MIN = 1 << 20;
 
-    /** Each delete may copy 2 MiB, which the free space does not show until it is applied. */
+    /** The most deletes in flight. Each may use 2 MiB that shows only once it is applied. */
     static final int DELETES_IN_FLIGHT_MAX = 8;
 
-    /** What a row of the history takes beside its key and value. */
+    /** The overhead of a history row, in addition to its key and value. */
     private static final int HISTORY_ROW_BYTES = 32;
 
     private enum Need {
-        /** It frees space at no cost, or such commands need it. */
+        /** The command needs no space: it frees some, or is a prerequisite of one that does. */
         NOTHING,
-        /** A row, to keep a client or a lease, or to change rights. */
+        /** The command writes one row, to keep a client or lease alive or to change permissions. */
         ROW,
-        /** Space for the history of what it deletes. */
+        /** The command needs space for the history of the keys that it deletes. */
         HISTORY,
-        /** It frees nothing. */
+        /** The command frees no space, so a full disk refuses it. */
         FREE_SPACE
     }
 
@@ -69,8 +68,8 @@ final class FullDiskPolicy {
     }
 
     /**
-     * A bulk delete may copy its whole keyspace into the history, and no compaction can overtake
-     * it. So it needs that space beforehand, whether the disk is full or not.
+     * Refuses a bulk delete that may not fit, even if the disk is not full yet. It may copy its
+     * whole keyspace into the history before any compaction can run.
      */
     static Optional<Failure> whyNoBulkDelete(KeyValueMachine state, Bytes command) {
         if (!CommandCodec.isBulkDelete(command)
@@ -87,7 +86,7 @@ final class FullDiskPolicy {
                 : Optional.empty();
     }
 
-    /** Whether a command only keeps a client or a lease. It copies nothing into the history. */
+    /** Whether a command only keeps a client or lease alive, and so adds no history. */
     boolean isRenewal(Bytes command) {
         return need(CommandCodec.decode(command)) == Need.ROW;
     }
@@ -101,7 +100,7 @@ final class FullDiskPolicy {
         return switch (command) {
             case Command.Compact _, Command.CompactOlder _, Command.DeleteKeyspace _ ->
                     Need.NOTHING;
-            // These end leases, and remove the rows of deleted keyspaces, which leave no history.
+            // These commands expire leases, and purge deleted keyspaces, which leaves no history.
             case Command.Clock _, Command.ExpireLeases _ ->
                     state.keyspaces().hasDeleted() ? Need.NOTHING : Need.HISTORY;
             case Command.RegisterClient _,
@@ -110,10 +109,10 @@ final class FullDiskPolicy {
                     Command.KeepAliveLease _,
                     Command.LeaseTimeToLive _ ->
                     Need.ROW;
-            // No command may overtake the copy of the rights that has to judge it.
+            // Permission updates always pass, because later commands must be authorized by them.
             case Command.SetRights _ -> Need.NOTHING;
             case Command.ChangeAccounts _ -> Need.ROW;
-            // What was voted for has to end, or its keys would stay locked against deletes too.
+            // A prepared transaction must finish, or its locks would block deletes too.
             case Command.Decide decide ->
                     decide.decision() instanceof Decision.Commit ? Need.HISTORY : Need.NOTHING;
             case Command.Finish _ -> Need.HISTORY;
@@ -127,7 +126,7 @@ final class FullDiskPolicy {
         };
     }
 
-    /** A transaction may copy as much as all other deletes in flight. */
+    /** Whether a command is a transaction, which may copy as much as all deletes in flight. */
     private static boolean isTxn(Command command) {
         return switch (command.withoutUser()) {
             case Command.Once once -> isTxn(CommandCodec.decodeWrite(once.change()));

@@ -19,20 +19,20 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
- * Exchanges the members' health within one group, so that only a healthy member is made its leader.
- * A member repeats its report while it has a problem, and one that reports nothing counts as
- * healthy. So a healthy group sends nothing, and a member of an older release may lead as before.
+ * Exchanges health reports among a group's members, so that only a healthy member becomes leader. A
+ * member repeats its report while it has a problem, and a silent member counts as healthy. So a
+ * healthy group sends nothing, and a member of an older release can still lead.
  */
 final class HealthReports implements Timed {
 
     private static final long REPEAT_NANOS = 500_000_000;
 
-    /** How long a report holds. A few may be lost in between. */
+    /** How long a health report stays valid: long enough to survive a few lost repeats. */
     private static final long VALID_NANOS = 4 * REPEAT_NANOS;
 
     /**
-     * How long an unhealthy member leaves an election to the others. It may be the only one with
-     * the whole log, and a group with an unhealthy leader still serves reads.
+     * How long an unhealthy member refrains from campaigning. The time is limited, because it may
+     * be the only member with the whole log, and an unhealthy leader still serves reads.
      */
     private static final long ABSTAIN_NANOS = 2_000_000_000L;
 
@@ -43,7 +43,7 @@ final class HealthReports implements Timed {
     private final BiConsumer<NodeId, ReplicaHealth.Report> send;
     private final SortedMap<NodeId, Received> reported = new TreeMap<>();
 
-    /** The connected peers whose release can read a report. */
+    /** The connected peers whose release understands health reports. */
     private final SortedSet<NodeId> readers = new TreeSet<>();
 
     private final SortedSet<NodeId> disconnected = new TreeSet<>();
@@ -90,7 +90,9 @@ final class HealthReports implements Timed {
         return last == null ? ReplicaHealth.FIT : last.health();
     }
 
-    /** Whether a peer says that the group has diverged. A member that lags cannot see it itself. */
+    /**
+     * Whether a peer reports that the replicas have diverged, which a lagging member cannot see.
+     */
     boolean isDivergenceReported() {
         return reported.values().stream().anyMatch(it -> it.health() == ReplicaHealth.DIVIDED);
     }
@@ -101,8 +103,9 @@ final class HealthReports implements Timed {
     }
 
     /**
-     * Whether an operator may make a member the leader. If no healthy voter is connected, one full
-     * disk may take over from another, because it may still have the space for a compaction.
+     * Whether an operator may transfer leadership to a member. If no healthy voter is connected,
+     * one member with a full disk may take over from another, because it may still have space to
+     * compact.
      */
     boolean mayTakeOver(NodeId member) {
         boolean bothAreFull = own == ReplicaHealth.DISK_FULL && of(member) == own;
@@ -120,9 +123,10 @@ final class HealthReports implements Timed {
     }
 
     /**
-     * Takes this member's health. Returns what the engine has to learn, if anything is new.
+     * Updates this member's health. Returns the set of unhealthy members for the engine, if it has
+     * changed.
      *
-     * @param mustNotLead whether safety forbids that this member campaigns
+     * @param mustNotLead whether it would be unsafe for this member to campaign
      */
     Optional<Input.Unhealthy> update(long nowNanos, ReplicaHealth health, boolean mustNotLead) {
         if (health != own) {

@@ -6,15 +6,18 @@ import io.quorate.replica.journal.SegmentBacklog;
 import java.util.ArrayDeque;
 
 /**
- * Tracks the journal's retained tail: which index lies a given number of bytes before the last
- * applied one. It counts from the start of the process, so everything older is farther back.
+ * Tracks the tail of the journal that is retained for lagging members: finds the index that lies a
+ * given number of bytes before the last applied entry. Counting starts with the process, so all
+ * older entries count as further back.
  */
 final class JournalTail {
 
-    /** How many marks measure one tail. */
+    /** How many (index, byte count) samples are taken per tail length. */
     private static final int MARKS_PER_TAIL = 16;
 
-    /** For members that get a snapshot, this many tails are kept, unless the snapshot is larger. */
+    /**
+     * How many tail lengths are retained for snapshot receivers, or the snapshot's size if larger.
+     */
     private static final int TAILS_RETAINED = 8;
 
     private record Mark(long index, long total) {}
@@ -31,7 +34,7 @@ final class JournalTail {
     }
 
     /**
-     * @param snapshotBytes the size of the snapshot for whose receivers more is kept
+     * @param snapshotBytes the size of the snapshot being sent, which extends the retention
      */
     void applied(Entry entry, long snapshotBytes) {
         total += entry.bytes();
@@ -47,7 +50,7 @@ final class JournalTail {
         }
     }
 
-    /** Counts what all groups have written after the entries of this one. */
+    /** Advances the tail by the bytes that all groups have written after this group's entries. */
     void overtaken(SegmentBacklog backlog, long snapshotBytes) {
         droppedIndex = Math.max(droppedIndex, backlog.indexBehind(tailBytes));
         expiredIndex = Math.max(expiredIndex, backlog.indexBehind(retainedBytes(snapshotBytes)));
@@ -62,7 +65,7 @@ final class JournalTail {
         return droppedIndex;
     }
 
-    /** The last index that is so old that the journal does not keep it for anyone. */
+    /** The last index that is too old to be retained even for snapshot receivers. */
     long expiredIndex() {
         return expiredIndex;
     }

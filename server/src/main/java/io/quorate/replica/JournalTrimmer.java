@@ -10,24 +10,23 @@ import io.quorate.replica.journal.SegmentBacklog;
 import java.util.function.LongSupplier;
 
 /**
- * Log compaction: decides when to flush the state machine, and how much of the journal may then be
- * trimmed. An entry may go once it is durably applied here, and once no other member will request
- * it or it lies behind the tail that is kept for lagging members. For a member that gets a
- * snapshot, the journal keeps everything after the snapshot until the member has caught up, but at
- * most as many bytes as the snapshot has, because another snapshot costs no more than that. If the
- * disk has no space for new entries, it keeps nothing extra.
+ * Log compaction: decides when to flush the state machine, and how much of the journal (write-ahead
+ * log) to trim. An entry can be trimmed once it is durably applied here, and either no member needs
+ * it or it is older than the tail kept for lagging members. For a snapshot receiver, the entries
+ * after the snapshot are kept until it has caught up, but only up to the snapshot's size, beyond
+ * which a new snapshot is cheaper. A full disk keeps nothing extra.
  *
- * <p>All these distances also count what other groups write. So they bound the node's journal, and
- * what the node replays at a restart.
+ * <p>All these sizes include what other groups write, so they bound the node's whole journal and
+ * its replay at a restart.
  */
 final class JournalTrimmer {
 
-    /** The members that get a snapshot, or have just got one. */
+    /** The members that are receiving a snapshot, or are catching up after one. */
     interface SnapshotReceivers {
 
         /**
-         * The journal must keep everything after this index for them; the highest possible value if
-         * there are none.
+         * The index after which snapshot receivers need all entries; Long.MAX_VALUE if there are
+         * none.
          */
         long neededIndex();
 
@@ -75,7 +74,7 @@ final class JournalTrimmer {
             flushUpTo(entry.index());
     }
 
-    /** Releases the entries that the node's journal has left far behind. */
+    /** Flushes and releases this group's entries that pin old segments of the shared journal. */
     void trimBacklog(SegmentBacklog backlog) {
         tail.overtaken(backlog, receivers.snapshotBytes());
         lastOfBacklog = backlog.indexBehind(0);
@@ -84,7 +83,7 @@ final class JournalTrimmer {
         release();
     }
 
-    /** Flushes an entry that is applied, now or after the flush that is under way. */
+    /** Flushes the store up to an applied index, now or after the flush in progress. */
     void flushSoon(long index) {
         urgentIndex = isFlushing ? index : 0;
         flushUpTo(index);
@@ -113,15 +112,14 @@ final class JournalTrimmer {
     void spaceChanged(boolean isAvailable) {
         hasSpace = isAvailable;
         if (isAvailable) return;
-        // An engine keeps the last entry that all hold, which in an idle group keeps the whole
-        // tail.
+        // Also release the engine's last entry, which in an idle group would pin the whole tail.
         if (releasedByEngine + 1 == lastOfBacklog) releasedByEngine++;
         release();
     }
 
     /**
-     * A snapshot has replaced the state, so the log up to its end is not needed any more. The
-     * journal may also begin after an older snapshot of this node, which is useless from now on.
+     * Records that a snapshot was installed, so the log up to its index is no longer needed. The
+     * journal may also begin after an older snapshot of this node, which is now obsolete.
      */
     void installed(LogId base) {
         durableApplied = base.index();

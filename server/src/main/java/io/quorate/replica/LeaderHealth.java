@@ -6,20 +6,19 @@ import io.quorate.replica.api.ReplicaInput;
 import java.util.Optional;
 
 /**
- * Decides whether an unhealthy leader should step down. It should if its disk is full, if its store
- * is stalled or corrupt, or if its entries are not committed although a majority responds, because
- * the others may be unable to write. The other members would never replace such a leader, because
- * it still sends heartbeats. So it has to transfer its leadership by itself. If no member takes
- * over, because those that it reaches lack too much of the log, it resigns, because others may
- * reach a better one. It tries again only after a pause, so that leadership does not go round in
- * circles when no node is healthier.
+ * Decides when an unhealthy leader steps down: if its disk is full, its store is stalled or
+ * corrupt, or nothing commits although a majority responds (the followers may be unable to write).
+ * Such a leader still sends heartbeats, so no election would replace it, and it must transfer
+ * leadership itself. If the transfer fails because the reachable members lag too far, it resigns,
+ * so that the others can elect a better one. It pauses between attempts, so that leadership does
+ * not circle when no node is healthier.
  */
 final class LeaderHealth {
 
-    /** How long a journal may have no space. Often space is freed at once. */
+    /** How long a leader tolerates a full disk. Space is often freed at once. */
     static final long DISK_FULL_TIMEOUT_NANOS = 1_000_000_000L;
 
-    /** How long a store may take no batches. Most stalls end within seconds. */
+    /** How long a leader tolerates a stalled store. Most stalls end within seconds. */
     static final long STORE_STALL_TIMEOUT_NANOS = 5_000_000_000L;
 
     /** How long a leader may wait for its next entry to be committed. */
@@ -31,7 +30,7 @@ final class LeaderHealth {
     /** How long a leadership transfer may take. */
     static final long TRANSFER_TIMEOUT_NANOS = 2_000_000_000L;
 
-    /** No leadership transfer was begun in the current term. Terms begin with 1. */
+    /** Marks that no leadership transfer was started in this term. Real terms start at 1. */
     private static final long NO_TERM = 0;
 
     /** What an unhealthy leader should do. */
@@ -95,7 +94,7 @@ final class LeaderHealth {
         isCorrupt = true;
     }
 
-    /** The state may be served again. */
+    /** Records that the state is no longer considered corrupt. */
     void clearCorrupt() {
         isCorrupt = false;
     }
@@ -111,17 +110,17 @@ final class LeaderHealth {
         return isStalled;
     }
 
-    /** The store took a batch. */
+    /** Records that the store accepted a batch, which ends a stall. */
     void applied() {
         isStalled = false;
     }
 
-    /** This node does not lead, so it is not responsible for commits. */
+    /** Resets the commit timeout, because a follower is not responsible for commits. */
     void follows(long nowNanos) {
         committedAtNanos = nowNanos;
     }
 
-    /** This node leads, and has committed its log up to an index. */
+    /** Records the leader's commit progress, for the commit timeout. */
     void leads(long nowNanos, long committed, long last) {
         if (committed != commitIndex || committed == last) committedAtNanos = nowNanos;
         commitIndex = committed;
@@ -134,7 +133,7 @@ final class LeaderHealth {
         return isCorrupt || isFull || isStoreStuck(nowNanos) || commitsNothing;
     }
 
-    /** What the leader of this term should do now. It returns each step only once. */
+    /** What the leader should do now. A transfer or resignation is returned once per attempt. */
     Step next(long nowNanos, long term) {
         if (!isUnhealthy(nowNanos)) return Step.LEAD_ON;
         boolean transferFailed = hasTried && transferTerm == term;

@@ -7,13 +7,13 @@ import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.history.AutoCompactor;
 
 /**
- * The commands that a leader proposes by itself: a new cluster version, a compaction of old
- * history, and the time of the log when a lease or another deadline expires. Compactions are in no
- * hurry, so the ticks of the heartbeats are enough for them.
+ * Proposes the leader's own commands: cluster version upgrades, history compactions, and log time
+ * updates when a lease or another deadline expires. Compactions are not urgent, so they set no
+ * timer and run on the heartbeat ticks.
  */
 final class LeaderTasks implements Timed {
 
-    /** The next command follows as soon as an entry is applied. A refused one waits this long. */
+    /** The delay before a refused command is retried. After an applied entry there is no delay. */
     private static final long RETRY_NANOS = 5_000_000;
 
     private final KeyValueMachine state;

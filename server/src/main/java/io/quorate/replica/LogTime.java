@@ -3,10 +3,10 @@ package io.quorate.replica;
 import java.util.OptionalLong;
 
 /**
- * The log time, the clock of lease and TTL expiry, as a leader continues it: the time that the log
- * had reached when this node led with everything applied, plus the monotonic time since then. So no
- * other node's clock is trusted, a change of leader never brings a deadline nearer, and time
- * without a leader does not count.
+ * The log time: the replicated clock by which leases and TTLs expire. A leader continues it from
+ * the last time in its fully applied log, and adds its own monotonic time since then. So no other
+ * node's clock is trusted, a leader change never brings a deadline closer, and time without a
+ * leader does not count.
  */
 final class LogTime {
 
@@ -16,16 +16,17 @@ final class LogTime {
     private long latestNanos;
     private boolean isKnown;
 
-    /** This node does not lead, or has not applied everything from before its leadership. */
+    /** Marks the log time unknown: this node is no leader, or has earlier entries to apply. */
     void reset() {
         isKnown = false;
     }
 
     /**
-     * This node leads, and has applied an entry of its own round. A Paxos leader may resume a
-     * round. It then goes on from where it stopped, because its last stamps may not be applied yet.
+     * Advances the log time on a leader that has applied an entry of its own round. A Paxos leader
+     * that resumes a round continues from where it stopped, because its last timestamps may not be
+     * applied yet.
      *
-     * @param appliedNanos the time of the log, as applied
+     * @param appliedNanos the log time in the applied state
      */
     void leads(long ofRound, long nowNanos, long appliedNanos) {
         if (round != ofRound) begin(ofRound, nowNanos, appliedNanos);

@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Decides when a leader proposes an entry with the log time, which drives lease and TTL expiry:
- * right before commands that depend on the time, and when a deadline is due that no other entry
- * would trigger.
+ * Decides when a leader proposes a timestamp entry, which advances the log time and so drives lease
+ * and TTL expiry: right before time-dependent commands, and when a deadline passes that no other
+ * entry would trigger.
  */
 final class LogTimeProposer {
 
@@ -39,12 +39,12 @@ final class LogTimeProposer {
         this.state = state;
     }
 
-    /** While no client can renew a lease, the time stands still, as it does without a leader. */
+    /** Pauses the log time while this node is fenced, because no client can renew a lease then. */
     void setPaused(boolean isFenced) {
         isPaused = isFenced;
     }
 
-    /** The time goes on from the last {@link #update}. */
+    /** Excludes a process pause from the log time, which resumes from the last {@link #update}. */
     void skipPause() {
         time.reset();
     }
@@ -57,8 +57,8 @@ final class LogTimeProposer {
     }
 
     /**
-     * Why a write that depends on the time cannot be proposed now. If this node does not know the
-     * time of the log, the client has to try again later, or at another leader.
+     * Refuses a time-dependent write if this node does not know the log time. The client must then
+     * retry later, or at another leader.
      */
     Optional<Failure> whyNotTimed(long nowNanos) {
         return at(nowNanos).isPresent() ? Optional.empty() : Optional.of(notReady());
@@ -70,14 +70,14 @@ final class LogTimeProposer {
     }
 
     /**
-     * Makes the entry with the current time, which goes right before commands that depend on it.
-     * Only for a node that knows the time.
+     * Creates the timestamp entry that precedes time-dependent commands. The log time must be
+     * known.
      */
     ReplicaInput.Write now(long nowNanos, InternalWrites internal) {
         return internal.of(command(nowNanos), () -> {});
     }
 
-    /** Adapts a write to the newest rules that all members support. */
+    /** Re-encodes a write for the cluster version, so that all members apply it the same way. */
     ReplicaInput.Write forClusterVersion(ReplicaInput.Write write) {
         if (!CommandCodec.hasNewerRules(write.command())) return write;
         Bytes command = CommandCodec.byRulesOf(state.clusterVersion(), write.command());
@@ -101,7 +101,7 @@ final class LogTimeProposer {
                         : new Command.ExpireLeases(now));
     }
 
-    /** Whether something is due, and no entry with the time is in flight. */
+    /** Whether a deadline has passed, and no timestamp entry is in flight. */
     boolean isDue(long nowNanos) {
         return nanosUntilDue(nowNanos) <= 0;
     }
@@ -116,9 +116,7 @@ final class LogTimeProposer {
         return deadline.isPresent() ? deadline.getAsLong() - now.getAsLong() : Long.MAX_VALUE;
     }
 
-    /**
-     * Makes the entry with the time because something is due. No other follows until it is applied.
-     */
+    /** Creates the timestamp entry for a passed deadline. Only one is in flight at a time. */
     ReplicaInput.Write dueEntry(long nowNanos, InternalWrites internal) {
         isInFlight = true;
         return internal.of(command(nowNanos), () -> isInFlight = false);

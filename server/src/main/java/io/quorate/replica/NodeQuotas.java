@@ -20,20 +20,23 @@ public record NodeQuotas(
         BudgetShare leases) {
 
     /**
-     * If all groups sent at once, each would be so slow that the journal drops the entries after
-     * its snapshot. With two, one sends while the other takes or checks its files.
+     * The most concurrent snapshot transfers to one member. If all groups sent at once, each would
+     * be so slow that the journal would drop the entries after its snapshot. With two, one sends
+     * while the other creates or verifies its files.
      */
     private static final int TRANSFERS_MAX = 2;
 
-    /** Each scrub keeps a view and its current row. More of them would only take longer. */
+    /**
+     * The most concurrent scrubs. Each pins a store view and a row, and more would only be slower.
+     */
     private static final int SCANS_MAX = 4;
 
-    /** For the first replica of a node. */
+    /** Creates a node's quotas, with the shares of its first replica and no limit on leases. */
     public static NodeQuotas of(ReplicaLimits limits) {
         return of(limits, Integer.MAX_VALUE);
     }
 
-    /** The same with a limit on the leases and registered clients of all groups. */
+    /** Creates a node's quotas, with a limit on the leases and registered clients of all groups. */
     public static NodeQuotas of(ReplicaLimits limits, long leasesMax) {
         return new NodeQuotas(
                 limits.snapshots().newRate(),
@@ -43,7 +46,7 @@ public record NodeQuotas(
                 BudgetShare.of(leasesMax));
     }
 
-    /** For another replica of the same node. */
+    /** Returns shares of the same quotas for another replica of this node. */
     public NodeQuotas another() {
         return new NodeQuotas(
                 snapshots.another(),

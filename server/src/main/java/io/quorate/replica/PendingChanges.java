@@ -25,13 +25,13 @@ final class PendingChanges {
         return memberships.size() + transfers.size();
     }
 
-    /** The engine's input for a change of the members. Its caller waits from now on. */
+    /** Registers the caller of a membership change, and returns the input for the engine. */
     Input reconfigure(TargetMembership target, ChangeCallback callback) {
         memberships.put(++lastRequest, callback);
         return new Input.Reconfigure(lastRequest, target);
     }
 
-    /** The engine's input for a change of the leader. Its caller waits from now on. */
+    /** Registers the caller of a leadership transfer, and returns the input for the engine. */
     Input.TransferLeadership transfer(ReplicaInput.Transfer transfer) {
         transfers.put(++lastRequest, transfer.callback());
         return new Input.TransferLeadership(lastRequest, transfer.to());
@@ -42,7 +42,7 @@ final class PendingChanges {
         return new Input.TransferLeadership(++lastRequest, Optional.empty());
     }
 
-    /** The same, to one voter. */
+    /** The engine's input for a leadership transfer to a given voter, which no caller waits for. */
     Input internalTransfer(NodeId to) {
         return new Input.TransferLeadership(++lastRequest, Optional.of(to));
     }
@@ -62,7 +62,7 @@ final class PendingChanges {
         return callback == null ? transfers.remove(request) : callback;
     }
 
-    /** Fails the callers whose change may be in the log. */
+    /** Fails the callers of pending membership changes, which may already be in the log. */
     void abandonMemberships(Failure failure) {
         fail(memberships, failure);
     }

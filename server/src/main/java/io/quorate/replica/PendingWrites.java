@@ -15,14 +15,13 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The writes that callers wait for. First they wait by request number, and then, once the engine
- * has given them an index, by their position in the log. They continue to wait after their leader
- * has stepped down, because the next leader's entry at that index decides the outcome, whether it
- * is theirs or another.
+ * The proposed writes whose callers wait for a result. They are tracked by request number until the
+ * engine assigns a log index, and by that index afterwards. They keep waiting after the leader
+ * steps down, because the entry that is finally committed at that index decides their outcome.
  */
 final class PendingWrites {
 
-    /** How long writes wait after their leadership has ended: the time of several elections. */
+    /** How long writes keep waiting after the leader steps down: enough for several elections. */
     static final long TIMEOUT_NANOS = 2_000_000_000L;
 
     private record Waiting(long term, WriteCallback callback, long untilNanos) {
@@ -35,7 +34,7 @@ final class PendingWrites {
     private final Map<Long, WriteCallback> proposed = new LinkedHashMap<>();
     private final Map<Long, Waiting> byIndex = new LinkedHashMap<>();
 
-    /** When the first such write stops waiting. */
+    /** The earliest deadline among the writes that outlived their leader's term. */
     private long dueNanos = Long.MAX_VALUE;
 
     int size() {
@@ -66,7 +65,7 @@ final class PendingWrites {
         for (long request : requests) proposed.remove(request).failed(failure);
     }
 
-    /** The leadership in which these writes entered the log has ended. */
+    /** Starts the timeout of the writes in the log, because this node has stopped leading. */
     void leadershipEnded(long nowNanos) {
         if (byIndex.isEmpty()) return;
         long until = nowNanos + TIMEOUT_NANOS;
@@ -103,8 +102,8 @@ final class PendingWrites {
     }
 
     /**
-     * An entry was applied. The write at its index gets the outcome. If the entry is another one,
-     * the write has never taken effect, and its caller learns that.
+     * Completes the write at an applied entry's index. If the entry is from another term, the write
+     * was overwritten and never took effect, so it fails.
      */
     void applied(Entry entry, Outcome outcome, ReplicaPosition position) {
         if (byIndex.isEmpty()) return;

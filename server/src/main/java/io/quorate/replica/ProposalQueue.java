@@ -37,13 +37,15 @@ import java.util.Optional;
 final class ProposalQueue implements Timed {
 
     /**
-     * How many writes share one entry with the time. That entry expires twice as many keys with a
-     * TTL as this many puts create, so keys expire faster than they are created, however long the
-     * turns get. Each such put of a transaction counts as a write.
+     * The most time-dependent writes per timestamp entry. One such entry can expire twice as many
+     * TTL keys as this many puts create, so expiry keeps up however long a turn gets. Each TTL put
+     * in a transaction counts as one write.
      */
     private static final int TIMED_WRITES_MAX = EXPIRED_KEYS_MAX / 4;
 
-    /** The leases and clients that a group takes beyond the node's limit, of users who have few. */
+    /**
+     * Extra leases and clients allowed beyond the node's limit, reserved for users who hold few.
+     */
     private static final int RESERVE_FOR_OTHERS = 256;
 
     private final EngineView engineView;
@@ -60,7 +62,7 @@ final class ProposalQueue implements Timed {
     /** The number of the replica's own commands that are in flight. */
     private int internal;
 
-    /** The renewals in flight that a full disk has taken. They must not keep deletes out. */
+    /** The keep-alives in flight on a full disk. They do not count against the limit on deletes. */
     private int renewals;
 
     ProposalQueue(
@@ -96,7 +98,7 @@ final class ProposalQueue implements Timed {
         lockWaits.drain(List.of()).forEach(write -> write.callback().failed(why));
     }
 
-    /** Adds a write that all others of this turn have to follow. */
+    /** Queues a write ahead of all other writes of this turn. */
     void enqueueFirst(ReplicaInput.Write write) {
         queued.addFirst(write);
     }
@@ -110,7 +112,9 @@ final class ProposalQueue implements Timed {
         enqueue(internal(command, onDone));
     }
 
-    /** No caller waits for it, so it does not count as a request in flight. */
+    /**
+     * Wraps one of the replica's own commands as a write, which does not count as a client request.
+     */
     ReplicaInput.Write internal(Bytes command, Runnable onDone) {
         internal++;
         Runnable ended =
@@ -158,8 +162,8 @@ final class ProposalQueue implements Timed {
     /**
      * The writes to propose at the end of the turn; empty if there are none.
      *
-     * @param error what keeps this node from proposing; all waiting callers get this failure, but a
-     *     full disk still takes what frees space
+     * @param error why this node cannot propose. All queued writes fail with it, except that a full
+     *     disk still accepts writes that free space
      */
     Optional<Input.Propose> propose(long nowNanos, Optional<Failure> error) {
         logTime.update(nowNanos);
@@ -187,7 +191,8 @@ final class ProposalQueue implements Timed {
     }
 
     /**
-     * Returns the writes that are not refused: overload must not keep the locks of other groups.
+     * Fails writes, and returns the exempt ones: on overload, writes that end a transaction still
+     * pass, so that other groups can release their locks.
      */
     private List<ReplicaInput.Write> refuse(List<ReplicaInput.Write> writes, Failure why) {
         List<ReplicaInput.Write> left = new ArrayList<>();
@@ -203,8 +208,8 @@ final class ProposalQueue implements Timed {
     }
 
     /**
-     * The writes that may be proposed, in order. If one depends on the time, an entry with the time
-     * comes first. The refusal of one may forbid later ones, so each is checked in order.
+     * Returns the writes that may be proposed, in order, preceded by a timestamp entry if any
+     * depends on the time. They are checked in order, because refusing one may forbid later ones.
      */
     private List<ReplicaInput.Write> admitted(
             long nowNanos, List<ReplicaInput.Write> writes, Optional<FullDiskPolicy> reserve) {
@@ -241,7 +246,10 @@ final class ProposalQueue implements Timed {
         return write.whenEnded(() -> renewals--);
     }
 
-    /** A new group gets the cluster's version a moment after its first leader. */
+    /**
+     * Refuses, for a retry, a command that needs a newer cluster version than this group has. A new
+     * group gets the cluster's version shortly after its first election.
+     */
     private Optional<Failure> whyTooNew(Bytes command) {
         int version = state.clusterVersion();
         boolean isTooNew =
@@ -260,7 +268,10 @@ final class ProposalQueue implements Timed {
                 : Optional.empty();
     }
 
-    /** Each group has its own limit on leases and clients, and all share the heap. */
+    /**
+     * Refuses a new lease or client beyond the node-wide limit. Each group also has its own limit,
+     * but all groups share the heap.
+     */
     private Optional<Failure> whyNoLease(Bytes command) {
         if (state.leasesAndClients() < leases.capacity()) return Optional.empty();
         Command request = CommandCodec.decode(command);

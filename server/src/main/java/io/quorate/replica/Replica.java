@@ -47,12 +47,13 @@ import java.util.OptionalLong;
 import java.util.Queue;
 
 /**
- * One group's replica on this node. It drives the engine, the state machine and all waiting
- * requests in turns. One loop owns it. It never blocks and never calls itself.
+ * This node's replica of one consensus group. In each turn (event loop iteration) it drives the
+ * consensus engine, the state machine and all waiting requests. It is confined to one loop, never
+ * blocks and is not reentrant.
  */
 public final class Replica implements GroupReplica {
 
-    /** A member with more committed entries than this to apply would be slow to begin leading. */
+    /** The apply backlog above which a member reports itself as lagging, and too slow to lead. */
     private static final long BEHIND_ENTRIES = 10_000;
 
     private final GroupId group;
@@ -120,7 +121,7 @@ public final class Replica implements GroupReplica {
                 new ProposalQueue(engineView, state, quotas.leases(), logTime, ports.observer());
         this.historyPurger = new HistoryPurger(state, ports.history(), limits.history());
         this.reads = new ReadQueue(readServer, ports.observer());
-        // The node's other groups wait for the directory in group 1.
+        // Group 1 never delays applying, because the other groups wait for its keyspace directory.
         this.applyDelay = new ApplyDelay(group.isFirst() ? () -> true : this::isStateNeeded);
         this.applier = new Applier(state, limits, applyDelay, reads::awaitsUnlock);
         this.snapshots =
@@ -210,7 +211,9 @@ public final class Replica implements GroupReplica {
         return timedOutTerm;
     }
 
-    /** No client could renew a lease meanwhile, so the log time leaves the pause out. */
+    /**
+     * Excludes a process pause from the log time, because no client could renew a lease during it.
+     */
     @Override
     public void wasPaused() {
         logTime.skipPause();
@@ -227,13 +230,13 @@ public final class Replica implements GroupReplica {
         return health.of(member).mayLead();
     }
 
-    /** This replica's health after its last turn. On the loop. */
+    /** This replica's health after its last turn. Call only on the event loop. */
     public ReplicaHealth health() {
         return health.own();
     }
 
     /**
-     * Whether the group's states have diverged, as this node or another member has found. On the
+     * Whether this node or a peer has found that the replicas diverged. Call only on the event
      * loop.
      */
     public boolean isDiverged() {
@@ -317,7 +320,7 @@ public final class Replica implements GroupReplica {
         boolean readsGoFirst =
                 leaderHealth.isStalled() && singleMemberReads.hasAllVisibleEntries(applied);
         reads.applied(nowNanos, readsGoFirst ? Long.MAX_VALUE : applied);
-        // Such a follower cannot catch up, and any other member can respond.
+        // A follower with a stalled disk cannot catch up, so let another member serve its reads.
         if (leaderHealth.isDiskStalled() && !engineView.leads()) {
             reads.refuseAll(new Failure.DiskStalled());
         }
@@ -435,7 +438,8 @@ public final class Replica implements GroupReplica {
     }
 
     /**
-     * Decides on the change within this step, because its meaning depends on the current members.
+     * Validates and starts a membership change in one step, since it depends on the current
+     * members.
      */
     private void change(ReplicaInput.Change change) {
         switch (admission.admit(change.change())) {
@@ -473,14 +477,15 @@ public final class Replica implements GroupReplica {
                 .ifPresent(this::step);
     }
 
-    /**
-     * Whether the cluster's writes reach this replica. A site that has stopped keeps its leader.
-     */
+    /** Whether new writes reach this replica: it has a leader, and its site is not fenced. */
     private boolean isFed() {
         return engineView.leader().isPresent() && site.fence().isEmpty();
     }
 
-    /** The memberships from before a promotion may give this node a vote that no longer counts. */
+    /**
+     * Whether this node must not campaign: it is isolated, or its membership predates a site
+     * promotion and may give it a vote that no longer counts.
+     */
     private boolean mustNotLead() {
         return site.isIsolated() || engineView.members().epoch() < site.epoch();
     }
@@ -554,8 +559,7 @@ public final class Replica implements GroupReplica {
     }
 
     /**
-     * Leaves entries beyond the limit of a turn to the next one, so that heartbeats can leave in
-     * between.
+     * Applies committed entries up to the limit of one turn, so that heartbeats are not delayed.
      */
     private void apply() {
         while (mayApply() && applier.isDue(nowNanos)) {
@@ -581,8 +585,8 @@ public final class Replica implements GroupReplica {
     }
 
     /**
-     * After a restart without a majority, a node has only its durable state, and its rings judge by
-     * that. It must not have forgotten that a right was taken.
+     * Flushes group 1 after a permission change. After a restart without a majority, quorum
+     * keyspaces authorize by the durable state alone, which must not lack a revocation.
      */
     private void flushRights() {
         if (!group.isFirst() || state.accounts().version() == durableRights) return;
@@ -606,7 +610,7 @@ public final class Replica implements GroupReplica {
         isCommitAwaited |= CommandCodec.isAwaitedByOtherGroups(entry.payload());
     }
 
-    /** What the replica does for a snapshot. */
+    /** The replica's callbacks for the snapshot coordinator. */
     private final class SnapshotActions implements SnapshotCoordinator.Owner {
 
         @Override
@@ -620,8 +624,8 @@ public final class Replica implements GroupReplica {
         }
 
         /**
-         * Continues with the snapshot's state. Entries that it contains are not applied again, so
-         * the outcome of their writes is unknown to callers here.
+         * Switches to the snapshot's state. The entries that it covers are not applied here, so
+         * their waiting writes fail with an unknown outcome.
          */
         @Override
         public void snapshotInstalled(Manifest manifest, Store store) {
@@ -640,7 +644,9 @@ public final class Replica implements GroupReplica {
             step(new Input.SnapshotInstalled(state.applied(), members));
         }
 
-        /** A snapshot that ends after the current state may replace it, even a quarantined one. */
+        /**
+         * The index that a snapshot must exceed. For a quarantined state it is the applied index.
+         */
         @Override
         public long commitIndex() {
             return corruptionChecker.awaitsReplacement()
@@ -681,7 +687,7 @@ public final class Replica implements GroupReplica {
         }
     }
 
-    /** What the replica does for the corruption checker. */
+    /** The replica's callbacks for the corruption checker. */
     private final class CorruptionActions implements CorruptionChecker.Owner {
 
         @Override
@@ -709,7 +715,7 @@ public final class Replica implements GroupReplica {
             return snapshots.isReceiving();
         }
 
-        /** The state is not served until it is replaced or found healthy. */
+        /** Stops serving the state until it is replaced or found intact. */
         @Override
         public void quarantined() {
             leaderHealth.markCorrupt();

@@ -60,7 +60,7 @@ public record ReplicaLimits(
         return new ReplicaLimits(20_000, 1_024, 4 << 20, 8_192, 64L << 20);
     }
 
-    /** The same limits with another tail and other limits on snapshots. */
+    /** A copy with another journal tail size and other snapshot limits. */
     public ReplicaLimits with(long tailBytes, SnapshotLimits snapshotLimits) {
         return new ReplicaLimits(
                 requestsMax,

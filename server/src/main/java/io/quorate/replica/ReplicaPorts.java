@@ -9,7 +9,7 @@ import io.quorate.replica.history.HistoryReads;
 import io.quorate.replica.snapshot.SnapshotPort;
 import io.quorate.replica.watch.WatchHub;
 
-/** The ports through which a replica uses the outside world. */
+/** The interfaces through which a replica reaches the disk, the network and its observers. */
 public record ReplicaPorts(
         JournalPort journal,
         Outbox outbox,

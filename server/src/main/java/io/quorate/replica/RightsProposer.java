@@ -11,9 +11,9 @@ import io.quorate.replica.api.ReplicaInput;
 import java.util.Optional;
 
 /**
- * Decides when the leader of a group other than 1 proposes a new copy of the rights: as soon as
- * this node's group 1 has newer ones, and before the commands that wait. So no command is judged by
- * older rights than those by which this node took it.
+ * Copies the users and permissions from group 1 into another group's log. That group's leader
+ * proposes a copy as soon as this node's group 1 has a newer version, ahead of the queued commands.
+ * So no command is authorized by older permissions than those under which this node accepted it.
  */
 final class RightsProposer {
 
@@ -21,7 +21,7 @@ final class RightsProposer {
     private final KeyValueMachine state;
     private Accounts newest = Accounts.NONE;
 
-    /** The version whose entry is in flight, and the round that proposed it. */
+    /** The permissions version that is being proposed, and the round of that proposal. */
     private long proposedVersion;
 
     private long proposedRound;
@@ -35,7 +35,7 @@ final class RightsProposer {
         newest = ofFirstGroup;
     }
 
-    /** The entry with the copy, if one is due. */
+    /** The write that copies newer permissions into this group, if one is due. */
     Optional<ReplicaInput.Write> due(LogTimeProposer.InternalWrites internal) {
         long version = newest.version();
         long round = engineView.round();

@@ -36,31 +36,33 @@ final class SnapshotCoordinator
                 SnapshotReceiver.Owner,
                 JournalTrimmer.SnapshotReceivers {
 
-    /** What the replica does. */
+    /** The callbacks and queries that the coordinator needs from its replica. */
     interface Owner {
 
         /**
-         * A member that was to get a snapshot now has everything up to an entry, or got nothing.
+         * A transfer has ended. The receiver has everything up to the base, which is empty on
+         * failure.
          */
         void snapshotEnded(NodeId to, Optional<LogId> base);
 
         /** Stops applying entries until {@link #snapshotInstalled}. */
         void snapshotInstalling();
 
-        /** Continues with the snapshot's state. */
+        /** Switches the replica to the installed snapshot's state. */
         void snapshotInstalled(Manifest manifest, Store store);
 
-        /** The index up to which this node has the committed entries for its state. */
+        /** The index that this node can reach from its own log, without a snapshot. */
         long commitIndex();
 
-        /** Whether this node accepts a member's state. */
+        /** Whether this node accepts a snapshot from this member. */
         boolean mayComeFrom(NodeId member);
 
-        /** Where a snapshot of this state would end; empty if no member may get one. */
+        /** The index that a snapshot taken now would have; empty if the state must not be sent. */
         OptionalLong sendableIndex();
 
         /**
-         * Whether a member must wait for this state, because its copy could decide a divergence.
+         * Whether a member must not get this node's snapshot, because a copy could decide a
+         * divergence.
          */
         boolean isWithheldFrom(NodeId member);
 
@@ -73,10 +75,10 @@ final class SnapshotCoordinator
         long releasedIndex();
     }
 
-    /** How often a transfer that is under way gets its share of the rate, and is checked. */
+    /** The tick interval during a snapshot transfer, for rate limiting and timeouts. */
     private static final long PACE_NANOS = 5_000_000;
 
-    /** How often a group checks whether it is its turn to send. */
+    /** How often a waiting group checks for a free snapshot transfer slot. */
     private static final long WAIT_NANOS = 100_000_000;
 
     private static final String DIVERGED =
@@ -93,17 +95,17 @@ final class SnapshotCoordinator
     private final NearbySource nearby;
     private final PeerBudgetShares transfers;
 
-    /** The members that need a snapshot, and still get those of other groups or must get none. */
+    /** The members whose snapshot waits for a transfer slot, or is withheld by a divergence. */
     private final SortedSet<NodeId> waiting = new TreeSet<>();
 
-    /** Those of them that must get none. Each is reported once. */
+    /** The waiting members whose snapshot is withheld. Each is reported once. */
     private final SortedSet<NodeId> withheld = new TreeSet<>();
 
     private long nowNanos;
     private long tickedNanos;
 
     /**
-     * @param engine its status says how far the other members are
+     * @param engine supplies the replication progress of the other members
      */
     SnapshotCoordinator(
             GroupId group,
@@ -124,7 +126,7 @@ final class SnapshotCoordinator
         this.catchUp = new CatchUpTracker(limits.snapshots().retentionNanos());
     }
 
-    /** A member needs a snapshot. */
+    /** Starts sending a snapshot to a member, or queues or denies the transfer. */
     void begin(long now, NodeId to) {
         waiting.remove(to);
         if (owner.sendableIndex().isEmpty()) sending.deny(to);
@@ -151,14 +153,14 @@ final class SnapshotCoordinator
         return true;
     }
 
-    /** Requests a snapshot from a member that is newer than this state. */
+    /** Asks a member for a snapshot that is newer than the given index. */
     void requestState(NodeId member, long afterIndex) {
         send(member, new SnapshotMessage.Needed(afterIndex));
     }
 
     /**
-     * Returns true if an offer from another site waits, because the neighbours are asked for a
-     * snapshot or one of them sends it.
+     * Defers a snapshot offer from another site while members of the local site are asked for a
+     * snapshot or one of them is sending one. Returns whether the offer was deferred.
      */
     boolean asksNeighbours(long now, NodeId from, Manifest offered) {
         SiteStatus site = owner.site();
@@ -203,7 +205,7 @@ final class SnapshotCoordinator
         return receiving.progress();
     }
 
-    /** Stops sending this state. */
+    /** Aborts all outgoing snapshot transfers. */
     void stopSending() {
         sending.stop();
     }
@@ -243,7 +245,10 @@ final class SnapshotCoordinator
         }
     }
 
-    /** If a slot or the last entries are lacking, the member's next request tries again. */
+    /**
+     * Serves a member's snapshot request. If no transfer slot is free or the state is not new
+     * enough yet, the member's next request tries again.
+     */
     private void serve(NodeId member, long afterIndex) {
         OptionalLong index = owner.sendableIndex();
         if (index.isEmpty()) return;
@@ -268,10 +273,7 @@ final class SnapshotCoordinator
         }
     }
 
-    /**
-     * The journal must keep everything after this index for members that get a snapshot, or have
-     * just got one.
-     */
+    /** The index after which the journal must keep all entries for snapshot receivers. */
     @Override
     public long neededIndex() {
         return Math.min(sending.neededIndex(), catchUp.neededIndex());

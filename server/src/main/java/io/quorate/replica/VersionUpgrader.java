@@ -15,11 +15,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * For rolling upgrades: decides when a leader raises the {@link ClusterVersion}: as soon as every
- * member, including learners, is connected and has announced that it supports a higher one. An
- * absent member may return with an older release, so the version stays as it is without it. Only
- * group 1 decides so, because only its version keeps older releases out. The other groups follow
- * it.
+ * Rolling upgrades: the leader raises the {@link ClusterVersion} as soon as every member, including
+ * learners, is connected and supports a higher one. An absent member blocks the upgrade, because it
+ * may return with an older release. Only group 1 decides, because only its version keeps older
+ * releases out; the other groups follow it.
  */
 final class VersionUpgrader {
 

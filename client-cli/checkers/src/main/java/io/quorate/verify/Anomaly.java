@@ -3,11 +3,11 @@ package io.quorate.verify;
 import java.util.List;
 
 /**
- * Something that a correct store never shows.
+ * A behavior that a correct store never shows.
  *
  * @param name the name of this kind of anomaly
- * @param explanation why it is one, in lines for people
- * @param operations the operations that show it together
+ * @param explanation why it is an anomaly, as human-readable lines
+ * @param operations the operations that together show it
  */
 public record Anomaly(String name, String explanation, List<Operation> operations) {
 

@@ -65,7 +65,7 @@ public final class HistoryRecorder {
         ended.put(id, new Ended(events++, nowNanos, outcome));
     }
 
-    /** Takes a place in the order of all events for something that is not an operation. */
+    /** Reserves a position in the order of all events, for an event that is no operation. */
     public synchronized long mark() {
         return events++;
     }

@@ -49,7 +49,8 @@ public final class HistoryText {
                 }
                 target.append(begin(operation));
                 if (operation.endedNanos() == Operation.NEVER) continue;
-                // The file says that the client of an unknown operation went on, but not when.
+                // An operation with an unknown outcome has no place for its end in the event order,
+                // so its end is written right after its start.
                 long event = operation.isUnknown() ? operation.invoked() : operation.completed();
                 ends.add(new Line(event, end(operation)));
             }
@@ -107,7 +108,7 @@ public final class HistoryText {
         }
     }
 
-    /** The operations read so far. Each is unknown until its end is read. */
+    /** Collects the operations read so far. An outcome is unknown until its end is read. */
     private static final class Parser {
 
         private final List<Operation> operations = new ArrayList<>();

@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /**
  * A request of a client. Values and list elements should be unique within a history. Then each
- * response shows which operation it saw, and the checkers find most.
+ * response shows which write it saw, and the checkers find the most anomalies.
  */
 public sealed interface Invocation {
 
@@ -37,10 +37,10 @@ public sealed interface Invocation {
     record ReadCounter(String key, Level level) implements Invocation {}
 
     /**
-     * Reads the pairs of a range of keys at one moment.
+     * Reads the key-value pairs of a range at one moment.
      *
      * @param start the first key
-     * @param end the key behind the range; empty for no end
+     * @param end the exclusive end of the range; empty for no end
      */
     record Range(String start, String end, Level level) implements Invocation {}
 

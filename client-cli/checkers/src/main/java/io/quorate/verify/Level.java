@@ -4,7 +4,7 @@ package io.quorate.verify;
 public enum Level {
     /** The read shows every write that was acknowledged before it began. */
     LINEARIZABLE,
-    /** The read shows what the guarantees of its session demand. */
+    /** The read shows at least what the session guarantees require. */
     SESSION,
     /** The read shows some state of the past. */
     EVENTUAL

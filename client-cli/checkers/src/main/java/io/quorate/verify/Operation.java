@@ -7,15 +7,15 @@ import java.util.Optional;
  * An invocation and its outcome: "an operation is a pair consisting of an invocation and the next
  * matching response" (Herlihy and Wing 1990, section 2).
  *
- * @param id its place among the history's invocations, from 0
+ * @param id its index among the history's invocations, from 0
  * @param client the client that sent it; a client has one operation outstanding at a time
  * @param session its session; 0 for none
  * @param sequence its number in the session; 0 for none
- * @param invoked when it began, as a place in the order of all events of the history
- * @param completed when its response came, as a place in the same order; {@link #NEVER} if the
+ * @param invoked when it began, as a position in the order of all events of the history
+ * @param completed when its response came, as a position in the same order; {@link #NEVER} if the
  *     outcome is unknown, even after the client gave up
- * @param invokedNanos when it began, for people; the checkers use {@code invoked}
- * @param endedNanos when its client went on, for people; {@link #NEVER} if it did not
+ * @param invokedNanos when it began, for display; the checkers use {@code invoked}
+ * @param endedNanos when its client stopped waiting, for display; {@link #NEVER} if it never did
  */
 public record Operation(
         int id,
@@ -29,7 +29,7 @@ public record Operation(
         long endedNanos,
         Outcome outcome) {
 
-    /** The place and the time of an event that has not happened. */
+    /** The position and timestamp of an event that has not happened. */
     public static final long NEVER = Long.MAX_VALUE;
 
     /**

@@ -3,7 +3,7 @@ package io.quorate.verify;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Operations in words, for explanations. */
+/** Formats operations as human-readable text, to explain anomalies. */
 final class OperationDescriptions {
 
     /** How many of a list's last elements to show. */

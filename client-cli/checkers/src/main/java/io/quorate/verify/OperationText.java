@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 
-/** Writes and reads invocations and responses: a name, and then the words that this name takes. */
+/** Writes and parses invocations and responses as text: a name, then its arguments. */
 final class OperationText {
 
     private OperationText() {}

@@ -5,7 +5,7 @@ import java.util.List;
 /** The response of the store to an {@link Invocation} that succeeded. */
 public sealed interface Response {
 
-    /** The value, the element or the addend is stored. */
+    /** The put, append or add was applied. */
     record Stored() implements Response {}
 
     /** The condition of a conditional put did not hold; nothing is stored. */

@@ -2,7 +2,7 @@ package io.quorate.verify;
 
 import java.util.HexFormat;
 
-/** Lines of words with one space between them. Any text can be a word. */
+/** Writes and parses lines of space-separated tokens. Escaping lets any text be a token. */
 final class Tokens {
 
     private static final String NOTHING = "%_";

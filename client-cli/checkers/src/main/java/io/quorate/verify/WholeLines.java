@@ -8,8 +8,8 @@ import java.io.InputStream;
 import java.util.OptionalInt;
 
 /**
- * A {@linkplain HistoryText history's text} up to its last line end. The beginning of a line that
- * was cut can look like another response, or end inside a character. The caller closes the source.
+ * Reads a {@linkplain HistoryText history's text} and drops a truncated last line, which could
+ * parse as a different response or end inside a character. The caller closes the source.
  */
 public final class WholeLines extends InputStream {
 
@@ -47,7 +47,7 @@ public final class WholeLines extends InputStream {
         return true;
     }
 
-    /** When all is read: the number of the last line, from 1, if it had no end and was left out. */
+    /** The number (from 1) of the truncated last line, if one was dropped. Call it at the end. */
     public OptionalInt leftOut() {
         return unfinished.size() == 0 ? OptionalInt.empty() : OptionalInt.of(lines + 1);
     }

@@ -9,7 +9,7 @@ import io.quorate.v1.AccountsResponse;
 import java.util.List;
 import java.util.function.Function;
 
-/** The calls about users and roles, which group 1 serves. */
+/** Sends the requests that read or change users and roles. Group 1 serves them all. */
 record AccountsCalls(KvClient client) {
 
     <Q extends MessageLite, R, T extends CallResult> T read(
@@ -22,7 +22,10 @@ record AccountsCalls(KvClient client) {
         return change(method, request, AccountsCalls::result);
     }
 
-    /** No change is repeated once it may have left: a late copy could undo a later change. */
+    /**
+     * Sends a change, and never retries one that may have been sent: a late duplicate could undo a
+     * later change.
+     */
     <Q extends MessageLite, T extends CallResult> T change(
             MethodDescriptor<Q, AccountsResponse> method,
             Q request,

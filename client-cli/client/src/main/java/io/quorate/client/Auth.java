@@ -8,16 +8,16 @@ import io.quorate.v1.EnableAuthRequest;
 import java.util.List;
 
 /**
- * Turns users on and off. Each method throws a {@link KvException} if the operation failed or its
- * outcome is unknown. Thread-safe. Made by {@link KvClient#auth}.
+ * Enables and disables authentication. Each method throws a {@link KvException} if the operation
+ * failed or its outcome is unknown. Thread-safe. Made by {@link KvClient#auth}.
  */
 public final class Auth {
 
     /**
-     * Whether users are on, and who the caller is.
+     * Whether authentication is enabled, and who the caller is.
      *
-     * @param user empty while users are off
-     * @param roles the user's
+     * @param user empty while authentication is disabled
+     * @param roles the roles of that user
      */
     public record Status(Header header, boolean enabled, String user, List<String> roles)
             implements CallResult {}
@@ -31,9 +31,9 @@ public final class Auth {
     }
 
     /**
-     * Turns users on, with the users {@code root} and {@code anonymous}. The latter makes all calls
-     * that have no credential, and gets the role {@code unrestricted}. Call this from a member's
-     * loopback, or with the certificate of {@code root}.
+     * Enables authentication, with the users {@code root} and {@code anonymous}. Calls without a
+     * credential run as {@code anonymous}, who gets the role {@code unrestricted}. Call this over a
+     * member's loopback interface, or with the certificate of {@code root}.
      *
      * @param rootPassword if it is empty, root keeps its password, or has only its certificate
      */
@@ -44,12 +44,12 @@ public final class Auth {
         return enabled;
     }
 
-    /** Turns users off, so that everybody may do everything. The cluster keeps users and roles. */
+    /** Disables authentication, so that everybody may do everything. Users and roles are kept. */
     public AccountsResult disable() {
         return calls.change(AuthGrpc.getDisableMethod(), DisableAuthRequest.getDefaultInstance());
     }
 
-    /** Asks whether users are on, and who this client's user is. */
+    /** Asks whether authentication is enabled, and who this client's user is. */
     public Status status() {
         return calls.read(
                 AuthGrpc.getStatusMethod(),

@@ -20,27 +20,28 @@ import java.util.concurrent.TimeUnit;
  */
 final class Authenticator {
 
-    /** How long one sign-in tries. It outlasts a short call, so that the next one has a token. */
+    /** The timeout of a sign-in. It outlasts a short call, so that the next call has a token. */
     private static final long SIGN_IN_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /**
-     * How long a failed sign-in answers for all calls. This is longer than their pauses, and keeps
-     * a wrong password from being tried for each of them.
+     * How long the failure of a sign-in is cached. This exceeds the backoff of calls, so a wrong
+     * password is not tried again for each call.
      */
     private static final long FAILURE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * How often a client in use asks whether users are still off. It must not stay anonymous, or an
-     * operator could never see that it is safe to take the rights of anonymous away.
+     * How often an active client checks whether authentication is still disabled. If it stayed
+     * anonymous, an operator could never see that it is safe to revoke the permissions of {@code
+     * anonymous}.
      */
     private static final long USERS_OFF_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** The client leaves the last part of a token's life unused, for clocks that differ. */
+    /** The last 1/20 of a token's lifetime is left unused, to allow for clock drift. */
     private static final int UNUSED_FRACTION = 20;
 
     private static final long NEVER_NANOS = Long.MAX_VALUE;
 
-    /** What an attempt carries: a token, an API key or nothing. */
+    /** The credential that an attempt carries: a token, an API key or nothing. */
     static final class Bearer {
 
         static final Bearer NONE = new Bearer(Optional.empty(), 0, NEVER_NANOS, NEVER_NANOS);
@@ -58,7 +59,7 @@ final class Authenticator {
             this.lifeNanos = lifeNanos;
         }
 
-        /** While users are off, each sign-in gives a new bearer that is the same as the last. */
+        /** Compares by header: without authentication, each sign-in yields a new, equal bearer. */
         boolean isSameAs(Bearer other) {
             return header.equals(other.header);
         }
@@ -79,7 +80,7 @@ final class Authenticator {
     private long failedNanos;
 
     /**
-     * @param token what another client has got for the same password
+     * @param token a token that another client obtained with the same password, to reuse
      */
     Authenticator(ClientContext core, Optional<Credentials> credentials, Optional<Bearer> token) {
         this.core = core;
@@ -96,7 +97,7 @@ final class Authenticator {
         return bearer.filter(held -> password.isPresent() && held.header.isPresent());
     }
 
-    /** For an attempt that begins now. If there is none, {@link #whyNone} says why. */
+    /** The credential for a new attempt. If there is none, {@link #whyNone} says why. */
     Optional<Bearer> bearer(long nowNanos) {
         if (password.isEmpty()) return bearer;
         if (bearer.isPresent() && nowNanos - bearer.get().sinceNanos >= bearer.get().lifeNanos)
@@ -109,20 +110,20 @@ final class Authenticator {
         return bearer;
     }
 
-    /** Why the client has no token yet. A reason that cannot pass is final. */
+    /** Why the client has no token yet. Unless the reason is transient, it fails the call. */
     Failure whyNone() {
         Failure why = signIn.map(CallMachine::failureSoFar).orElseGet(failure::orElseThrow);
         String facts = why.message().isEmpty() ? "no answer in time" : why.message();
         return new Failure(Outcome.NOT_DONE, why.reason(), "signing in: " + facts, why.leader());
     }
 
-    /** A member has refused an attempt. Many calls may report one token, which is replaced once. */
+    /** Drops the token if a member rejected it, unless it has already been replaced. */
     void refused(Bearer used, Reason reason) {
         if (reason == Reason.UNAUTHENTICATED && bearer.filter(used::isSameAs).isPresent())
             forgetToken();
     }
 
-    /** The next call signs in, if the client has a password. */
+    /** Drops the token, so that the next call signs in again. Does nothing without a password. */
     void forgetToken() {
         if (password.isPresent()) bearer = Optional.empty();
     }
@@ -156,7 +157,7 @@ final class Authenticator {
                         machine,
                         Authenticator::read,
                         core.metrics().counting(method, ending));
-        // The call that asks is in the middle of a step, and the end of this one wakes it.
+        // Deferred: the call that needs the token is mid-step, and the sign-in's end wakes it.
         core.executeLater(call.asBackground().withoutCredential());
     }
 
@@ -177,8 +178,9 @@ final class Authenticator {
     }
 
     /**
-     * Members of a release without users do not know the request. A client that ran while users
-     * were off goes on until a member refuses it, because its user can only be added afterwards.
+     * Handles a failed sign-in. The client goes on anonymously if authentication is disabled or the
+     * server's release lacks it. An already anonymous client also does so until a member rejects
+     * it, because its user can only be added after authentication is enabled.
      */
     private void signInFailed(KvException why) {
         long nowNanos = System.nanoTime();

@@ -6,9 +6,9 @@ import java.util.SortedMap;
 /**
  * One group's part of a backup.
  *
- * @param otherGroups in the part of group 1: the further groups that the backup must hold, each
- *     with the name of its keyspace
- * @param rings those of them that are the rings of quorum keyspaces
+ * @param otherGroups only in the part of group 1: the other groups that the backup must include,
+ *     each with the name of its keyspace
+ * @param rings those of {@code otherGroups} that are the rings of quorum keyspaces
  */
 public record BackupPart(
         TakenSnapshot snapshot, SortedMap<Integer, String> otherGroups, Set<Integer> rings)

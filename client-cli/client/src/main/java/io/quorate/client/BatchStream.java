@@ -37,7 +37,7 @@ final class BatchStream implements TimerWheel.Task, GroupContext.LeaderWaiter {
             new PipelineInput.Writable<>();
     private static final String CUT_SHORT = "the stream ended";
 
-    /** How long a probe's connection to the leader may take. */
+    /** How long a probe waits for a direct connection to the leader. */
     private static final long PROBE_NANOS = 1_000_000_000L;
 
     private final ClientContext core;
@@ -53,9 +53,9 @@ final class BatchStream implements TimerWheel.Task, GroupContext.LeaderWaiter {
     private boolean waits;
 
     /**
-     * A pipe that opens its stream when something is submitted.
+     * Creates a batch stream, which opens its gRPC stream on first use.
      *
-     * @param kind decides where its streams go
+     * @param kind decides to which member its streams go
      */
     BatchStream(GroupContext group, CallKind kind) {
         this.core = group.core();
@@ -90,9 +90,9 @@ final class BatchStream implements TimerWheel.Task, GroupContext.LeaderWaiter {
     }
 
     /**
-     * A stream keeps the credential and the epoch that it began with, so new ones need a new
-     * stream. The old one has all its results, and the new one goes to the same member. So no
-     * operation is repeated or overtaken, and nothing changes for the machine.
+     * Opens a new stream, because a stream's credential and epoch are fixed when it opens. The old
+     * stream has all its results, and the new one goes to the same member. So no operation is
+     * repeated or reordered, and the state machine need not know.
      */
     private void replace(long nowNanos, Stream old, Authenticator.Bearer bearer) {
         old.finish();
@@ -141,7 +141,7 @@ final class BatchStream implements TimerWheel.Task, GroupContext.LeaderWaiter {
         arm(nowNanos);
     }
 
-    /** Carries out the machine's effects. Returns whether it sent something. */
+    /** Feeds the state machine an input and runs its effects. Returns whether a batch was sent. */
     private boolean step(long nowNanos, PipelineInput<BatchedCall<?, ?, ?>> input) {
         return carryOut(
                 nowNanos, machine.step(nowNanos, input), PipelineResult.getDefaultInstance());
@@ -189,7 +189,7 @@ final class BatchStream implements TimerWheel.Task, GroupContext.LeaderWaiter {
         }
     }
 
-    /** Sets the timer, but never to a later time. If it fires too early, nothing is due. */
+    /** Moves the timer earlier if needed, but never later: firing too early is harmless. */
     private void arm(long nowNanos) {
         long due = machine.dueNanos();
         if (due >= armedForNanos) return;
@@ -212,7 +212,7 @@ final class BatchStream implements TimerWheel.Task, GroupContext.LeaderWaiter {
 
     private void begin(
             long nowNanos, Link link, Metadata routeHeaders, Authenticator.Bearer bearer) {
-        // The stream outlasts the call that happens to open it.
+        // Use the root gRPC context: the stream outlives the call that happens to open it.
         Context.ROOT.run(
                 () -> {
                     var opened = new Stream(link, routeHeaders, bearer);
@@ -221,7 +221,7 @@ final class BatchStream implements TimerWheel.Task, GroupContext.LeaderWaiter {
                 });
     }
 
-    /** One stream. */
+    /** One gRPC stream to one member, and the listener for its responses. */
     private final class Stream extends ClientCall.Listener<PipelineResponse> {
 
         private final Link link;
@@ -256,9 +256,10 @@ final class BatchStream implements TimerWheel.Task, GroupContext.LeaderWaiter {
         }
 
         /**
-         * The client's credential, if a stream with it should follow this one now. Asking also
-         * makes a client sign in whose calls all go on streams. Each stream carries at least one
-         * batch. One that has to connect first is left to the machine, which limits that time.
+         * The credential for a replacement stream, if the credential or the epoch has changed.
+         * Asking also renews the token of a client that uses only streams. Empty until this stream
+         * has sent a batch, and while the connection is down: the state machine handles
+         * reconnecting, with a timeout.
          */
         Optional<Authenticator.Bearer> newerBearer(long nowNanos) {
             if (!isUsed || isEnding) return Optional.empty();
@@ -303,7 +304,9 @@ final class BatchStream implements TimerWheel.Task, GroupContext.LeaderWaiter {
             call.cancel("given up by the caller", null);
         }
 
-        /** Reports a refusal, which may concern the stream's credential. */
+        /**
+         * Reports a rejection to the authenticator, in case the token is stale. Returns the input.
+         */
         private <O> PipelineInput<O> noted(PipelineInput<O> input) {
             if (input instanceof PipelineInput.Refused<O> result) {
                 core.authenticator().refused(bearer, result.refusal().reason());

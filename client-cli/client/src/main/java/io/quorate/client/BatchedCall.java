@@ -26,8 +26,9 @@ final class BatchedCall<Q, R, T extends CallResult> implements LoopTask, TimerWh
                     LeaderHint.NONE);
 
     /**
-     * What a compare or an operation of a transaction counts in a batch. A leader sends no
-     * heartbeat while it parses and checks a batch, and that time grows with their number.
+     * The least size that each compare or operation of a transaction counts toward a batch. A
+     * leader sends no heartbeat while it parses and checks a batch, and that time grows with their
+     * number.
      */
     private static final int TXN_PART_BYTES_MIN =
             PipelineMachine.BATCH_BYTES_MAX / PipelineMachine.BATCH_OPERATIONS_MAX;
@@ -97,7 +98,7 @@ final class BatchedCall<Q, R, T extends CallResult> implements LoopTask, TimerWh
         if (!core.isClosed()) core.execute(this::cancel);
     }
 
-    /** A call that was not admitted has ended. */
+    /** Cancels the call, unless it was never admitted and so has already failed. */
     private void cancel() {
         if (isAdmitted) pipe.giveUp(piped);
     }
@@ -123,8 +124,8 @@ final class BatchedCall<Q, R, T extends CallResult> implements LoopTask, TimerWh
     }
 
     /**
-     * The same for a member that may lack the writes of an earlier stream. A get reads the latest
-     * state there, unless it asks for a past one.
+     * The operation as sent to a member that may lack the writes of an earlier stream: a get
+     * becomes linearizable, unless it reads at a past revision.
      */
     PipelineOperation linearizableOperation() {
         RequestContext asked = operation.getGet().getContext();
@@ -135,7 +136,7 @@ final class BatchedCall<Q, R, T extends CallResult> implements LoopTask, TimerWh
         return PipelineOperation.newBuilder().setGet(get).build();
     }
 
-    /** Its result has come, and is not a failure. */
+    /** Completes the call with a result that is not a failure. */
     void succeeded(PipelineResult result) {
         end();
         if (result.getResultCase() == verb.resultCase()) {

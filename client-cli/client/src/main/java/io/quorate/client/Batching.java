@@ -15,7 +15,7 @@ public enum Batching {
     /** Always sends each call by itself. */
     NEVER;
 
-    /** Calls beyond so many outstanding ones go on a stream. */
+    /** With this many calls outstanding, {@code BY_LOAD} batches new calls on a stream. */
     private static final int ALONE_MAX = 16;
 
     boolean isWorthwhile(int outstanding) {

@@ -5,18 +5,18 @@ import io.grpc.netty.shaded.io.netty.buffer.PooledByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 
 /**
- * The buffers of all clients of a process. The small pieces of a request come from the heap, which
- * costs less than a pool does, and {@link WriteCoalescer} copies them anyway. All others come from
- * a pool like gRPC's own. Safe to share between threads.
+ * The buffer allocator of all clients in a process. The small pieces of a request come from the
+ * heap, which is cheaper than a pool, and {@link WriteCoalescer} copies them anyway. Other buffers
+ * come from a pool like gRPC's own. Thread-safe.
  */
 final class BufferAllocator extends PooledByteBufAllocator {
 
     private static final int SMALL_BYTES_MAX = 1 << 10;
 
-    /** Netty names no size for the headers of a call, most of which take one byte. */
+    /** The initial size for a call's headers, for which Netty gives none. Most take one byte. */
     private static final int HEADERS_BYTES = 64;
 
-    /** The pool grows by pieces of 2 MiB: this power of two times a page. */
+    /** The pool's chunk size as a power of two, in pages: it grows by 2 MiB at a time. */
     private static final int PIECE_ORDER = 8;
 
     static final BufferAllocator BUFFERS = new BufferAllocator();

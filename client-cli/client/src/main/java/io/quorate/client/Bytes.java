@@ -27,7 +27,7 @@ public final class Bytes implements Comparable<Bytes> {
         return array.length == 0 ? EMPTY : new Bytes(ByteString.copyFrom(array));
     }
 
-    /** An array as it is: the caller must not change it afterwards. */
+    /** Wraps an array without copying it. The caller must not change it afterwards. */
     public static Bytes wrap(byte[] array) {
         return array.length == 0 ? EMPTY : new Bytes(UnsafeByteOperations.unsafeWrap(array));
     }
@@ -45,7 +45,7 @@ public final class Bytes implements Comparable<Bytes> {
         return bytes;
     }
 
-    /** These bytes, and others behind them. */
+    /** These bytes followed by {@code others}. */
     Bytes concat(Bytes others) {
         return of(bytes.concat(others.bytes));
     }
@@ -55,7 +55,7 @@ public final class Bytes implements Comparable<Bytes> {
         return bytes.size();
     }
 
-    /** Whether there are none. */
+    /** Whether the length is zero. */
     public boolean isEmpty() {
         return bytes.isEmpty();
     }

@@ -10,17 +10,17 @@ import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 
 /**
- * Resolves host names past the JVM's DNS cache, so that a member that has moved is found soon. The
- * JVM keeps the response for a name for 30 seconds, and a library must not change that for its
- * whole process. But the JVM tells upper from lower case, and DNS does not (RFC 4343). So each
- * second has its own spelling. For a name with too few letters, it asks the {@linkplain
- * SystemLookup system} instead, once a second at most. Safe to share between threads.
+ * Resolves host names bypassing the JVM's DNS cache, so that a member that has moved is found soon.
+ * The JVM caches a name for 30 seconds, and a library must not change that for its whole process.
+ * But the cache is case-sensitive and DNS is not (RFC 4343), so this class varies the name's letter
+ * case each second. For a name with too few letters, it asks the {@linkplain SystemLookup system}
+ * instead, at most once a second. Thread-safe.
  */
 final class CacheBypassingResolver implements ClientContext.HostNames {
 
     /**
-     * These letters give 31 other spellings, so each has expired from the JVM's cache when it comes
-     * again.
+     * How many letters vary in case. Five give 31 other spellings, so each has expired from the
+     * JVM's cache before it is reused.
      */
     private static final int LETTERS_MAX = 5;
 
@@ -28,7 +28,7 @@ final class CacheBypassingResolver implements ClientContext.HostNames {
 
     private static final long SECOND_NANOS = 1_000_000_000L;
 
-    /** Far more names than a client has in use. */
+    /** The most host names whose lookups are cached; far more than a client uses. */
     private static final int CACHED_MAX = 256;
 
     private static final Pattern NAME = Pattern.compile("[^-:][^:]*");
@@ -57,7 +57,7 @@ final class CacheBypassingResolver implements ClientContext.HostNames {
         return List.of(InetAddress.getAllByName(host));
     }
 
-    /** Falls back on the name as it was given, because some hosts files are case-sensitive. */
+    /** Looks up a respelled name, then the original, as some hosts files are case-sensitive. */
     @Override
     public List<InetAddress> findAnew(String host) throws UnknownHostException {
         long second = Math.floorDiv(clock.getAsLong(), SECOND_NANOS);
@@ -70,7 +70,7 @@ final class CacheBypassingResolver implements ClientContext.HostNames {
         }
     }
 
-    /** An IPv4 address has no letters, and an IPv6 address has colons. */
+    /** Whether the host is a name with too few letters to vary their case. IP addresses are not. */
     private static boolean isShortName(String host) {
         long letters = host.chars().filter(Character::isLetter).count();
         return letters > 0 && letters < LETTERS_MAX && NAME.matcher(host).matches();
@@ -86,8 +86,8 @@ final class CacheBypassingResolver implements ClientContext.HostNames {
     }
 
     /**
-     * Each bit of the second flips the case of one letter. With fewer letters, a spelling lasts
-     * longer.
+     * Respells a host name: each bit of {@code second} flips the case of one letter. With fewer
+     * letters, the spelling changes less often.
      */
     static String spelled(String host, long second) {
         char[] name = host.toCharArray();

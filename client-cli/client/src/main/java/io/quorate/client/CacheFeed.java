@@ -15,22 +15,22 @@ final class CacheFeed {
 
     private static final int RENEWALS_PER_BOUND = 3;
 
-    /** The pause after a failed load doubles from here, because each load reads all keys. */
+    /** The first backoff after a failed load. It doubles, because each load reads all keys. */
     private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long PAUSE_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
-    /** The least time that a load may take. */
+    /** The minimum timeout for loading all keys. */
     private static final long LOAD_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /**
-     * A second restore of one backup, or a sole survivor of 0.3.0, gives the revisions of lost
-     * writes again, and nothing tells of that. Each such history begins with a restart, which ends
-     * all streams.
+     * The logged reason for a reload after the watch broke. Restoring one backup twice, or a sole
+     * survivor on 0.3.0, silently reuses the revisions of lost writes. Both begin with a restart,
+     * which breaks all streams, so a broken watch is never trusted.
      */
     private static final String INTERRUPTED = "its watch was interrupted";
 
-    /** A keyspace whose revisions can be compared: none that was created again, or restored. */
+    /** Identifies a history of revisions. Recreating or restoring a keyspace changes it. */
     private record Origin(long clusterId, long epoch, int group, long keyspace) {
 
         static Origin of(KeyspaceResult described) {
@@ -55,8 +55,8 @@ final class CacheFeed {
     private boolean isClosed;
 
     /**
-     * @param client reads linearizably
-     * @param session the cache's own
+     * @param client a client whose reads are linearizable
+     * @param session the cache's own session
      */
     CacheFeed(
             KvClient client,
@@ -93,7 +93,7 @@ final class CacheFeed {
                                 }));
     }
 
-    /** Replaces the renewal that is scheduled or under way. */
+    /** Schedules a renewal, superseding any that is scheduled or in flight. */
     private void renewAfter(long nanos) {
         long number = ++lastRenewal;
         client.schedule(
@@ -197,7 +197,7 @@ final class CacheFeed {
             restart("its keys take more than " + bytesMax + " bytes");
         }
 
-        /** Until here, the range may begin again. */
+        /** Starts the watch once the load is complete. Until then, the range read may restart. */
         @Override
         public void ended() {
             if (!isCurrent()) return;
@@ -223,7 +223,7 @@ final class CacheFeed {
             checkSize();
         }
 
-        /** The keys serve until their lease ends, or the cluster answers again. */
+        /** Notes a broken watch. Keys are served until the lease ends or the cluster responds. */
         @Override
         public void interrupted() {
             isInterrupted = true;

@@ -20,14 +20,14 @@ import java.util.function.Supplier;
  */
 final class CachedKeys {
 
-    /** What the objects of a key take beside its bytes. */
+    /** The estimated heap overhead of a cached entry, beyond its key and value bytes. */
     private static final int KEY_OVERHEAD_BYTES = 200;
 
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
     private final NavigableMap<Bytes, KeyValue> keys = new TreeMap<>();
     private final Duration bound;
 
-    /** Empty until all keys are loaded, and when the copy has ended. */
+    /** The lease on the cached keys. Empty until all are loaded, and after they are cleared. */
     private Optional<CacheLease> lease = Optional.empty();
 
     private Header header;
@@ -64,7 +64,7 @@ final class CachedKeys {
         }
     }
 
-    /** Ends all hits at once. From any thread. */
+    /** Makes every later read a cache miss. May be called from any thread. */
     void close() {
         isClosed = true;
     }
@@ -78,7 +78,7 @@ final class CachedKeys {
                 });
     }
 
-    /** Adds a page of a linearizable read. From its last one on, the copy serves. */
+    /** Adds a page of a linearizable read. After the last page, the cache serves reads. */
     void load(RangePage page, CacheLease.Moment sent) {
         change(
                 () -> {
@@ -123,7 +123,7 @@ final class CachedKeys {
         return lease.map(its -> its.lagNanos(now())).orElse(0L);
     }
 
-    /** Empty without a valid lease. */
+    /** Runs a read under the lock. Empty if the cache is closed or has no valid lease. */
     private <T> Optional<T> read(Supplier<T> read) {
         lock.readLock().lock();
         try {
@@ -144,7 +144,7 @@ final class CachedKeys {
     }
 
     /**
-     * @param query in the order of keys, and without bounds on revisions
+     * @param query must be sorted by key, and have no revision filters
      */
     Optional<RangeResult> range(RangeQuery query) {
         return read(

@@ -23,9 +23,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One call with its retries. It drives a {@link CallMachine}: carries out its effects over gRPC and
- * feeds it what happens. Its attempts follow one another, so it is itself the listener of the one
- * in flight. Runs on the client's event loop.
+ * One call with its retries. It drives a {@link CallMachine}: it runs the machine's effects over
+ * gRPC and feeds the results back. Only one attempt is in flight at a time, so the call itself is
+ * the gRPC listener. Runs on the client's event loop.
  *
  * @param <Q> the request message
  * @param <R> the response message
@@ -76,7 +76,7 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
         this.callerContext = core.callerContext();
     }
 
-    /** A new attempt begins, and replaces everything that earlier attempts received. */
+    /** Called when an attempt begins, to discard whatever earlier attempts received. */
     abstract void begun(ClientCall<Q, R> newAttempt);
 
     /** The request of the attempt that begins now. */
@@ -94,7 +94,7 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
         return group.leadersHeaders(nowNanos);
     }
 
-    /** The attempt that begins now on an open connection. */
+    /** Creates the gRPC call for an attempt whose connection is already open. */
     ClientCall<Q, R> newAttempt(Link over, Authenticator.Bearer credential, long nowNanos) {
         return over.channel().newCall(method, CallOptions.DEFAULT);
     }
@@ -104,7 +104,7 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
         return true;
     }
 
-    /** The attempt ended without an error. The input says whether there is a response. */
+    /** Called when an attempt ends without an error. The result says whether a response came. */
     abstract Input ended();
 
     /** The call has ended. */
@@ -114,15 +114,15 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
     abstract void failed(KvException why);
 
     /**
-     * Marks a background call. The client makes it by itself, one at a time for each thing that it
-     * maintains. The limit of outstanding calls neither counts nor refuses it.
+     * Marks a call that the client makes on its own, at most one at a time for each thing that it
+     * maintains. Such a call is exempt from the limit on outstanding calls.
      */
     final Call<Q, R> asBackground() {
         isBackground = true;
         return this;
     }
 
-    /** Marks the call that signs in. */
+    /** Marks the call as needing no credential, as for a sign-in. */
     final Call<Q, R> withoutCredential() {
         needsCredential = false;
         return this;
@@ -276,7 +276,7 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
         return route.isPresent();
     }
 
-    /** The attempt was refused, because its keyspace lives in another group. */
+    /** Records the route when an attempt is refused because its keyspace is in another group. */
     void routed(KeyspaceRoute route) {
         core.routes().learn(route);
     }

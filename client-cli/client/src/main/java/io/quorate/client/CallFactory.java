@@ -20,7 +20,7 @@ import java.util.function.Function;
 /** Creates the calls of a client with its options. The caller starts them. */
 final class CallFactory {
 
-    /** A larger request does not share a stream with others. */
+    /** The largest request that may share a stream with others. */
     private static final int SHARED_BYTES_MAX = 64 << 10;
 
     private final ClientContext core;
@@ -29,8 +29,8 @@ final class CallFactory {
     private final Optional<PipelineStreams> pipeline;
 
     /**
-     * @param registrations if present, it numbers each write
-     * @param pipeline if present, it takes all calls that can go through it
+     * @param registrations if present, each write gets a sequence number and is exactly-once
+     * @param pipeline if present, carries all calls that can be pipelined
      */
     CallFactory(
             ClientContext core,
@@ -43,7 +43,7 @@ final class CallFactory {
         this.registrations = registrations;
     }
 
-    /** The same for a write that replaces what an earlier response knew. */
+    /** A factory whose writes replace the values that a causal context has seen. */
     CallFactory replacing(KeyContext seen) {
         if (seen.equals(KeyContext.NONE)) return this;
         return new CallFactory(core, options.replacing(seen), registrations, pipeline);
@@ -139,7 +139,7 @@ final class CallFactory {
         return pages;
     }
 
-    /** Reads a range whose pages a sink takes one by one. */
+    /** Creates a range read that passes its pages to a sink, one by one. */
     RoutedCall<RangeCall> pages(RangeQuery query, RangeCall.Sink sink) {
         return ranged(Requests.range(options, query), sink);
     }
@@ -215,7 +215,7 @@ final class CallFactory {
                     }
                     return verb.inRing().create(leg, kind, verb, options, requests, ending);
                 };
-        // In a pipeline a read waits for all that a write waits for, so it overtakes none.
+        // Pipelined reads wait for the route and registration too, so they overtake no write.
         return pipeline.isPresent()
                 ? routed(RoutingMode.KNOWN, registrations, maker, counting)
                 : routed(RoutingMode.GUESSED, Optional.empty(), maker, counting);
@@ -254,7 +254,7 @@ final class CallFactory {
         return isAnsweredAtOnce && request.getSerializedSize() <= SHARED_BYTES_MAX;
     }
 
-    /** Asks one member: about group 1, unless the options name another. */
+    /** Creates a request to one given member, about group 1 unless the options name another. */
     <Q extends MessageLite, R, T extends CallResult> LoopTask askOne(
             String address,
             MethodDescriptor<Q, R> method,
@@ -280,9 +280,9 @@ final class CallFactory {
     }
 
     /**
-     * One request with one response.
+     * Creates a unary call.
      *
-     * @param kind decides to which member it goes, and when the client repeats it
+     * @param kind decides to which member it goes, and when the client retries it
      */
     <Q extends MessageLite, R, T extends CallResult> LoopTask unary(
             RoutingMode mode,
@@ -304,10 +304,7 @@ final class CallFactory {
         return routed(mode, Optional.empty(), maker, counting);
     }
 
-    /**
-     * A background request to a given group that may be repeated, however many calls are
-     * outstanding.
-     */
+    /** Creates a request that is safe to retry and exempt from the limit on outstanding calls. */
     <Q extends MessageLite, R, T extends CallResult> LoopTask background(
             MethodDescriptor<Q, R> method,
             Q request,

@@ -11,16 +11,16 @@ final class CallFutures {
 
     private CallFutures() {}
 
-    /** Something to wait for. */
+    /** A blocking wait for a result, which can be interrupted. */
     interface Wait<T> {
 
-        /** Waits for it. */
+        /** Blocks until the result is there. */
         T await() throws InterruptedException;
     }
 
     /**
-     * Waits. Interrupting the thread cancels the call, whose end then says whether the operation
-     * took effect. The interrupt flag stays set.
+     * Waits for a result. An interrupt cancels the call, but the wait goes on, so that the caller
+     * learns whether the operation took effect. The interrupt flag stays set.
      */
     static <T> T uninterruptibly(Wait<T> wait, Runnable cancel) {
         boolean interrupted = false;
@@ -38,7 +38,7 @@ final class CallFutures {
         }
     }
 
-    /** The result of a future that fails with {@link KvException} alone. */
+    /** Waits for the result of a future that can fail only with a {@link KvException}. */
     static <T> T result(CompletableFuture<T> future) {
         return uninterruptibly(
                 () -> {
@@ -76,8 +76,8 @@ final class CallFutures {
     }
 
     /**
-     * A future that completes a call and can end it. It drops the call when that has ended: the
-     * call has the request, and a user may keep the futures of very many calls.
+     * The future of a call, which can also cancel the call. It drops its reference to a finished
+     * call, because the call holds the request and a user may keep very many futures.
      */
     static final class CallFuture<T> extends CompletableFuture<T> implements Completion<T> {
 
@@ -95,7 +95,7 @@ final class CallFutures {
             call = Optional.empty();
         }
 
-        /** Begins the call that completes this. */
+        /** Starts the call that will complete this future. */
         void begin(LoopTask made) {
             call = Optional.of(made);
             made.begin();
@@ -105,7 +105,9 @@ final class CallFutures {
             call.ifPresent(LoopTask::cancelFromOutside);
         }
 
-        /** Ends the call too. The outcome of a write is then unknown to the caller. */
+        /**
+         * Cancels the future and its call. The outcome of a write is then unknown to the caller.
+         */
         @Override
         public boolean cancel(boolean mayInterruptIfRunning) {
             boolean cancelled = super.cancel(mayInterruptIfRunning);

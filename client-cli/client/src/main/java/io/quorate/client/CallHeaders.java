@@ -28,7 +28,7 @@ final class CallHeaders {
         return headers;
     }
 
-    /** The same for a call that finds the leader by itself, so that no member forwards it. */
+    /** The headers for a call that finds the leader itself: members redirect it, not forward it. */
     Metadata direct(long clusterId) {
         if (clusterId != encodedClusterId) {
             encodedClusterId = clusterId;

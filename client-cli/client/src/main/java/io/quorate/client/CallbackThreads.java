@@ -10,16 +10,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Runs users' code if the user names no executor. One thread is enough as long as that code does
- * not block. If no task has ended for a while and others wait, it adds a thread. So code that waits
- * for other code ends too. Thread-safe.
+ * The default executor for users' callbacks. It starts with one thread, and adds one whenever tasks
+ * are queued and none has finished for a while. So a callback that waits for another callback does
+ * not deadlock. Thread-safe.
  */
 final class CallbackThreads implements Executor {
 
-    /** How long no task may end before it adds a thread. */
+    /** A thread is added when tasks are queued and none has finished for this long. */
     private static final long STALL_MS = 10;
 
-    /** The most threads. */
+    /** The maximum size of the thread pool. */
     private static final int THREADS_MAX = 1_000;
 
     /** How long an idle thread stays. */
@@ -30,7 +30,7 @@ final class CallbackThreads implements Executor {
     private final AtomicBoolean isWatched = new AtomicBoolean();
     private volatile long endedBefore;
 
-    /** The client's event loop does not monitor them: it ends before the last callbacks do. */
+    /** Checks for stalls on the JDK's timer: the event loop may stop before the callbacks. */
     CallbackThreads() {
         this(CompletableFuture.delayedExecutor(STALL_MS, TimeUnit.MILLISECONDS, Runnable::run));
     }
@@ -72,7 +72,7 @@ final class CallbackThreads implements Executor {
         scheduleCheck();
     }
 
-    /** The pool may have more threads than its core: blocked ones stay when that shrinks. */
+    /** Adds a thread. Blocked threads outlive a shrink, so the pool may exceed its core size. */
     private void addThread() {
         int threads = Math.max(pool.getCorePoolSize(), pool.getPoolSize());
         pool.setCorePoolSize(Math.min(THREADS_MAX, threads + 1));

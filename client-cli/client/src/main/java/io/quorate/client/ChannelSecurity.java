@@ -5,7 +5,7 @@ import io.grpc.InsecureChannelCredentials;
 
 import java.util.Optional;
 
-/** What secures all channels of a client. */
+/** The TLS settings, if any, of all of a client's connections. */
 record ChannelSecurity(Optional<Tls> tls) {
 
     static final ChannelSecurity NONE = new ChannelSecurity(Optional.empty());

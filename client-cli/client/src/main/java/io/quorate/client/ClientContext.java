@@ -71,16 +71,16 @@ final class ClientContext {
         /** All addresses of a name, the best first. */
         List<InetAddress> find(String host) throws UnknownHostException;
 
-        /** The same after those have failed, so that no cache should answer. */
+        /** Looks a name up bypassing caches, after its known addresses have failed. */
         default List<InetAddress> findAnew(String host) throws UnknownHostException {
             return find(host);
         }
     }
 
     /**
-     * @param executor where users' code runs; empty: on threads of this client
-     * @param hostNames looks names up
-     * @param token what another client has got for these credentials
+     * @param executor runs users' callbacks; if empty, the client's own threads do
+     * @param hostNames resolves host names
+     * @param token a token that another client obtained with the same credentials, to reuse
      */
     ClientContext(
             List<String> addresses,
@@ -144,7 +144,7 @@ final class ClientContext {
         return authenticator;
     }
 
-    /** A configured endpoint to which no secret may be sent. May be called from any thread. */
+    /** A configured endpoint that is unsafe for secrets: plaintext and not local. Thread-safe. */
     Optional<String> exposedEndpoint() {
         return exposedEndpoint;
     }
@@ -154,8 +154,8 @@ final class ClientContext {
     }
 
     /**
-     * The gRPC context of the thread that makes a call, for the interceptors of all its attempts.
-     * Its values alone: the caller's deadline and cancellation are not the call's.
+     * The calling thread's gRPC context, which interceptors see in every attempt of a call. It
+     * keeps only the values, not the caller's deadline or cancellation.
      */
     Context callerContext() {
         return interceptors.isEmpty() ? Context.ROOT : Context.current().fork();
@@ -171,8 +171,8 @@ final class ClientContext {
     }
 
     /**
-     * Runs a task on the event loop. Runs it at once if the caller is on the loop, or if the loop
-     * has ended, because then it disturbs no other task.
+     * Runs a task on the event loop. Runs it inline if the caller is on the loop, or if the loop
+     * has stopped, when no other task can race with it.
      */
     void execute(Runnable task) {
         if (loop.inEventLoop()) {
@@ -220,17 +220,17 @@ final class ClientContext {
         return true;
     }
 
-    /** The client is in use, so it follows members that move. */
+    /** Marks the client as in use, which keeps the discovery of moved members running. */
     void markUsed() {
         search.markUsed();
     }
 
-    /** Whether an admitted call has not ended. */
+    /** Whether any admitted call is still outstanding. */
     boolean hasCalls() {
         return outstanding > 0;
     }
 
-    /** An admitted call has ended. */
+    /** Frees the slot of an admitted call that has ended. */
     void callEnded() {
         outstanding--;
     }
@@ -257,7 +257,7 @@ final class ClientContext {
         return watches;
     }
 
-    /** The links to an endpoint. They replace those to an address that had its index before. */
+    /** The connections to an endpoint. Retires those of any earlier address with the same index. */
     EndpointLinks links(Endpoint endpoint) {
         EndpointLinks known = links[endpoint.index()];
         if (known != null) {
@@ -314,7 +314,7 @@ final class ClientContext {
         return batching.isWorthwhile(outstanding);
     }
 
-    /** The streams of the callers' own pipelines. */
+    /** The streams of the pipelines that users have opened. */
     Set<PipelineStreams> pipelines() {
         return pipelines;
     }

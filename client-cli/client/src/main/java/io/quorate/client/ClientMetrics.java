@@ -3,8 +3,8 @@ package io.quorate.client;
 import io.grpc.MethodDescriptor;
 
 /**
- * Counts what a client does, for {@link KvClient.Builder#metrics}. It names no library of metrics,
- * so a program without one can load it. Thread-safe.
+ * Counts what a client does, for {@link KvClient.Builder#metrics}. This class refers to no metrics
+ * library, so a program without one can load it. Thread-safe.
  */
 public abstract sealed class ClientMetrics permits MicrometerMetrics, NoMetrics {
 
@@ -12,15 +12,15 @@ public abstract sealed class ClientMetrics permits MicrometerMetrics, NoMetrics 
     abstract <T> Completion<? super T> counting(
             MethodDescriptor<?, ?> method, Completion<? super T> completion);
 
-    /** A connection has taken the place of an earlier one. */
+    /** Counts a connection that replaces an earlier one. */
     abstract void reconnected();
 
-    /** A lease that the client renewed is lost, and with it the lock or leadership that it held. */
+    /** Counts the loss of a lease that the client renewed, with any lock or leadership on it. */
     abstract void leaseLost();
 
-    /** A cache has served a read from memory, or has passed it on. */
+    /** Counts a cache hit or miss. */
     abstract void cacheRead(boolean isHit);
 
-    /** A cache begins to load all its keys. */
+    /** Counts the start of a cache's full load. */
     abstract void cacheLoaded();
 }

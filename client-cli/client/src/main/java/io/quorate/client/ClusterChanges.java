@@ -54,8 +54,8 @@ public final class ClusterChanges {
     }
 
     /**
-     * Changes that the leader makes even if they stop a keyspace outside group 1. It refuses others
-     * then, with {@code WOULD_LOSE_QUORUM}.
+     * Returns a variant whose changes are made even if a keyspace outside group 1 loses its quorum.
+     * Unforced, the leader refuses them with {@code WOULD_LOSE_QUORUM}.
      */
     public ClusterChanges forced() {
         return new ClusterChanges(client, Mode.FORCED);
@@ -132,11 +132,11 @@ public final class ClusterChanges {
     }
 
     /**
-     * Sets how many voters must hold a write: in group 1, unless {@link KvClient#inGroup} named
-     * another. Only Paxos allows that. The fewer they are, the more voters an election needs, and
-     * the fewer lost disks may lose a write.
+     * Sets how many voters must store a write, in group 1 unless {@link KvClient#inGroup} named
+     * another. Only Paxos supports this. With a smaller write quorum, an election needs more
+     * voters, and fewer disk failures suffice to lose a write.
      *
-     * @param voters from 2 to a majority, or 0 for a majority however many voters there are
+     * @param voters from 2 to a majority, or 0 for a majority of however many voters there are
      */
     public CompletableFuture<ChangeResult> writeQuorum(int voters) {
         var request = SetWriteQuorumRequest.newBuilder().setVoters(voters).build();

@@ -12,10 +12,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Says what the methods of {@link ClusterChanges} would do to each keyspace, and changes nothing.
- * The member that answers asks the others, so the client needs to reach only one. A future fails
- * only with a {@link KvException}: as the change would if it is invalid, and with {@code
- * UNSUPPORTED} at a member of a release without checks.
+ * Dry-runs the methods of {@link ClusterChanges}, and reports their effect on each keyspace. The
+ * member that answers asks the others, so the client needs to reach only one. A future fails only
+ * with a {@link KvException}: an invalid change fails as the real one would, and a member whose
+ * release lacks checks answers {@code UNSUPPORTED}.
  */
 public final class ClusterChecks {
 
@@ -26,8 +26,8 @@ public final class ClusterChecks {
     }
 
     /**
-     * Whether every keyspace would go on if these members stopped now, all together. This works
-     * without a majority too.
+     * Checks whether every keyspace would stay available if these members all stopped now. The
+     * check also works without a majority.
      */
     public CompletableFuture<CheckResult> stop(Collection<String> ids) {
         var request = CheckStopRequest.newBuilder().addAllIds(List.copyOf(ids)).build();

@@ -66,10 +66,10 @@ public final class CoalescingWatch implements AutoCloseable {
     }
 
     /**
-     * The next update. Waits for it. A thread that is interrupted closes the watch.
+     * Waits for the next update. Interrupting the thread closes the watch.
      *
-     * @throws KvException if the watch has ended; its facts say why. CANCELLED: the caller closed
-     *     it
+     * @throws KvException if the watch has ended; its message says why. CANCELLED: the caller
+     *     closed it
      */
     public CoalescedUpdate next() {
         while (true) {
@@ -93,7 +93,7 @@ public final class CoalescingWatch implements AutoCloseable {
         return why == Reason.COMPACTED || why == Reason.WRONG_CLUSTER;
     }
 
-    /** The state must include all that the watch has shown, so the read is linearizable. */
+    /** Starts reading all keys, linearizably, so that the state includes every delivered change. */
     private void beginState() {
         var latest = client.with(client.options().withConsistency(Consistency.LINEARIZABLE));
         hasPage = false;
@@ -106,13 +106,13 @@ public final class CoalescingWatch implements AutoCloseable {
         return RangeQuery.between(range.start(), range.end());
     }
 
-    /** The first key after a key. No key can be longer than the limit, not even as a bound. */
+    /** The smallest key after {@code key}, within the size limit for keys and range bounds. */
     static Bytes behind(Bytes key) {
         if (key.size() == Limits.KEY_BYTES_MAX) return key.prefixEnd();
         return Bytes.wrap(Arrays.copyOf(key.toArray(), key.size() + 1));
     }
 
-    /** Starts again if the pages break off. Fails if even the first does not come in time. */
+    /** Takes the next page. Restarts if a later page fails, and throws if the first does. */
     private Optional<CoalescedUpdate> page(RangePages pages) {
         RangePage page;
         try {

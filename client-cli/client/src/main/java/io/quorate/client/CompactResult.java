@@ -1,8 +1,8 @@
 package io.quorate.client;
 
 /**
- * The history is compacted.
+ * The result of a compaction.
  *
- * @param compactedRevision the first revision that can be read
+ * @param compactedRevision the oldest revision that can still be read
  */
 public record CompactResult(Header header, long compactedRevision) implements CallResult {}

@@ -8,9 +8,9 @@ public record Compare(Keys keys, Test test) {
 
     /** How the found value must relate to the operand. Values compare as unsigned bytes. */
     public enum Relation {
-        /** They are the same. */
+        /** The found value equals the operand. */
         EQUAL,
-        /** They are not. */
+        /** The found value differs from the operand. */
         NOT_EQUAL,
         /** The found value is less. */
         LESS,
@@ -22,22 +22,22 @@ public record Compare(Keys keys, Test test) {
     public enum Field {
         /** How often the key was written since its creation; 0: it does not exist. */
         VERSION,
-        /** The revision at which it was created. */
+        /** The revision at which the key was created. */
         CREATE_REVISION,
-        /** The revision of its last change. */
+        /** The revision of the key's last change. */
         MOD_REVISION,
-        /** The lease that it is attached to; 0: none. */
+        /** The lease that the key is attached to; 0: none. */
         LEASE
     }
 
     /** A condition on one version of a key. */
     public sealed interface Test {
 
-        /** Compares one of its numbers. */
+        /** Compares a numeric field of the key, such as its version. */
         @SuppressWarnings("AvoidCommonTypeNames") // programs use this name
         record Number(Field field, Relation relation, long operand) implements Test {}
 
-        /** Compares its value. */
+        /** Compares the key's value. */
         record Value(Relation relation, Bytes operand) implements Test {}
     }
 
@@ -61,12 +61,12 @@ public record Compare(Keys keys, Test test) {
         return value(Keys.of(key), Relation.EQUAL, value);
     }
 
-    /** A number of each key relates to the operand in this way. */
+    /** Compares a numeric field of each key with the operand. */
     public static Compare number(Keys keys, Field field, Relation relation, long operand) {
         return new Compare(keys, new Test.Number(field, relation, operand));
     }
 
-    /** The value of each key relates to the operand in this way. */
+    /** Compares the value of each key with the operand. */
     public static Compare value(Keys keys, Relation relation, Bytes operand) {
         return new Compare(keys, new Test.Value(relation, operand));
     }

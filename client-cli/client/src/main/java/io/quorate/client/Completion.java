@@ -9,6 +9,6 @@ public interface Completion<T> {
     /** The operation is done. */
     void succeeded(T result);
 
-    /** The operation failed; the exception says what became of it. */
+    /** Called if the operation failed. The exception says whether it took effect. */
     void failed(KvException why);
 }

@@ -26,7 +26,7 @@ public final class ConflictException extends NotDoneException {
         setRingHeader(siblings.header());
     }
 
-    /** The values and their context. They are not serialized. */
+    /** The values and their causal context. Java serialization of this exception drops them. */
     public Siblings siblings() {
         return siblings;
     }

@@ -31,7 +31,7 @@ final class ConnectionMonitor {
         this.core = core;
     }
 
-    /** The channel calls this again whenever its state has changed. */
+    /** Handles the channel's state, and registers itself to run again at the next change. */
     void follow() {
         ConnectivityState state = link.channel().getState(false);
         switch (state) {
@@ -52,7 +52,8 @@ final class ConnectionMonitor {
     }
 
     /**
-     * An address that is gone does not refuse, so gRPC would wait for it until its time is over.
+     * Schedules a DNS lookup while connecting. A vanished address does not refuse connections, so
+     * gRPC would otherwise wait for the whole connect timeout.
      */
     private void scheduleResolve() {
         if (isResolveScheduled || !link.hasName()) return;

@@ -29,7 +29,7 @@ public sealed interface Consistency {
 
     /**
      * At least as new as what a session has seen. Any member can answer without asking others, once
-     * it has applied everything that the token demands. {@link Session} keeps such a token.
+     * it has caught up with the token. {@link Session} keeps such a token.
      *
      * @param guarantees the guarantees that the read must keep, at least one
      */
@@ -38,8 +38,8 @@ public sealed interface Consistency {
     }
 
     /**
-     * Stale by a limited time at most: the read sees every write acknowledged at least that long
-     * before it began. A member that knows its state to be fresh enough answers at once.
+     * Bounded staleness: the read sees every write acknowledged at least {@code staleness} before
+     * it began. A member that knows its state to be fresh enough answers at once.
      *
      * @param staleness from a millisecond to a day, in whole milliseconds
      */
@@ -84,9 +84,9 @@ public sealed interface Consistency {
     }
 
     /**
-     * See {@link #session}. Of a response: the session's token with that answer in it.
+     * See {@link #session}. In a response, the token is already advanced past that response.
      *
-     * @param guarantees those that the read asked for
+     * @param guarantees the guarantees that the read asked for
      */
     record InSession(Token token, Set<Guarantee> guarantees) implements Consistency {
 
@@ -104,7 +104,7 @@ public sealed interface Consistency {
         }
     }
 
-    /** See {@link #bounded}. Of a response: the staleness met, which may be none. */
+    /** See {@link #bounded}. In a response, the staleness bound that was met, which may be zero. */
     record Bounded(Duration staleness) implements Consistency {
 
         private static final Duration MIN = Duration.ofMillis(1);

@@ -12,10 +12,10 @@ import java.util.regex.Pattern;
  */
 public final class Credentials {
 
-    /** The limit of the members on a password. An API key is shorter. */
+    /** The longest password that the servers accept. An API key is shorter. */
     private static final int SECRET_BYTES_MAX = 1_024;
 
-    /** What a header can carry. */
+    /** The syntax of an API key: printable ASCII without spaces, as a header requires. */
     private static final Pattern API_KEY = Pattern.compile("[!-~]+");
 
     private final Optional<String> user;
@@ -29,7 +29,8 @@ public final class Credentials {
     /**
      * A password. The client signs in at its first call, and again before its token expires.
      *
-     * @throws IllegalArgumentException if the name or the password is empty, or that is too long
+     * @throws IllegalArgumentException if the name or the password is empty, or the password is too
+     *     long
      */
     public static Credentials password(String user, String password) {
         if (user.isEmpty()) throw new IllegalArgumentException("the name of a user is not empty");
@@ -47,9 +48,9 @@ public final class Credentials {
     }
 
     /**
-     * An API key, as {@link Users#createKey} gave it.
+     * An API key, as returned by {@link Users#createKey}.
      *
-     * @throws IllegalArgumentException if the text cannot be one
+     * @throws IllegalArgumentException if the text is not a well-formed API key
      */
     public static Credentials apiKey(String key) {
         return apiKey("", key);

@@ -1,9 +1,9 @@
 package io.quorate.client;
 
 /**
- * The keys are removed.
+ * The result of a delete.
  *
- * @param count how many existed
+ * @param count how many keys existed and were removed
  */
 public record DeleteResult(Header header, long count) implements CallResult {
 

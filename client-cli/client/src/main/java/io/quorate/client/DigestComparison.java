@@ -17,11 +17,11 @@ public record DigestComparison(
 
     /** What one member reported. */
     public enum State {
-        /** The digest of its state. */
+        /** The member reported the digest of its state. */
         TOLD,
-        /** Corruption: it read other rows from its disk than it had written. */
+        /** The member reported corruption: its disk returned other rows than it had written. */
         DAMAGED,
-        /** Nothing in time. */
+        /** The member did not report in time. */
         SILENT,
         /** A value that this client does not know. */
         OTHER

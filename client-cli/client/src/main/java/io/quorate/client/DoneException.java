@@ -14,9 +14,7 @@ public final class DoneException extends KvException {
         super(failure);
     }
 
-    /**
-     * The revision that the operation made, or a later one; empty if the server is too old to say.
-     */
+    /** The revision of the write, or a later one; empty if the server is too old to report it. */
     public OptionalLong revision() {
         return receipt().stream().mapToLong(Floors.Place::revision).findFirst();
     }

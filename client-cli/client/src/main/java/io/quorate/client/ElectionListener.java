@@ -9,7 +9,7 @@ import java.util.Optional;
  */
 public interface ElectionListener {
 
-    /** The current leader; empty if there is none. */
+    /** Called with the current leader; empty if there is none. */
     void leads(Optional<Leader> leader);
 
     /** The observation has ended. The client calls this after {@link Observation#close} too. */

@@ -23,7 +23,7 @@ public final class Elections {
     }
 
     /**
-     * The same with another time.
+     * A copy with another time to live.
      *
      * @param longest how long a leadership outlives a leader that is gone: at least 1 second
      */
@@ -48,7 +48,7 @@ public final class Elections {
         return led(LockAcquisition.start(client, spec(name, value)));
     }
 
-    /** The leadership that a lock gives. It is resigned if it is cancelled as it is won. */
+    /** Turns a lock acquisition into a leadership, and resigns if it was cancelled first. */
     CompletableFuture<Leadership> led(CompletableFuture<Optional<HeldLock>> taking) {
         var won = new CompletableFuture<Leadership>();
         CallFutures.then(won, (leadership, failure) -> taking.cancel(false));
@@ -83,7 +83,7 @@ public final class Elections {
         return client.userFuture(current(name));
     }
 
-    /** The current leader, for the client itself: the future completes on the event loop. */
+    /** Reads the current leader, for internal use: the future completes on the event loop. */
     CompletableFuture<LeaderResult> current(Bytes name) {
         String keyspace = client.options().keyspace();
         var request =

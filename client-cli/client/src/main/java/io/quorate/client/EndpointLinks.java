@@ -8,7 +8,7 @@ import java.util.List;
 /** The connections to one endpoint, each made at its first use. Owned by the event loop. */
 final class EndpointLinks {
 
-    /** Makes a link. */
+    /** Creates a connection to an endpoint. */
     interface Dialler {
         Link dial(Endpoint endpoint, int windowBytes, long nowNanos);
     }
@@ -36,7 +36,7 @@ final class EndpointLinks {
         return calls;
     }
 
-    /** Streams of batches have their own link, so that a full one delays no call. */
+    /** The connection for batch streams. It is separate, so that a full stream delays no call. */
     Link forPipes(long nowNanos) {
         if (pipes == null) pipes = toAnyMember(Link.WINDOW_BYTES, nowNanos);
         return pipes;
@@ -52,7 +52,7 @@ final class EndpointLinks {
         return added;
     }
 
-    /** A new connection, which the caller shuts down. A balancer may give it to any member. */
+    /** A new connection, which the caller shuts down. A load balancer may send it to any member. */
     Link another(long nowNanos) {
         all.removeIf(link -> link.channel().isTerminated());
         return dial(Link.WINDOW_BYTES, nowNanos);

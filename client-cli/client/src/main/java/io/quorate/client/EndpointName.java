@@ -19,7 +19,8 @@ final class EndpointName implements GrpcNameResolver.Names {
     private volatile boolean bypassesCache;
 
     /**
-     * @param severalMembers gets a name that stands for more than one member, and its addresses
+     * @param severalMembers called with a name that resolves to several members, and their
+     *     addresses
      */
     EndpointName(
             ClientContext.HostNames hostNames, BiConsumer<Address, List<String>> severalMembers) {
@@ -31,7 +32,7 @@ final class EndpointName implements GrpcNameResolver.Names {
     public List<InetAddress> find(Address name) throws UnknownHostException {
         List<InetAddress> found =
                 bypassesCache ? hostNames.findAnew(name.host()) : hostNames.find(name.host());
-        // One IPv4 and one IPv6 address are one member.
+        // Count one address family only: a dual-stack member has an address in each.
         List<String> members =
                 found.stream()
                         .filter(each -> each.getClass() == found.get(0).getClass())

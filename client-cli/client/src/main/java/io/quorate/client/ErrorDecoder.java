@@ -35,8 +35,8 @@ import java.util.regex.Pattern;
 final class ErrorDecoder {
 
     /**
-     * How the type of an {@link ErrorDetail} ends on the wire. Asking the class for its name would
-     * load and link all descriptors, which takes longer than the call.
+     * The suffix of the type URL of an {@link ErrorDetail}. It is a literal because asking the
+     * class would load and link all protobuf descriptors, which takes longer than the call.
      */
     static final String DETAIL_TYPE = "/quorate.v1.ErrorDetail";
 
@@ -50,11 +50,11 @@ final class ErrorDecoder {
     private ErrorDecoder() {}
 
     /**
-     * Turns the failure of an attempt into an input of the call.
+     * Turns the failure of an attempt into an input for the call's state machine.
      *
      * @param sent whether the request may have reached the server
-     * @param routes receives where the keyspace lives, if the request went to another group, and
-     *     says whether that is to be believed
+     * @param routes receives the keyspace's route if the request went to the wrong group, and
+     *     returns whether the client trusts that route
      */
     static Input read(
             Status status,
@@ -78,7 +78,7 @@ final class ErrorDecoder {
         return new Input.Broken(sent, transportWords(status, message));
     }
 
-    /** None if it cannot be read, or if a proxy has given the failure another code. */
+    /** The server's error detail. Empty if it is unreadable, or a proxy changed the status code. */
     static Optional<ErrorDetail> detail(Status status, Metadata trailers) {
         try {
             com.google.rpc.Status rpc = StatusProto.fromStatusAndTrailers(status, trailers);
@@ -99,7 +99,7 @@ final class ErrorDecoder {
                 Outcome.UNKNOWN, Reason.PROTOCOL_BROKEN, LeaderHint.NONE, 0, message);
     }
 
-    /** Turns the protocol's typed detail into an input of the call. */
+    /** Turns the server's error detail into an input for the call's state machine. */
     static Input.Refused refused(
             ErrorDetail detail, String message, Predicate<KeyspaceRoute> routes) {
         if (!detail.hasRoute()) return refused(detail, reason(detail), message);

@@ -7,20 +7,20 @@ import java.util.Base64;
 import java.util.zip.CRC32C;
 
 /**
- * Proof that a client holds a lock: the key that holds the lock, and the revision that created that
- * key. Quorate checks it on writes made with {@link RequestOptions#withFence}. Other systems can
- * compare {@link #createRevision}, which is higher for each later holder. Its text is letters,
- * digits, {@code -}, {@code _} and {@code .}, on one line.
+ * A fencing token, which proves that a client holds a lock: the lock's key, and the revision that
+ * created that key. Quorate checks it on writes made with {@link RequestOptions#withFence}. Other
+ * systems can compare {@link #createRevision}, which is higher for each later holder. Its text is
+ * letters, digits, {@code -}, {@code _} and {@code .}, on one line.
  *
  * @param keyspace the keyspace of the key; empty: the default one
  * @param createRevision at least 1
  */
 public record Fence(String keyspace, Bytes key, long createRevision) {
 
-    /** How the text form begins: what it is, and its version. */
+    /** The prefix of the text form: "f" for fence, and the format's version. */
     private static final String PREFIX = "f1.";
 
-    /** The longest text that is read: of the longest key. */
+    /** The longest text form that is parsed; enough for a fence with the longest key. */
     private static final int TEXT_MAX = 16 << 10;
 
     public Fence {

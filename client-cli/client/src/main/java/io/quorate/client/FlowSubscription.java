@@ -19,7 +19,7 @@ final class FlowSubscription<T> implements Flow.Subscription {
     /** Where the items come from. Called by one thread at a time, never on the event loop. */
     interface Source {
 
-        /** Begins. */
+        /** Starts the source, just before the subscriber's {@code onSubscribe}. */
         void begin();
 
         /** The subscriber has taken all items, and has requested more. */
@@ -57,7 +57,7 @@ final class FlowSubscription<T> implements Flow.Subscription {
         return requested > 0 && waiting.isEmpty();
     }
 
-    /** An item has come. */
+    /** Queues an item from the source for delivery. */
     void arrived(T item) {
         waiting.add(item);
         serial.execute(
@@ -67,12 +67,12 @@ final class FlowSubscription<T> implements Flow.Subscription {
                 });
     }
 
-    /** No item comes any more. */
+    /** Signals {@code onComplete} once the queued items are delivered. */
     void completed() {
         serial.execute(() -> endWith(subscriber::onComplete));
     }
 
-    /** No item comes any more, and some may be missing. */
+    /** Signals {@code onError} once the queued items are delivered. */
     void failed(KvException why) {
         serial.execute(() -> endWith(() -> subscriber.onError(why)));
     }
@@ -105,7 +105,7 @@ final class FlowSubscription<T> implements Flow.Subscription {
         signal(signal);
     }
 
-    /** A subscriber that throws has cancelled (rule 2.13). */
+    /** Calls the subscriber. If it throws, the subscription is cancelled (rule 2.13). */
     private void signal(Runnable signal) {
         try {
             signal.run();

@@ -1,10 +1,10 @@
 package io.quorate.client;
 
 /**
- * One right of a role. Make it with {@link #of}.
+ * One permission of a role. Make it with {@link #of}.
  *
- * @param keyspace a name, or {@link #ALL_KEYSPACES}; empty unless the right is one of keys
- * @param keys {@link #ALL_KEYS} unless the right is one of keys
+ * @param keyspace a name, or {@link #ALL_KEYSPACES}; empty for a cluster-wide right
+ * @param keys the keys that it covers; {@link #ALL_KEYS} for a cluster-wide right
  */
 public record Grant(Right right, String keyspace, Keys keys) {
 
@@ -17,7 +17,7 @@ public record Grant(Right right, String keyspace, Keys keys) {
     /**
      * A right for the whole cluster, such as {@link Right#LEASE}.
      *
-     * @throws IllegalArgumentException if it is a right of keys
+     * @throws IllegalArgumentException if the right applies to keys
      */
     public static Grant of(Right right) {
         if (right.isOfKeys()) throw new IllegalArgumentException(right + " needs keys");
@@ -25,9 +25,9 @@ public record Grant(Right right, String keyspace, Keys keys) {
     }
 
     /**
-     * A right for keys. It ends with its keyspace, and does not pass to a new one of that name.
+     * A right on keys. It ends with its keyspace, and does not pass to a new one of that name.
      *
-     * @throws IllegalArgumentException if it is not a right of keys
+     * @throws IllegalArgumentException if the right is cluster-wide
      */
     public static Grant of(Right right, String keyspace, Keys keys) {
         if (!right.isOfKeys()) throw new IllegalArgumentException(right + " takes no keys");

@@ -5,7 +5,7 @@ import io.quorate.v1.RoleGrant;
 /** Translates grants to and from their messages. */
 final class GrantWire {
 
-    /** Appended to a key, it gives the next one. */
+    /** A zero byte. Appended to a key, it gives the next key in order. */
     private static final Bytes ZERO = Bytes.wrap(new byte[1]);
 
     private GrantWire() {}

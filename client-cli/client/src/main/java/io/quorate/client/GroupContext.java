@@ -18,13 +18,13 @@ import java.util.Set;
  */
 final class GroupContext {
 
-    /** How many streams calls of one kind share at most. */
+    /** The most batch streams for one kind of call. */
     private static final int PIPES_MAX = 8;
 
     /** A call that waits until another call has found the leader. */
     interface LeaderWaiter {
 
-        /** The leader is found. */
+        /** Called when the leader has been found. */
         void leaderFound();
     }
 
@@ -54,7 +54,7 @@ final class GroupContext {
         return number;
     }
 
-    /** Whether it is the ring of a quorum keyspace. Its "leader" is the member that wrote last. */
+    /** Whether this is a quorum keyspace's ring. Its "leader" is the member that wrote last. */
     boolean isRing() {
         return isRing;
     }
@@ -64,7 +64,7 @@ final class GroupContext {
         routing.markAsRing();
     }
 
-    /** Whether its keyspace is deleted. Its streams close by themselves when they are unused. */
+    /** Whether the group's keyspace was deleted. Its streams close by themselves when idle. */
     boolean hasEnded() {
         return hasEnded;
     }
@@ -90,7 +90,7 @@ final class GroupContext {
         return withEpoch(headers.of(clusterId));
     }
 
-    /** The headers of a call that asks for the leader, unless members forward it. */
+    /** The headers of a call for the leader. They ask for a redirect, unless members forward it. */
     Metadata leadersHeaders(long nowNanos) {
         long clusterId = routing.clusterId();
         return withEpoch(

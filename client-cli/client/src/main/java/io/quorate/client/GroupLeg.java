@@ -13,12 +13,10 @@ interface GroupLeg {
     /** The client's registration with that group, if the call needs one. */
     Optional<Registration> registration();
 
-    /** When the whole call ends. */
+    /** The deadline of the whole call, across all its legs. */
     long deadlineNanos();
 
-    /**
-     * Higher for a call that the event loop took later, or equal if none can overtake the other.
-     */
+    /** The call's position in the event loop's order; equal for calls that cannot be reordered. */
     long turn();
 
     /**
@@ -31,7 +29,7 @@ interface GroupLeg {
         return new CallMachine(group().routing(), kind, deadlineNanos());
     }
 
-    /** Passes the end of this leg on to the caller, if it is the end of the call. */
+    /** Wraps the caller's completion, so that it is not told of a failure that is rerouted. */
     default <T> Completion<T> ending(Completion<T> caller) {
         return new Completion<>() {
             @Override

@@ -21,7 +21,7 @@ final class GroupRegistrations {
         return inFirst;
     }
 
-    /** Whether a write to group 1 needs no new registration. May be called from any thread. */
+    /** Whether the client has an unexpired registration with group 1. Thread-safe. */
     boolean isInFirst() {
         return inFirst.isPresent() && !inFirst.get().isExpired();
     }
@@ -36,7 +36,7 @@ final class GroupRegistrations {
         return byGroup.get(group.number()).registration();
     }
 
-    /** A call has got the registration with a group. */
+    /** Records a registration that a call obtained, if it is the one with group 1. */
     void registered(GroupContext group, Registration there) {
         if (group.number() == Groups.FIRST) inFirst = Optional.of(there);
     }

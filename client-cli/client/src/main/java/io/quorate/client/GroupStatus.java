@@ -5,14 +5,15 @@ import java.util.List;
 /**
  * A group as one member sees it.
  *
- * @param number no other group ever gets it
+ * @param number the group's number, which is never reused
  * @param keyspace the name of its keyspace; empty for group 1
  * @param role the member's role in this group
  * @param leader the id of its leader; empty if the member knows none
  * @param revision the newest that the member has applied
  * @param storeBytes the size of its state on the member's disk
- * @param voters their ids
- * @param whyBehind for people: why it does not have the cluster's members yet; empty if it has
+ * @param voters the ids of its voters
+ * @param whyBehind a human-readable reason why the group's membership still differs from the
+ *     cluster's; empty if they match
  */
 public record GroupStatus(
         int number,
@@ -28,7 +29,7 @@ public record GroupStatus(
         List<String> voters,
         String whyBehind) {
 
-    /** A group that has the cluster's members. */
+    /** The status of a group whose membership matches the cluster's. */
     public GroupStatus(
             int number,
             String keyspace,

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class Groups {
 
-    /** The group that holds the directory, and all keyspaces without a group of their own. */
+    /** Group 1, which holds the keyspace directory and all keyspaces without their own group. */
     public static final int FIRST = Floors.FIRST_GROUP;
 
     private final KvClient client;

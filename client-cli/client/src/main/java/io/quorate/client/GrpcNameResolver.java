@@ -23,7 +23,7 @@ final class GrpcNameResolver extends NameResolver {
 
     private static final String SCHEME = "quorate";
 
-    /** How a channel's name is looked up. */
+    /** The resolver argument that carries a channel's name lookup. */
     static final Args.Key<Names> NAMES = Args.Key.create("quorate-names");
 
     /** Looks a name up. */
@@ -32,7 +32,9 @@ final class GrpcNameResolver extends NameResolver {
         /** The addresses of a name, the best first. May block. */
         List<InetAddress> find(Address name) throws UnknownHostException;
 
-        /** An address of the name does not answer, so no cache is to be trusted from now on. */
+        /**
+         * Bypasses DNS caches from now on, because an address of the name has stopped answering.
+         */
         void bypassCache();
     }
 
@@ -79,7 +81,7 @@ final class GrpcNameResolver extends NameResolver {
         this.args = args;
     }
 
-    /** The target with which gRPC looks a name up here. */
+    /** The gRPC target URI that selects this resolver for a name. */
     static String target(Address name) {
         return SCHEME + ":///" + name;
     }
@@ -134,7 +136,7 @@ final class GrpcNameResolver extends NameResolver {
             return true;
         }
 
-        /** Below the priority of gRPC's own lookup, because this serves only its own targets. */
+        /** The lowest priority, so that gRPC's own resolver stays the default for other targets. */
         @Override
         protected int priority() {
             return 0;

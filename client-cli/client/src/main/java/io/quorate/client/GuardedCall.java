@@ -87,7 +87,7 @@ final class GuardedCall<Q, R> extends ClientCall<Q, R> {
         }
     }
 
-    /** The listener is notified later, because it may be in the middle of a step. */
+    /** Fails the call. The listener is notified in a later task, as it may be in mid-step now. */
     private void fail(Throwable thrown) {
         Log.warn("An interceptor of gRPC calls threw, so the attempt fails", thrown);
         if (isOver.getAndSet(true)) return;
@@ -100,7 +100,7 @@ final class GuardedCall<Q, R> extends ClientCall<Q, R> {
                 });
     }
 
-    /** Passes nothing on after the call's end. */
+    /** A listener that drops all events once the call has ended. */
     private final class UntilOver extends Listener<R> {
 
         @Override
@@ -139,7 +139,7 @@ final class GuardedCall<Q, R> extends ClientCall<Q, R> {
         }
     }
 
-    /** If another method of a listener throws, gRPC itself ends the call. */
+    /** Catches exceptions from {@code onClose}. gRPC itself handles the other listener methods. */
     private final class GuardedClose<B> extends SimpleForwardingClientCallListener<B> {
 
         GuardedClose(Listener<B> theirs) {

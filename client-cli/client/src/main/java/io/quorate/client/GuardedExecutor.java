@@ -5,8 +5,8 @@ import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import java.util.concurrent.Executor;
 
 /**
- * An executor that a user has set. A task that it refuses, or would run on the event loop because
- * it runs tasks in the calling thread, goes to another executor.
+ * Wraps a user's executor. A task goes to a fallback executor if the user's rejects it, or would
+ * run it inline on the event loop.
  */
 record GuardedExecutor(EventLoop loop, Executor chosen, Executor other) implements Executor {
 

@@ -5,14 +5,14 @@ import io.quorate.client.core.Floors;
 import java.util.Optional;
 
 /**
- * The receipt of a response: which member answered, and at which revision and level.
+ * The header of a response: which member answered, at which revision and consistency level.
  *
  * @param clusterId the cluster's identity, equal on all its members
  * @param node the id of the member that answered
  * @param term the term that the member was in
  * @param epoch how often the cluster had been restored, promoted or left to a sole survivor;
  *     revisions of different epochs cannot be compared
- * @param revision of a write: the revision it made; of a read: the one it reflects
+ * @param revision for a write, the revision that it made; for a read, the one that it reflects
  * @param level the level that a read met; empty for a write
  * @param group the group to which term and revision belong; those of two groups cannot be compared
  * @param quorum present if a quorum keyspace answered, whose term and revision are 0
@@ -27,7 +27,7 @@ public record Header(
         int group,
         Optional<QuorumReceipt> quorum) {
 
-    /** A receipt of group 1. */
+    /** The header of a response from group 1. */
     public Header(
             long clusterId,
             String node,
@@ -38,12 +38,12 @@ public record Header(
         this(clusterId, node, term, epoch, revision, level, Groups.FIRST, Optional.empty());
     }
 
-    /** Where the response comes from, for the floors of a session. */
+    /** The cluster, epoch, revision and group of the response, which a session tracks. */
     public Floors.Place place() {
         return new Floors.Place(clusterId, epoch, revision, group);
     }
 
-    /** For the next write of the key in a quorum keyspace; none in another keyspace. */
+    /** The causal context for the key's next write in a quorum keyspace; none elsewhere. */
     public KeyContext context() {
         return quorum.map(QuorumReceipt::context).orElse(KeyContext.NONE);
     }

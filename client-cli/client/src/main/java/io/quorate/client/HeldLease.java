@@ -5,8 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
 /**
- * A lease that the client renews while this process runs and reaches the cluster. Keys that are
- * attached to it last as long. Thread-safe.
+ * A lease that the client renews while this process runs and reaches the cluster. Attached keys
+ * live as long as the lease. Thread-safe.
  */
 public final class HeldLease implements AutoCloseable {
 
@@ -20,21 +20,19 @@ public final class HeldLease implements AutoCloseable {
         this.lease = lease;
     }
 
-    /** Its id, to attach keys to it. */
+    /** The lease's id, for attaching keys to it. */
     public long id() {
         return lease.id();
     }
 
-    /** Whether the lease certainly still lasts, by this process's own clock. */
+    /** Whether the lease is certainly still valid, by this process's own clock. */
     public boolean isHeld() {
         return lease.isValid();
     }
 
-    /**
-     * Completes with the reason when the lease no longer certainly lasts, unless it was released.
-     */
+    /** Completes with the reason as soon as the lease may have expired, unless it was released. */
     public synchronized CompletableFuture<KvException> lost() {
-        // Each future takes memory until the lease ends, and a holder may call this very often.
+        // Reuse an unused future: each takes memory until the lease ends, and users may poll.
         boolean isUnused = lost.filter(last -> !last.isDone() && !last.isAwaited()).isPresent();
         if (!isUnused) {
             lost = Optional.of(UserFuture.of(client.core, lease.lost().copy(), taker));
@@ -51,9 +49,9 @@ public final class HeldLease implements AutoCloseable {
     }
 
     /**
-     * Ends the lease, and removes the attached keys. Takes at most the client's timeout. Never
+     * Revokes the lease, and removes the attached keys. Takes at most the client's timeout. Never
      * throws a {@link KvException}, which would look as if the work under the lease had failed: a
-     * lease that cannot be ended ends by itself. {@link #release} says whether it worked.
+     * lease that cannot be revoked expires. {@link #release} says whether it worked.
      */
     @Override
     public void close() {

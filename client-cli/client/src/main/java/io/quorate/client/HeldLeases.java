@@ -5,10 +5,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/** The leases that a client renews: of its locks and leaderships, and others. Thread-safe. */
+/** All leases that a client renews, including those of locks and elections. Thread-safe. */
 final class HeldLeases {
 
-    /** How long a client waits at its end until they are released. */
+    /** How long a closing client waits for its leases to be released. */
     private static final long RELEASE_SECONDS = 1;
 
     private final Set<LeaseKeepAlive> leases = ConcurrentHashMap.newKeySet();
@@ -26,7 +26,7 @@ final class HeldLeases {
         leases.remove(lease);
     }
 
-    /** Releases all. A lease that cannot be released within a second ends by itself. */
+    /** Releases all leases. One that cannot be released within a second is left to expire. */
     CompletableFuture<Void> releaseAll() {
         isClosing = true;
         return CompletableFuture.allOf(

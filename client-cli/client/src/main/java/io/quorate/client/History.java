@@ -22,11 +22,11 @@ public final class History {
     }
 
     /**
-     * Removes the history before a revision, which becomes the first that reads and watches can
+     * Removes the history before a revision, which becomes the oldest that reads and watches can
      * use. The members free the disk space gradually; {@link MemberStatus#removedRevision} shows
-     * how far they are.
+     * their progress.
      *
-     * @param revision above the one of the last compaction, and at most the newest
+     * @param revision above that of the last compaction, and at most the newest
      * @throws KvException with {@code COMPACTED} if that history is already gone, and with {@code
      *     FUTURE_REVISION} if the revision does not exist yet
      */
@@ -40,13 +40,15 @@ public final class History {
     }
 
     /**
-     * Raises the revision to at least this one, before keys of another store are imported. It
-     * changes no key. A watch or a read at a skipped revision fails with {@code COMPACTED}, so that
-     * a client of the other store reads again. It needs the right to write at least one key.
+     * Raises the group's revision to at least the given one, before keys are imported from another
+     * store. It changes no key. A watch or a read at a skipped revision fails with {@code
+     * COMPACTED}, so that a client of the other store reads again. The caller needs permission to
+     * write at least one key.
      *
      * @param revision 1 to 2^32
      * @return the group's newest revision
-     * @throws KvException with {@code INVALID} also below cluster version 9
+     * @throws KvException with {@code INVALID} if the revision is out of range, or the cluster
+     *     version is below 9
      */
     public long skipTo(long revision) {
         var request = SkipRevisionsRequest.newBuilder().setRevision(revision).build();

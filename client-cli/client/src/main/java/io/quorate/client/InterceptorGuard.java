@@ -10,7 +10,7 @@ import io.grpc.MethodDescriptor;
 import java.util.List;
 import java.util.concurrent.Executor;
 
-/** A user's interceptors as one that never throws. It calls the last one first, as gRPC does. */
+/** Combines a user's interceptors into one that never throws. The last runs first, as in gRPC. */
 record InterceptorGuard(List<ClientInterceptor> interceptors, Executor loop)
         implements ClientInterceptor {
 

@@ -14,7 +14,7 @@ public sealed interface KeyChange {
      */
     Optional<KeyValue> previous();
 
-    /** It was stored. */
+    /** The key was put. */
     record Put(KeyValue kv, Optional<KeyValue> previous) implements KeyChange {
 
         @Override
@@ -23,6 +23,6 @@ public sealed interface KeyChange {
         }
     }
 
-    /** It was removed. */
+    /** The key was deleted. */
     record Delete(Bytes key, Optional<KeyValue> previous) implements KeyChange {}
 }

@@ -3,21 +3,21 @@ package io.quorate.client;
 import java.util.Base64;
 
 /**
- * What one response knew of one key of a quorum keyspace. A write with it replaces exactly the
- * values that this response knew. The cluster seals it, and refuses it if it is changed or of
- * another key.
+ * The causal context of a key in a quorum keyspace: which of its values a response had seen. A
+ * write with this context replaces exactly those values. The cluster seals it, and rejects one that
+ * was altered or belongs to another key.
  */
 public record KeyContext(Bytes sealed) {
 
-    /** Knows no value. A put with it adds a sibling. */
+    /** The empty context. A put with it replaces nothing, and adds a sibling. */
     public static final KeyContext NONE = new KeyContext(Bytes.EMPTY);
 
     private static final String PREFIX = "c1.";
 
     /**
-     * Reads the text form.
+     * Parses the text form.
      *
-     * @throws IllegalArgumentException if it is none
+     * @throws IllegalArgumentException if the text is not a context
      */
     public static KeyContext parse(String text) {
         if (!text.startsWith(PREFIX))

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  */
 final class KeyContextCache {
 
-    /** The session's next put of a key that was evicted adds a sibling. */
+    /** The most keys whose contexts are cached. The next put of an evicted key adds a sibling. */
     private static final int KEYS_MAX = 1_024;
 
     private record Place(String keyspace, Bytes key) {}
@@ -25,7 +25,7 @@ final class KeyContextCache {
 
     private final Map<Place, Known> contexts = new LinkedHashMap<>();
 
-    /** Those that a range has shown since. It has no contexts, and may have shown newer values. */
+    /** Cached keys that a later range read returned, so that their contexts may be outdated. */
     private final Set<Place> shownSince = new HashSet<>();
 
     synchronized KeyContext of(String keyspace, Bytes key) {
@@ -33,7 +33,7 @@ final class KeyContextCache {
         return known == null ? KeyContext.NONE : known.context();
     }
 
-    /** None if the session may have seen more than it covers. The delete then reads first. */
+    /** The context for a delete. None if it may be outdated, so that the delete reads first. */
     synchronized KeyContext toDelete(String keyspace, Bytes key) {
         return shownSince.contains(new Place(keyspace, key)) ? KeyContext.NONE : of(keyspace, key);
     }
@@ -51,7 +51,7 @@ final class KeyContextCache {
         shownSince.remove(gone);
     }
 
-    /** A context is worthless if it is of an earlier keyspace with this name. */
+    /** Drops a context that belongs to an earlier keyspace of the same name. */
     private synchronized void removeUnlessIn(Optional<Integer> group, Place place) {
         Known known = contexts.get(place);
         if (known != null && !group.equals(Optional.of(known.ring()))) remove(place);

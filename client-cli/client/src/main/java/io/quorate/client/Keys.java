@@ -19,7 +19,7 @@ public sealed interface Keys {
         return new One(key);
     }
 
-    /** All keys from {@code start} up to and without {@code end}. */
+    /** All keys from {@code start}, inclusive, to {@code end}, exclusive. */
     static Keys between(Bytes start, Bytes end) {
         return new Range(start, end);
     }

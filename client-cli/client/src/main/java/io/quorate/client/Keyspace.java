@@ -13,7 +13,8 @@ import java.util.Optional;
  * @param bytesMax how many bytes it may hold; 0: no limit
  * @param valueBytesMax how many bytes one value may have; 0: {@link Limits#VALUE_BYTES_MAX}
  * @param group the group that holds its keys
- * @param ring of a quorum keyspace. Keys and bytes are then those of the member that answered
+ * @param ring present for a quorum keyspace, where {@code keys} and {@code bytes} count only the
+ *     member that answered
  */
 public record Keyspace(
         String name,

@@ -13,7 +13,7 @@ import java.util.OptionalLong;
 public record KeyspaceLimits(
         OptionalLong keysMax, OptionalLong bytesMax, OptionalLong valueBytesMax) {
 
-    /** Names no limit. */
+    /** Leaves all three limits unspecified. */
     public static final KeyspaceLimits NONE =
             new KeyspaceLimits(OptionalLong.empty(), OptionalLong.empty(), OptionalLong.empty());
 
@@ -28,17 +28,17 @@ public record KeyspaceLimits(
         if (limit.orElse(0) < 0) throw KvException.invalid("a limit is 0 or more");
     }
 
-    /** The same with a limit of live keys. */
+    /** A copy with a limit on the number of live keys. */
     public KeyspaceLimits withKeysMax(long keys) {
         return new KeyspaceLimits(OptionalLong.of(keys), bytesMax, valueBytesMax);
     }
 
-    /** The same with a limit of bytes of live keys and their values. */
+    /** A copy with a limit on the total bytes of live keys and their values. */
     public KeyspaceLimits withBytesMax(long bytes) {
         return new KeyspaceLimits(keysMax, OptionalLong.of(bytes), valueBytesMax);
     }
 
-    /** The same with a limit of bytes of one value. */
+    /** A copy with a limit on the bytes of one value. */
     public KeyspaceLimits withValueBytesMax(long bytes) {
         return new KeyspaceLimits(keysMax, bytesMax, OptionalLong.of(bytes));
     }

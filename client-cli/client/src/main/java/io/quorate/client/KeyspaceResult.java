@@ -1,4 +1,4 @@
 package io.quorate.client;
 
-/** A keyspace. The result of a deletion describes the keyspace before it. */
+/** A response that describes a keyspace. After a deletion, it shows the keyspace as it was. */
 public record KeyspaceResult(Header header, Keyspace keyspace) implements CallResult {}

@@ -56,9 +56,9 @@ public final class Keyspaces {
     }
 
     /**
-     * The same with a given consensus engine.
+     * Creates a keyspace in a new group that runs the given consensus engine.
      *
-     * @param engine its name, such as {@code raft}; empty: that of group 1
+     * @param engine its name, such as {@code raft}; empty: the engine of group 1
      */
     public KeyspaceResult createInNewGroup(String name, KeyspaceLimits limits, String engine) {
         long deadline = System.nanoTime() + client.options().timeoutNanos();
@@ -71,10 +71,10 @@ public final class Keyspaces {
     }
 
     /**
-     * Creates a keyspace without a leader, which takes a write wherever W of its replicas are
-     * within reach.
+     * Creates a leaderless keyspace, which accepts a write wherever W of its replicas are
+     * reachable.
      *
-     * @throws DoneException if the keyspace exists, but no member served it in time
+     * @throws DoneException if the keyspace was created, but no member served it in time
      */
     public KeyspaceResult createQuorum(
             String name, KeyspaceLimits limits, QuorumSettings settings) {
@@ -85,7 +85,7 @@ public final class Keyspaces {
                         .setQuorum(QuorumWire.settings(settings))
                         .build();
         KeyspaceResult made = created(KeyspacesGrpc.getCreateMethod(), request);
-        // An older release ignores the data type.
+        // An older server ignores the data type, so undo the creation if the type is wrong.
         if (made.keyspace()
                 .ring()
                 .filter(ring -> ring.conflict() != settings.conflict())
@@ -184,9 +184,9 @@ public final class Keyspaces {
     }
 
     /**
-     * The same, and begins to change the ring of a quorum keyspace, which goes on serving. The
-     * change is complete when {@link #describe} shows a ring of at least this result's version, and
-     * without a target.
+     * Changes the limits of a quorum keyspace and starts to change its ring, while it keeps
+     * serving. The change is complete when {@link #describe} shows a ring of at least this result's
+     * version, and without a target.
      */
     public KeyspaceResult alter(String name, KeyspaceLimits limits, RingAlteration ring) {
         var request =
@@ -202,8 +202,8 @@ public final class Keyspaces {
     }
 
     /**
-     * Deletes a keyspace with all its keys, and ends the watches on them. A group of its own ends
-     * with it.
+     * Deletes a keyspace with all its keys, and ends the watches on them. If the keyspace has a
+     * group of its own, that is deleted too.
      */
     public KeyspaceResult delete(String name) {
         var method = KeyspacesGrpc.getDeleteMethod();
@@ -214,8 +214,8 @@ public final class Keyspaces {
     }
 
     /**
-     * Runs anti-entropy in a quorum keyspace now. Returns when its replicas agree, or else when the
-     * timeout is nearly over. They go on by themselves then.
+     * Runs anti-entropy in a quorum keyspace now. Returns when its replicas agree, or else shortly
+     * before the timeout; the repair then continues in the background.
      */
     public RepairResult repair(String name) {
         long end =
@@ -242,8 +242,8 @@ public final class Keyspaces {
     }
 
     /**
-     * Makes a quorum keyspace stop waiting for removed replicas that do not answer. The writes that
-     * only they have are lost permanently, and those may be all.
+     * Makes a quorum keyspace stop waiting for removed replicas that do not answer. Writes that
+     * only those replicas have are lost permanently, which may be all the data.
      */
     public RecoveryResult recoverWithDataLoss(String name) {
         var request = RecoverKeyspaceRequest.newBuilder().setName(name).setAcceptDataLoss(true);

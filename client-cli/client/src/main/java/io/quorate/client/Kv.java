@@ -51,29 +51,30 @@ public sealed interface Kv permits KvClient, Session {
     CompletableFuture<PutResult> putAsync(Bytes key, Bytes value, Duration ttl);
 
     /**
-     * Stores a value in a quorum keyspace, in place of those that an earlier response knew.
+     * Stores a value in a quorum keyspace, replacing the values that the causal context has seen.
      *
      * @throws KvException if the operation failed or its outcome is unknown
      */
     PutResult put(Bytes key, Bytes value, KeyContext seen);
 
-    /** Stores a value in a quorum keyspace, in place of those that an earlier response knew. */
+    /** Stores a value in a quorum keyspace, replacing the values that the context has seen. */
     CompletableFuture<PutResult> putAsync(Bytes key, Bytes value, KeyContext seen);
 
     /**
-     * The same for a value that expires.
+     * Stores an expiring value in a quorum keyspace, replacing the values that the context has
+     * seen.
      *
      * @param ttl 1 second to 30 days
      * @throws KvException if the operation failed or its outcome is unknown
      */
     PutResult put(Bytes key, Bytes value, KeyContext seen, Duration ttl);
 
-    /** The same for a value that expires. */
+    /** Stores an expiring value in a quorum keyspace, replacing the values the context has seen. */
     CompletableFuture<PutResult> putAsync(Bytes key, Bytes value, KeyContext seen, Duration ttl);
 
     /**
-     * Changes a counter or a set in a quorum keyspace. The client never repeats one whose outcome
-     * is unknown.
+     * Changes a counter or a set in a quorum keyspace. The client never retries an update whose
+     * outcome is unknown.
      *
      * @throws KvException if the operation failed or its outcome is unknown
      */
@@ -93,9 +94,9 @@ public sealed interface Kv permits KvClient, Session {
     }
 
     /**
-     * Reads a counter; 0 if it does not exist. {@link #get} has it in decimal.
+     * Reads a counter; 0 if it does not exist. {@link #get} returns it as decimal text.
      *
-     * @throws KvException if the read failed, or the value is no number of 64 bits
+     * @throws KvException if the read failed, or the value is not a 64-bit number
      */
     default long counter(Bytes key) {
         String sum = get(key).kv().map(kv -> kv.value().text().orElse("")).orElse("0");
@@ -169,14 +170,14 @@ public sealed interface Kv permits KvClient, Session {
     CompletableFuture<DeleteResult> deleteAsync(Bytes key);
 
     /**
-     * Removes the values of a key in a quorum keyspace that an earlier response knew. With {@link
-     * KeyContext#NONE} it does the same as {@link #delete(Bytes)}.
+     * Removes the values of a key in a quorum keyspace that the causal context has seen. With
+     * {@link KeyContext#NONE} it does the same as {@link #delete(Bytes)}.
      *
      * @throws KvException if the operation failed or its outcome is unknown
      */
     DeleteResult delete(Bytes key, KeyContext seen);
 
-    /** Removes the values of a key in a quorum keyspace that an earlier response knew. */
+    /** Removes the values of a key in a quorum keyspace that the causal context has seen. */
     CompletableFuture<DeleteResult> deleteAsync(Bytes key, KeyContext seen);
 
     /**

@@ -11,12 +11,13 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 
 /**
- * The keys with one prefix in this process's memory. A read shows one revision, with every write
- * that was acknowledged longer ago than a bound. When the cache cannot promise that, it reads from
- * the cluster. So it does for other keys, and while its keys do not fit.
+ * An in-process cache of the keys with one prefix. A read shows one revision, which includes every
+ * write acknowledged longer ago than the staleness bound. A read goes to the cluster when the cache
+ * cannot promise that, when the key is outside the prefix, and while the keys exceed the memory
+ * limit.
  *
- * <p>Reads keep the guarantees of a session: of the cache's {@linkplain #session own}, or of
- * {@linkplain #in another}. Thread-safe.
+ * <p>Reads keep the guarantees of a session: the cache's {@linkplain #session own}, or {@linkplain
+ * #in another}. Thread-safe.
  */
 public final class KvCache implements AutoCloseable {
 
@@ -84,7 +85,7 @@ public final class KvCache implements AutoCloseable {
                 false);
     }
 
-    /** The session of this cache's reads. They find what is written through it at once. */
+    /** The session of this cache's reads. They see writes made through this session at once. */
     public Session session() {
         return session;
     }
@@ -109,8 +110,8 @@ public final class KvCache implements AutoCloseable {
     }
 
     /**
-     * Reads a range. One in another order than that of its keys, or with bounds on revisions, goes
-     * to the cluster.
+     * Reads a range. A query that is not sorted by key, or that filters by revision, goes to the
+     * cluster.
      *
      * @throws KvException if the read went to the cluster, and failed
      */
@@ -156,7 +157,7 @@ public final class KvCache implements AutoCloseable {
                         .header()
                         .flatMap(fresh -> readAtFloor(fresh, read))
                         .orElseGet(() -> read.apply(shared.client()));
-        // A member says why a caller's session cannot go on. The cache's own begins anew.
+        // After a restore, a caller's session gets the server's error, and the cache's own resets.
         if (isView && session.isForeignTo(result.header())) return read.apply(session);
         session.beginAnewIfForeignTo(result.header());
         session.hasRead(result.header());
@@ -164,8 +165,8 @@ public final class KvCache implements AutoCloseable {
     }
 
     /**
-     * Reads at the oldest revision that is fresh enough and keeps the session. A read of the newest
-     * would lift the session above the cache again, and so cause the next miss.
+     * Reads at the oldest revision that meets both the staleness bound and the session. Reading the
+     * newest would move the session ahead of the cache again, and so cause the next miss.
      */
     private <T extends CallResult> Optional<T> readAtFloor(Header fresh, Function<Kv, T> read) {
         OptionalLong floor = session.floorOf(fresh);
@@ -188,7 +189,7 @@ public final class KvCache implements AutoCloseable {
         }
     }
 
-    /** A keyspace that was created again in group 1 is empty at the revisions of the old one. */
+    /** Whether a result is empty only because it was read before its keyspace was recreated. */
     private boolean predatesItsKeyspace(CallResult result) {
         boolean isEmpty =
                 (result instanceof GetResult found && found.kv().isEmpty())
@@ -199,7 +200,7 @@ public final class KvCache implements AutoCloseable {
                 > result.header().revision();
     }
 
-    /** The counts of all sessions. */
+    /** The cache's statistics, summed over all sessions that use it. */
     public Stats stats() {
         return new Stats(
                 shared.hits().sum(),

@@ -59,7 +59,7 @@ final class KvCall<Q extends MessageLite, R, T extends CallResult> extends Calle
         completion.succeeded(result);
     }
 
-    /** A call whose key is locked leaves its stream, and waits alone. */
+    /** Retries a call outside its stream if its key is locked, and reports any other failure. */
     @Override
     public void failed(KvException why) {
         boolean waitsAlone =

@@ -22,13 +22,13 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * A client of a Quorate cluster. Thread-safe; one is enough for a process. A verb for a single key
+ * A client of a Quorate cluster. Thread-safe; one is enough for a process. A single-key operation
  * has three forms: blocking; {@code ...Async} with a future, whose stages run on the client's
  * {@linkplain Builder#executor executor}; and with a {@link Completion} that is called on the
  * client's event loop, which costs least.
  *
  * <p>Every failure is a {@link KvException}, which says whether the operation took effect. The
- * client repeats a read until the timeout. It repeats a write only if it certainly had no effect.
+ * client retries a read until the timeout. It retries a write only if it certainly had no effect.
  */
 public final class KvClient implements Kv, AutoCloseable {
 
@@ -54,8 +54,8 @@ public final class KvClient implements Kv, AutoCloseable {
     }
 
     /**
-     * A client of the members at these addresses, host:port each, with default options. They may
-     * also stand in one string, with commas between them.
+     * Creates a client with default options for these host:port addresses. One string may hold
+     * several, separated by commas.
      */
     public static KvClient of(String... endpoints) {
         return builder().endpoints(List.of(endpoints)).build();
@@ -116,7 +116,7 @@ public final class KvClient implements Kv, AutoCloseable {
         return async(future -> calls.replacing(seen).put(key, value, future));
     }
 
-    /** Stores a value in a quorum keyspace, in place of those that an earlier response knew. */
+    /** Stores a value in a quorum keyspace, replacing the values that the context has seen. */
     public void put(
             Bytes key, Bytes value, KeyContext seen, Completion<? super PutResult> completion) {
         begin(completion, guarded -> calls.replacing(seen).put(key, value, guarded));
@@ -173,7 +173,7 @@ public final class KvClient implements Kv, AutoCloseable {
         return async(future -> calls.get(key, future));
     }
 
-    /** Reads one key for the client itself: the future completes on the event loop. */
+    /** Reads one key, for internal use: the future completes on the event loop. */
     CompletableFuture<GetResult> found(Bytes key) {
         return CallFutures.start(future -> calls.get(key, future));
     }
@@ -298,7 +298,7 @@ public final class KvClient implements Kv, AutoCloseable {
         try {
             reach(RoutingMode.KNOWN, enrolled);
         } catch (KvException why) {
-            // The keyspace may still be created. Its first write then registers.
+            // Tolerate a missing keyspace: it may be created later, and the first write registers.
             if (why.reason() != Reason.KEYSPACE_NOT_FOUND) throw why;
         }
         return new KvClient(core, options, enrolled, true);
@@ -343,7 +343,7 @@ public final class KvClient implements Kv, AutoCloseable {
         return watch;
     }
 
-    /** Watches changes for the client itself, on the event loop. */
+    /** Starts a watch for internal use, whose sink runs on the event loop. */
     RoutedCall<WatchCall> watch(WatchQuery query, WatchCall.Sink sink) {
         var call = WatchCall.of(core, options, query, sink);
         call.begin();
@@ -426,16 +426,16 @@ public final class KvClient implements Kv, AutoCloseable {
     }
 
     /**
-     * The same client in another keyspace, as {@link #with} makes it. The keyspace must exist when
-     * a call is made. The client finds its group, and uses that one's leases, history and digests.
+     * A view of this client for another keyspace, as {@link #with} makes it. The keyspace must
+     * exist when a call is made. Leases, history and digests are those of the keyspace's group.
      */
     public KvClient keyspace(String name) {
         return with(options.withKeyspace(name));
     }
 
     /**
-     * The same client for one group, as {@link #with} makes it: status, leader, leases, history and
-     * digests are that group's. Keys need no such client; see {@link #keyspace}.
+     * A view of this client for one group, as {@link #with} makes it: status, leader, leases,
+     * history and digests are that group's. To work with keys, use {@link #keyspace} instead.
      */
     public KvClient inGroup(int group) {
         return with(options.withGroup(group));
@@ -473,7 +473,7 @@ public final class KvClient implements Kv, AutoCloseable {
         return new Keyspaces(this);
     }
 
-    /** Turns users on and off, and says who this client's user is. */
+    /** Enables and disables authentication, and says who this client's user is. */
     public Auth auth() {
         return new Auth(this);
     }
@@ -488,7 +488,7 @@ public final class KvClient implements Kv, AutoCloseable {
         return new Roles(this);
     }
 
-    /** Grants, keeps and revokes leases, to which keys can be attached. */
+    /** Grants, renews and revokes leases, to which keys can be attached. */
     public Leases leases() {
         return new Leases(this);
     }
@@ -508,7 +508,7 @@ public final class KvClient implements Kv, AutoCloseable {
         return new Elections(this, Locks.TTL_DEFAULT);
     }
 
-    /** The same client with another time limit: the nearest that a call may have. */
+    /** A view of this client with another timeout, clamped to the allowed range. */
     KvClient withTimeoutNanos(long nanos) {
         long atLeast = Math.max(RequestOptions.TIMEOUT_MIN.toNanos(), nanos);
         long limit = Math.min(RequestOptions.TIMEOUT_MAX.toNanos(), atLeast);
@@ -550,13 +550,13 @@ public final class KvClient implements Kv, AutoCloseable {
         core.close();
     }
 
-    /** Sends one request that names its keyspace as its own call, without a sequence number. */
+    /** Sends a unary request that names its keyspace, unbatched and without a sequence number. */
     <Q extends MessageLite, R, T extends CallResult> CompletableFuture<T> request(
             CallKind kind, MethodDescriptor<Q, R> method, Q request, Function<R, T> reader) {
         return request(RoutingMode.GUESSED, kind, method, request, reader);
     }
 
-    /** The same for any request. */
+    /** Sends a unary request with the given routing mode. */
     <Q extends MessageLite, R, T extends CallResult> CompletableFuture<T> request(
             RoutingMode mode,
             CallKind kind,
@@ -574,29 +574,29 @@ public final class KvClient implements Kv, AutoCloseable {
         return CallFutures.start(future -> calls.askOne(address, method, request, reader, future));
     }
 
-    /** The number of the keyspace's group, once the client has registered there. */
+    /** Returns the number of the keyspace's group, after registering there if asked to. */
     int reach(RoutingMode mode, Optional<GroupRegistrations> with) {
         return this.<Integer>await(future -> calls.reach(mode, with, future));
     }
 
-    /** Sends a background request that may be repeated, however many calls are outstanding. */
+    /** Sends a request that is safe to retry and exempt from the limit on outstanding calls. */
     <Q extends MessageLite, R, T extends CallResult> CompletableFuture<T> background(
             MethodDescriptor<Q, R> method, Q request, Function<R, T> reader) {
         core.execute(core::markUsed);
         return CallFutures.start(end -> calls.background(method, request, reader, end));
     }
 
-    /** The future for the user, in place of the one that the event loop completes. */
+    /** Wraps an event loop's future in one whose stages run on the callback executor. */
     <T> CompletableFuture<T> userFuture(CompletableFuture<T> future) {
         return UserFuture.of(core, future);
     }
 
-    /** The same for one of many futures. A failure gets the stack of the given caller. */
+    /** Wraps a future for the user. A failure gets the stack trace of {@code caller}. */
     <T> CompletableFuture<T> userFuture(CompletableFuture<T> future, Throwable caller) {
         return UserFuture.of(core, future, caller);
     }
 
-    /** The same. If the user has cancelled the future, {@code unwanted} gets the result. */
+    /** Wraps a future for the user. If the user cancels it, {@code unwanted} gets the result. */
     <T> CompletableFuture<T> userFuture(CompletableFuture<T> future, Consumer<T> unwanted) {
         return UserFuture.of(core, future, unwanted);
     }
@@ -619,7 +619,7 @@ public final class KvClient implements Kv, AutoCloseable {
         return await(() -> CallFutures.start(call));
     }
 
-    /** Makes a call and waits for its result. On the event loop, the call is not made. */
+    /** Makes a call and waits for its result. Throws instead if called on the event loop. */
     <T> T await(Supplier<CompletableFuture<T>> call) {
         checkNotOnLoop();
         return CallFutures.result(call.get());
@@ -632,7 +632,7 @@ public final class KvClient implements Kv, AutoCloseable {
         }
     }
 
-    /** Calls a listener of the user's. */
+    /** Creates a dispatcher that calls a user's listener on the callback executor. */
     ListenerDispatcher dispatcher(Consumer<KvException> ended, Runnable stop) {
         return new ListenerDispatcher(core.callbacks(), ended, stop);
     }
@@ -750,9 +750,7 @@ public final class KvClient implements Kv, AutoCloseable {
             return this;
         }
 
-        /**
-         * Where the client counts what it does, such as {@link MicrometerMetrics}; else nowhere.
-         */
+        /** Sets where metrics go, such as {@link MicrometerMetrics}; none are kept if not set. */
         public Builder metrics(ClientMetrics counts) {
             metrics = counts;
             return this;
@@ -776,7 +774,7 @@ public final class KvClient implements Kv, AutoCloseable {
         }
 
         /**
-         * The client. It connects at its first call.
+         * Builds the client, which connects at its first call.
          *
          * @throws IllegalArgumentException if it has credentials but no TLS, and an endpoint is not
          *     on loopback

@@ -51,7 +51,7 @@ public abstract sealed class KvException extends RuntimeException
         return notDone(Reason.OVERLOADED, message);
     }
 
-    /** The client itself refused the call, and sent nothing. */
+    /** The exception for a call that the client itself rejected, without sending anything. */
     static KvException notDone(Reason reason, String message) {
         return new NotDoneException(
                 new Failure(Outcome.NOT_DONE, reason, message, LeaderHint.NONE));
@@ -79,14 +79,14 @@ public abstract sealed class KvException extends RuntimeException
         return outcome;
     }
 
-    /** Why it failed. */
+    /** Why the call failed. */
     public Reason reason() {
         return reason;
     }
 
     /**
-     * Whether it is safe to make the same call again, and may help. That is so if the operation did
-     * not take effect and the reason may pass, such as a missing leader or a full disk.
+     * Whether a retry is safe and may succeed: the operation did not take effect, and the reason is
+     * transient, such as a missing leader or a full disk.
      */
     public boolean isRetryable() {
         return outcome == Outcome.NOT_DONE && reason.mayPass();
@@ -97,7 +97,7 @@ public abstract sealed class KvException extends RuntimeException
         return of(new Failure(Outcome.NOT_DONE, reason, facts, leader()));
     }
 
-    /** The facts in one line, without the outcome and the reason. */
+    /** The error's details in one line, without the outcome and the reason. */
     public String facts() {
         return facts;
     }
@@ -112,7 +112,7 @@ public abstract sealed class KvException extends RuntimeException
         return new LeaderHint(leaderNode, leaderAddress);
     }
 
-    /** Keeps what a quorum keyspace answered beside the failure, before any caller has this. */
+    /** Attaches the header that a quorum keyspace sent with the failure, before it is thrown. */
     final void setRingHeader(Header header) {
         ofRing = header;
     }

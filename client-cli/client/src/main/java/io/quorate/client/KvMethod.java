@@ -93,7 +93,7 @@ record KvMethod<Q, R, T extends CallResult>(
                     QuorumWire::siblings,
                     RingCall::of);
 
-    /** No batch takes it. */
+    /** Updates a counter or a set. This request cannot be batched. */
     static final KvMethod<UpdateRequest, UpdateResponse, UpdateResult> UPDATE =
             new KvMethod<>(
                     KvGrpc.getUpdateMethod(),

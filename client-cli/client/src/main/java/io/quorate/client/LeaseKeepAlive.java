@@ -15,20 +15,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * The keep-alive of one lease. The client renews it as long as it runs and reaches the cluster, and
- * reports when the lease may have expired. It counts from the moment when the last successful
- * request was sent, so it never expects the lease to last longer than the cluster does.
- * Thread-safe.
+ * The keep-alive of one lease. The client renews the lease as long as it runs and reaches the
+ * cluster, and reports when the lease may have expired. The time to live counts from when the last
+ * successful request was sent, so the client never expects the lease to last longer than the
+ * cluster does. Thread-safe.
  */
 final class LeaseKeepAlive {
 
-    /** How often the client renews it within its time to live. */
+    /** How many times the client renews a lease within one time to live. */
     private static final int RENEWALS_PER_TTL = 3;
 
-    /** After a failure, the client tries again after this part of the time to live. */
+    /** A failed renewal is retried after the time to live divided by this number. */
     private static final int RETRIES_PER_TTL = 12;
 
-    /** How many ids to draw at most. Of 2^62 ids, it hardly ever draws a used one twice. */
+    /** The most random lease ids to try. Among 2^62 ids, repeated collisions are very unlikely. */
     private static final int DRAWS_MAX = 8;
 
     private final KvClient client;
@@ -43,7 +43,7 @@ final class LeaseKeepAlive {
         this.client = client;
         this.id = id;
         this.purpose = "The lease " + id;
-        // The cluster counts in milliseconds, and the client must not count more.
+        // Round down to milliseconds as the cluster does, so as never to outlast the lease.
         this.ttlNanos = TimeUnit.MILLISECONDS.toNanos(TimeUnit.MILLISECONDS.convert(ttl));
     }
 
@@ -91,7 +91,7 @@ final class LeaseKeepAlive {
                 .thenCompose(there -> new LeaseKeepAlive(there, id, ttl).begun(sentNanos));
     }
 
-    /** If the grant took long, little time may be left. The client then renews the lease first. */
+    /** Starts the keep-alive. If the grant was slow and little time may be left, renews first. */
     private CompletableFuture<LeaseKeepAlive> begun(long sentNanos) {
         long nowNanos = SuspendAwareClock.TIME.nanos();
         if (nowNanos - sentNanos < ttlNanos / RENEWALS_PER_TTL) {
@@ -117,7 +117,7 @@ final class LeaseKeepAlive {
         throw new CompletionException(cause);
     }
 
-    /** A client of the group that granted it. Its id means nothing in any other. */
+    /** A client of the group that granted the lease. The lease id is valid only in that group. */
     KvClient client() {
         return client;
     }
@@ -126,7 +126,7 @@ final class LeaseKeepAlive {
         return id;
     }
 
-    /** Says what this lease holds, for the log. */
+    /** Names the lease's purpose, such as a lock, for log messages. */
     void holds(String what) {
         purpose = what;
     }
@@ -174,7 +174,7 @@ final class LeaseKeepAlive {
         client.schedule(Math.min(left, ttlNanos / RETRIES_PER_TTL), this::renew);
     }
 
-    /** A lease also ends with its group. */
+    /** Whether a failure means that the lease is gone, alone or with its whole group. */
     private static boolean isGone(KvException why) {
         return why.reason() == Reason.LEASE_NOT_FOUND || why.reason() == Reason.KEYSPACE_NOT_FOUND;
     }
@@ -191,7 +191,7 @@ final class LeaseKeepAlive {
         lost.complete(lost(why));
     }
 
-    /** Ends the lease because its purpose is gone. */
+    /** Reports the lease as lost and revokes it, as when the lock that it held is gone. */
     void giveUp(String why) {
         if (isReleased) return;
         lose(why);

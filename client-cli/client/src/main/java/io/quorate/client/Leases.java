@@ -28,7 +28,7 @@ public final class Leases {
     /**
      * Grants a lease.
      *
-     * @param ttl how long it lasts unless it is kept: 1 second to 285 years
+     * @param ttl how long it lasts unless it is renewed: 1 second to 285 years
      */
     public LeaseResult grant(Duration ttl) {
         return grant(0, ttl);
@@ -37,8 +37,8 @@ public final class Leases {
     /**
      * Grants a lease with a given id.
      *
-     * @param lease its id; 0: one that no lease ever had
-     * @param ttl how long it lasts unless it is kept: 1 second to 285 years
+     * @param lease its id; 0: the cluster picks an id that was never used
+     * @param ttl how long it lasts unless it is renewed: 1 second to 285 years
      */
     public LeaseResult grant(long lease, Duration ttl) {
         long ttlMs = TimeUnit.MILLISECONDS.convert(ttl);

@@ -10,18 +10,18 @@ public final class Limits {
     public static final int VALUE_BYTES_MAX = 1536 * 1024;
 
     /**
-     * The longest value that every quorum keyspace takes, in bytes. With up to four copies, one
-     * takes {@link #VALUE_BYTES_MAX}.
+     * The longest value that every quorum keyspace accepts, in bytes. A keyspace with up to four
+     * replicas accepts {@link #VALUE_BYTES_MAX}.
      */
     public static final int QUORUM_VALUE_BYTES_MAX = 1024 * 1024;
 
-    /** The most bytes of keys and values that a gathered range may hold: beyond, read by pages. */
+    /** The most bytes of keys and values in a range that is read whole. Read more by pages. */
     public static final long GATHERED_BYTES_MAX = 64L * 1024 * 1024;
 
     /** How many operations or compares one list of a transaction may hold. */
     public static final int TXN_LIST_MAX = 128;
 
-    /** From this id on, a lease stands for one key's time to live. No grant or put can name it. */
+    /** The lowest lease id reserved for per-key times to live. No grant or put may use such ids. */
     public static final long OWN_LEASE_MIN = 1L << 62;
 
     /** The longest request, in bytes: the largest change that a server takes, and its context. */

@@ -26,37 +26,37 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The connection to one endpoint. It knows whether it ever gave a request to a connection: if not,
- * the request is "not done", otherwise "unknown". It reconnects when the client asks it to, and
- * does not wait for gRPC's own back-off of a second or more. Owned by the event loop.
+ * The connection to one endpoint. It tracks whether a request may have been sent, which decides if
+ * a failure's outcome is "not done" or "unknown". It reconnects on demand, and does not wait for
+ * gRPC's own backoff of a second or more. Owned by the event loop.
  */
 final class Link {
 
     /** The largest answer, in bytes: a page of about 1 MiB that ends with a value of 1.5 MiB. */
     private static final int MESSAGE_BYTES_MAX = 8 * 1024 * 1024;
 
-    /** Fixed, so that gRPC sends no probes to size it. */
+    /** The HTTP/2 flow-control window. It is fixed, so that gRPC sends no probes to size it. */
     static final int WINDOW_BYTES = 4 * 1024 * 1024;
 
-    /** The same for watches: how much a member may send before the consumer asks for it. */
+    /** The flow-control window for watches: how much a member may send ahead of the consumer. */
     static final int WATCH_BYTES = 256 * 1024;
 
     /** The least time between two attempts to connect to an endpoint that refuses. */
     private static final long RECONNECT_INTERVAL_NANOS = 10_000_000L;
 
-    /** The same with TLS, where an attempt that is refused costs the member a handshake. */
+    /** The least time between connection attempts with TLS, where each costs a handshake. */
     private static final long HANDSHAKE_INTERVAL_NANOS = 100_000_000L;
 
     /** The least time between two DNS lookups of a name. */
     static final long RESOLVE_INTERVAL_NANOS = 250_000_000L;
 
-    /** Netty would wait 30 s for an address that is gone, before its name is looked up again. */
+    /** The connect timeout. With Netty's 30 s, a vanished address would delay the next lookup. */
     private static final int CONNECT_MILLIS_MAX = 2_000;
 
-    /** After how much silence a connection with calls on it is probed. */
+    /** The silence after which a connection with calls is pinged, and the timeout of that ping. */
     private static final long KEEP_ALIVE_SECONDS = 10;
 
-    /** Members compress no answers, so a call needs no header that offers compression. */
+    /** Offers no compression, which saves a header. Members never compress responses. */
     private static final DecompressorRegistry UNCOMPRESSED =
             DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false);
 
@@ -149,7 +149,7 @@ final class Link {
         return false;
     }
 
-    /** The same for a request of this method, which never leaves if the guard stops it. */
+    /** Whether a request is sent at once: connected, and not stopped by the plaintext guard. */
     boolean sendsAtOnce(MethodDescriptor<?, ?> method, long nowNanos) {
         return !(guard.isPresent() && guard.get().stops(method)) && isReady(nowNanos);
     }
@@ -159,12 +159,12 @@ final class Link {
         var unused = channel.getState(true);
     }
 
-    /** From now on it may move to another member behind the same address. */
+    /** Sets the reconnector, which may move this link to another member behind the same address. */
     void reconnectBy(Reconnector its) {
         reconnector = Optional.of(its);
     }
 
-    /** An attempt on it has failed, and the group's routing was notified. */
+    /** Tells the reconnector of a failed attempt, after the group's routing has been notified. */
     void failed(GroupContext group, long beganNanos, long nowNanos) {
         reconnector.ifPresent(its -> its.failed(group, beganNanos, nowNanos));
     }
@@ -174,8 +174,8 @@ final class Link {
     }
 
     /**
-     * The endpoint does not answer, so its name may have another address. If it has, gRPC leaves
-     * the old one, even with a connection to it.
+     * Looks up the name of an unresponsive endpoint again. If the address has changed, gRPC leaves
+     * the old one, even if it is still connected there.
      */
     void resolveAgain(long nowNanos) {
         if (!hasName || nowNanos - lastResolveNanos < RESOLVE_INTERVAL_NANOS) return;
@@ -184,7 +184,7 @@ final class Link {
         channel.resetConnectBackoff();
     }
 
-    /** Gives up a call, which may have waited for an address that is gone. */
+    /** Cancels a call, and looks the name up again in case the call waited for a stale address. */
     void abandon(ClientCall<?, ?> call) {
         resolveAgain(System.nanoTime());
         cancel(call);

@@ -17,8 +17,8 @@ final class ListenerDispatcher {
     private boolean isOver;
 
     /**
-     * @param ended the listener's last call
-     * @param stop ends the listener's source
+     * @param ended the final callback to the listener
+     * @param stop ends the source of the listener's events
      */
     ListenerDispatcher(Executor callbacks, Consumer<KvException> ended, Runnable stop) {
         this.serial = new SerialExecutor(callbacks);
@@ -26,12 +26,12 @@ final class ListenerDispatcher {
         this.stop = stop;
     }
 
-    /** Calls the listener, unless it has had its last call. */
+    /** Queues a call to the listener, which is skipped if the listener has ended. */
     void dispatch(Runnable call) {
         serial.execute(() -> invoke(call));
     }
 
-    /** Makes the listener's last call. */
+    /** Queues the final callback, which tells the listener why it ended. */
     void end(KvException why) {
         serial.execute(() -> finish(why));
     }

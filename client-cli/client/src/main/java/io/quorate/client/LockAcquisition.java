@@ -26,14 +26,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 final class LockAcquisition {
 
-    /** How long one call waits, so that a member that falls silent does not hold it up for long. */
+    /** The longest wait of one lock request, so that a silent member causes no long delay. */
     private static final long CALL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** The pause after a call that failed because of the cluster, not because of the lock. */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /**
-     * What is wanted.
+     * The lock or leadership to acquire.
      *
      * @param value the value that the leader publishes; empty for a lock
      * @param timeout how long to wait for it; empty: without a time limit
@@ -68,19 +68,19 @@ final class LockAcquisition {
                         : OptionalLong.of(System.nanoTime() + nanos(spec.timeout().get()));
     }
 
-    /** Of a time that is too long to count, the longest that can be counted. */
+    /** Converts a timeout to nanoseconds, saturating instead of overflowing. */
     private static long nanos(Duration timeout) {
         return TimeUnit.NANOSECONDS.convert(timeout);
     }
 
-    /** Begins one. It completes empty if the time limit ends. Cancelling the future gives it up. */
+    /** Starts to acquire a lock. The result is empty on a timeout. Cancelling the future aborts. */
     static CompletableFuture<Optional<HeldLock>> start(KvClient client, Spec spec) {
         var acquisition = new LockAcquisition(client, spec);
         acquisition.begin();
         return acquisition.result;
     }
 
-    /** Waits for one. A thread that is interrupted gives it up. */
+    /** Acquires a lock, blocking. Interrupting the thread aborts the acquisition. */
     static Optional<HeldLock> acquire(KvClient client, Spec spec) {
         client.checkNotOnLoop();
         var acquisition = new LockAcquisition(client, spec);
@@ -88,9 +88,7 @@ final class LockAcquisition {
         return CallFutures.uninterruptibly(acquisition::ended, acquisition::giveUp);
     }
 
-    /**
-     * The lock, if there is one. Otherwise tries to leave the queue before it returns or throws.
-     */
+    /** Waits for the lock. If it was not acquired, tries to leave the queue before returning. */
     private Optional<HeldLock> ended() throws InterruptedException {
         try {
             Optional<HeldLock> held = result.get();
@@ -220,7 +218,10 @@ final class LockAcquisition {
         else requestPlace();
     }
 
-    /** Group 1 grants a lease even if the keyspace has been made again in another group. */
+    /**
+     * Whether the lease may be from the wrong group: group 1 grants one even if the keyspace has
+     * been recreated in another group.
+     */
     private boolean isLeaseMisplaced(Throwable failure) {
         return createRevision == 0
                 && !hasBegunAgain
@@ -239,7 +240,7 @@ final class LockAcquisition {
     }
 
     /**
-     * Asks again if the failure may pass and the lease, and so the place, certainly still exists.
+     * Retries after a transient failure, if the lease and so the queue entry certainly still exist.
      */
     private void refused(Throwable failure) {
         boolean mayPass = failure instanceof KvException why && why.reason().mayPass();

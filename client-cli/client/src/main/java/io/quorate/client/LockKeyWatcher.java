@@ -11,10 +11,10 @@ import java.util.concurrent.TimeUnit;
  */
 final class LockKeyWatcher implements WatchCall.Sink {
 
-    /** The pause after a watch that ended for another reason. */
+    /** The pause before the key is checked again, after its watch or a read has failed. */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** The pause while the user may take the lock, but not read its key. */
+    /** The pause after a denied read: a user may be allowed to lock a key but not read it. */
     private static final long DENIED_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final KvClient client;
@@ -24,13 +24,13 @@ final class LockKeyWatcher implements WatchCall.Sink {
     private boolean isGone;
 
     private LockKeyWatcher(KvClient client, Fence fence, LeaseKeepAlive lease) {
-        // The caller's client may read old data, but this must see the current state.
+        // Force linearizable reads: the caller's client may allow stale ones.
         this.client = client.with(client.options().withConsistency(Consistency.LINEARIZABLE));
         this.fence = fence;
         this.lease = lease;
     }
 
-    /** Watches a place until it is gone. */
+    /** Starts to watch a lock's key, and gives up the lease when the key is gone. */
     static void start(KvClient client, Fence fence, LeaseKeepAlive lease) {
         var place = new LockKeyWatcher(client, fence, lease);
         client.execute(() -> place.watchFrom(fence.createRevision() + 1));
@@ -67,10 +67,7 @@ final class LockKeyWatcher implements WatchCall.Sink {
         lease.giveUp("the key that held the lock is gone");
     }
 
-    /**
-     * A watch may also end because of a compaction, or because the cluster is unreachable for a
-     * long time.
-     */
+    /** Schedules a read of the key if the watch failed, as after a compaction or a long outage. */
     @Override
     public void ended(KvException why) {
         if (!isGone && !client.isClosed()) scheduleCheck(why);

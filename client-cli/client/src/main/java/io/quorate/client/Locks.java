@@ -23,7 +23,7 @@ public final class Locks {
     }
 
     /**
-     * The same with another time.
+     * A copy with another time to live.
      *
      * @param longest how long a lock outlives a holder that is gone: at least 1 second
      */
@@ -47,9 +47,9 @@ public final class Locks {
     }
 
     /**
-     * Takes a lock if it becomes free within a time.
+     * Takes a lock if it becomes free within the timeout.
      *
-     * @return empty if it cannot
+     * @return empty if the timeout ends first
      */
     public Optional<HeldLock> tryLock(Bytes name, Duration timeout) {
         return LockAcquisition.acquire(client, spec(name, Optional.of(timeout)));

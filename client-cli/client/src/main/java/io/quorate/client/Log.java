@@ -10,7 +10,7 @@ final class Log {
 
     private Log() {}
 
-    /** Each {@code {}} in the words stands for the next of these values. */
+    /** Logs a message, in which each {@code {}} is replaced by the next of the values. */
     static void info(String words, Object... values) {
         LOG.info(words, values);
     }

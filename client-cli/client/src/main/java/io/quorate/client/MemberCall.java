@@ -10,14 +10,17 @@ import io.quorate.wire.MemberHeader;
 
 import java.util.function.Function;
 
-/** One attempt on a given connection. It names its member, to which another one forwards it. */
+/**
+ * A single attempt on a given connection. A header names the target member, so that any other
+ * member forwards the call to it.
+ */
 final class MemberCall<Q extends MessageLite, R, T extends CallResult> extends UnaryCall<Q, R, T> {
 
     private final MemberLinks.Path path;
     private final String member;
 
     /**
-     * @param member its id, or {@link MemberLinks#ANY}
+     * @param member the id of the target member, or {@link MemberLinks#ANY}
      */
     MemberCall(
             GroupLeg leg,

@@ -17,10 +17,10 @@ import java.util.concurrent.TimeUnit;
  */
 final class MemberDiscovery implements Completion<MemberStatus> {
 
-    /** How often to ask while a member does not answer. A response may take as long. */
+    /** How often to poll while a member is unresponsive, and the timeout of each poll. */
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** How many intervals to wait while all members answer. */
+    /** The number of intervals between polls while all members respond. */
     private static final int CALM_INTERVALS = 10;
 
     /** How many intervals lie between two requests to a silent endpoint. */
@@ -36,7 +36,7 @@ final class MemberDiscovery implements Completion<MemberStatus> {
         this.core = core;
     }
 
-    /** A call begins. */
+    /** Notes that a call has begun, and starts polling if it has stopped. */
     void markUsed() {
         isUsed = true;
         if (isRunning) return;
@@ -63,7 +63,10 @@ final class MemberDiscovery implements Completion<MemberStatus> {
         requestStatus(new CallMachine(core.routing(), CallKind.LINEARIZABLE_READ, deadline), this);
     }
 
-    /** So no caller has to find out whether the nearest member is back. Its view may be old. */
+    /**
+     * Probes unresponsive endpoints, so that no user's call has to find out whether they are back.
+     * The responses may be stale, and are ignored.
+     */
     private void probeSilent() {
         Completion<MemberStatus> ignored =
                 new Completion<>() {
@@ -103,7 +106,7 @@ final class MemberDiscovery implements Completion<MemberStatus> {
         core.routing().learnMembers(addresses);
     }
 
-    /** The next interval brings the next attempt. */
+    /** Ignores a failed poll: the next interval brings another attempt. */
     @Override
     public void failed(KvException why) {}
 }

@@ -9,19 +9,19 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The connections on which given members answer. Behind a balancer an address does not say which
- * member answers, but a connection does while it lasts. Owned by the event loop.
+ * The connections that reach specific members. Behind a load balancer, an address does not
+ * determine which member answers, but an open connection does. Owned by the event loop.
  */
 final class MemberLinks {
 
-    /** In place of an id: whichever member answers at an address. */
+    /** A wildcard member id: whichever member answers at an address. */
     static final String ANY = "";
 
     /**
-     * Who is to answer.
+     * The member that must answer a call.
      *
      * @param member its id, or {@link #ANY}
-     * @param endpoint where to look first
+     * @param endpoint where to look for it first
      */
     record Target(String member, Endpoint endpoint) {
 
@@ -29,13 +29,13 @@ final class MemberLinks {
             return member.equals(ANY) || member.equals(node);
         }
 
-        /** The failure of a call that another member has answered. */
+        /** The exception for a call that the wrong member has answered. */
         KvException missed(Endpoint asked, String node) {
             return KvException.notDone(
                     Reason.UNREACHABLE, asked.address() + ": " + node + " answers there");
         }
 
-        /** No id has the colon of an address. */
+        /** The member's id, or else the address. They cannot collide, because no id has a colon. */
         private String key() {
             return member.equals(ANY) ? endpoint.address() : member;
         }
@@ -44,7 +44,7 @@ final class MemberLinks {
     /** A connection, and the endpoint to which it was made. */
     record Path(Endpoint endpoint, Link link) {
 
-        /** Calls that are under way end by themselves. */
+        /** Closes the connection gracefully, letting calls in flight finish. */
         void close() {
             link.channel().shutdown();
         }
@@ -82,7 +82,7 @@ final class MemberLinks {
         return Optional.ofNullable(paths.get(target.key())).flatMap(SharedLookup::known);
     }
 
-    /** A search has met a member. Returns whether its connection is kept for that member. */
+    /** Offers a connection on which a lookup found a member. Returns whether it is kept. */
     boolean offer(String member, Path path) {
         SharedLookup<Path> its = to(new Target(member, path.endpoint()));
         if (its.known().isPresent()) return false;
@@ -90,7 +90,7 @@ final class MemberLinks {
         return true;
     }
 
-    /** A connection no longer leads to its member. */
+    /** Forgets and closes a connection that no longer reaches its member. */
     static void drop(SharedLookup<Path> member, Path path) {
         if (member.known().equals(Optional.of(path))) member.invalidate();
         path.close();

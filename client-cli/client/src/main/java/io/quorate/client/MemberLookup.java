@@ -17,20 +17,23 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Looks for a connection on which one member answers: at its own address, and then at the client's
- * endpoints. It asks each new connection for a status, which shows who is there. Another member is
- * asked to forward. If it cannot, a balancer may give the next connection to the right one. Runs on
- * the event loop.
+ * Finds a connection on which a given member answers. It tries the member's own address, then the
+ * client's endpoints, and sends a status request on each to see who is there. Any other member is
+ * asked to forward. If it cannot, the lookup reconnects, because a load balancer may then pick the
+ * right member. Runs on the event loop.
  */
 final class MemberLookup {
 
-    /** After this silence the next connection is tried as well. */
+    /** The hedging delay: without a response in this time, the next connection is tried too. */
     private static final long HEDGE_NANOS = 500_000_000L;
 
-    /** How many more connections to make while no member has answered. */
+    /** The limit on reconnects until a member has answered and revealed the cluster's size. */
     private static final int REDIALS_FIRST = 3;
 
-    /** A balancer that chooses by chance misses one member in so many rounds twice in a hundred. */
+    /**
+     * Attempts per cluster member to reach one member through a random load balancer. All fail with
+     * a chance of 2 percent.
+     */
     private static final int ROUNDS_MAX = 4;
 
     private final ClientContext core;
@@ -45,7 +48,7 @@ final class MemberLookup {
     private int dials;
     private int redialsMax = REDIALS_FIRST;
 
-    /** Since the last one that led to a new member. */
+    /** The number of reconnects since the last one that reached a new member. */
     private int redials;
 
     private boolean isOver;
@@ -59,7 +62,7 @@ final class MemberLookup {
         if (!target.member().equals(MemberLinks.ANY)) untried.addAll(otherEndpoints());
     }
 
-    /** Without those that are silent, unless all are. */
+    /** The other configured endpoints, without the unresponsive ones unless all are. */
     private List<Endpoint> otherEndpoints() {
         Routing routing = core.routing();
         List<Endpoint> others = new ArrayList<>(routing.configured());
@@ -184,8 +187,9 @@ final class MemberLookup {
         }
 
         /**
-         * A member of an earlier release does not forward, but answers itself. A connection that
-         * another lookup has found meanwhile stays: if this one replaced it, nobody would close it.
+         * Accepts this connection if the target answered on it; older members answer themselves
+         * instead of forwarding. A connection that another lookup found meanwhile wins, because it
+         * would leak if this one replaced it.
          */
         private void end(MemberStatus status) {
             boolean hasAnother = !core.memberLinks().known(target).orElse(path).equals(path);
@@ -197,7 +201,7 @@ final class MemberLookup {
             succeed(path);
         }
 
-        /** The caller gets the error from the member's own address. */
+        /** Records the failure to report, preferring the one from the member's own address. */
         private void note(KvException why) {
             boolean isFirst = number == 1 && !isNoted;
             if (isFirst || firstFailure.isEmpty()) firstFailure = Optional.of(why);

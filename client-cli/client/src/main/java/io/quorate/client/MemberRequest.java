@@ -16,9 +16,9 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * A request to one member. It takes no response from another one. If a connection that was kept has
- * gone bad, it is sent once more on a new one, unless it is a change. Runs on the client's event
- * loop.
+ * A request to one member, which rejects a response from any other. If a cached connection has gone
+ * bad, the request is retried once on a new one, unless it changes state. Runs on the client's
+ * event loop.
  */
 final class MemberRequest<Q extends MessageLite, R, T extends CallResult> extends CallerTask {
 
@@ -65,7 +65,10 @@ final class MemberRequest<Q extends MessageLite, R, T extends CallResult> extend
         else await(member);
     }
 
-    /** A second attempt could be refused as "not done", although the first has taken effect. */
+    /**
+     * Whether the request changes state. It is then never retried, because a retry could be refused
+     * as "not done" although the first attempt took effect.
+     */
     private boolean isChange() {
         return request instanceof PromoteSiteRequest promotion && !promotion.getDryRun();
     }

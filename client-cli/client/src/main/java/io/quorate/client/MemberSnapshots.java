@@ -57,7 +57,7 @@ public final class MemberSnapshots {
         return takePart(this::part);
     }
 
-    /** The same as {@link #takePart}, for a backup that has to hold whole transactions. */
+    /** Like {@link #takePart}, with checksums that reveal a partial transaction in a backup. */
     public CompletableFuture<GroupSnapshot> takeWithChecksums() {
         return takePart(
                 response ->
@@ -77,7 +77,7 @@ public final class MemberSnapshots {
 
     /**
      * Whether the member is a serving replica of a quorum keyspace, and has all writes that a
-     * session has seen there. The client must be that of the keyspace's ring.
+     * session has seen there. The client must be bound to the keyspace's group.
      */
     public CompletableFuture<Boolean> holds(String keyspace, Token seen) {
         RequestOptions alone =
@@ -86,7 +86,7 @@ public final class MemberSnapshots {
                         .withBackupQuorum(1)
                         .withConsistency(Consistency.session(seen, EnumSet.allOf(Guarantee.class)));
         var context = alone.inRing(System.nanoTime() + alone.timeoutNanos());
-        // A replica compares the session with all that it has, whatever the key is.
+        // Any key will do: a replica checks the session against all its data.
         var request = Requests.get(context, Bytes.utf8("any"));
         return client.userFuture(
                 client.requestFromMember(

@@ -10,21 +10,21 @@ import java.util.Optional;
  * @param address the endpoint that was asked
  * @param engine {@code raft} or {@code paxos}
  * @param leader the leader's id; empty if none is known
- * @param firstIndex the first index that its journal still holds
- * @param members as this member sees them
- * @param phase how far a change of the members is
+ * @param firstIndex the first index that its write-ahead log still holds
+ * @param members the cluster's members, as this member sees them
+ * @param phase the phase of the current membership change
  * @param removedIds the ids of removed members, which the cluster never accepts again
  * @param compactedRevision the first revision that can be read; 0 if the history was never
  *     compacted
- * @param removedRevision up to here the member has removed compacted history from its disk; it is
- *     done when this reaches {@code compactedRevision}
+ * @param removedRevision the revision up to which the member has removed compacted history from its
+ *     disk; it is done when this reaches {@code compactedRevision}
  * @param clusterVersion the version of the formats that all members understand. The leader raises
  *     it when every member runs a newer release; older releases then cannot take part any more
  * @param writeQuorum how many voters must hold a write, if fewer than a majority; 0 for a majority
- * @param lastTerm the highest term in its log; 0 from an older release. Of two logs, that with the
- *     higher one is newer, and only if these are equal that with the higher {@code lastIndex}
- * @param problems what is wrong with the member in any group or quorum keyspace, for people. Each
- *     continues a sentence that begins with its id. Only the status of group 1 has them
+ * @param lastTerm the highest term in its log; 0 from an older release. The log with the higher
+ *     last term is newer, and {@code lastIndex} breaks a tie
+ * @param problems human-readable problems of the member in any group or quorum keyspace, each
+ *     worded to follow the member's id. Only the status of group 1 has them
  * @param buildCommit the git commit that the member was built from; empty if it is unknown
  */
 public record MemberStatus(
@@ -52,7 +52,7 @@ public record MemberStatus(
         String buildCommit)
         implements CallResult {
 
-    /** The status of a member that names no last term, no problems and no commit. */
+    /** A status without the last term, the problems and the build commit. */
     public MemberStatus(
             String address,
             Header header,
@@ -98,7 +98,7 @@ public record MemberStatus(
                 "");
     }
 
-    /** The status in a group that writes to a majority. */
+    /** The status in a group whose write quorum is a majority. */
     public MemberStatus(
             String address,
             Header header,
@@ -180,7 +180,7 @@ public record MemberStatus(
                 1);
     }
 
-    /** What a member is at the moment. */
+    /** A member's current role in consensus. */
     public enum Role {
         LEADER,
         FOLLOWER,
@@ -188,13 +188,13 @@ public record MemberStatus(
         LEARNER,
         /** Not a member: not added yet, or removed. */
         OUTSIDER,
-        /** The other members repair its corrupt journal. It does not vote meanwhile. */
+        /** Its write-ahead log is corrupt. It does not vote until the other members repair it. */
         MENDING,
         /** The member named a role that this client does not know. */
         OTHER
     }
 
-    /** How far a change of the members is. */
+    /** The phase of a membership change. */
     public enum Phase {
         /** No change is under way. */
         SETTLED,
@@ -206,21 +206,21 @@ public record MemberStatus(
         OTHER
     }
 
-    /** What the probes of one member say about another. */
+    /** What one member's failure detector says about another member. */
     public enum Liveness {
         ALIVE,
-        /** It has missed a probe, and may still answer. */
+        /** The member has missed a probe, but may still answer. */
         SUSPECT,
-        /** It has not answered in time. It is alive again as soon as it answers. */
+        /** The member has not answered in time. It counts as alive again as soon as it answers. */
         DEAD,
-        /** Nothing is known yet, or one of the two runs a release without probes. */
+        /** Nothing is known yet, or either member runs a release without failure detection. */
         UNKNOWN
     }
 
     /**
-     * How far a member's wall clock is ahead of the common time, which is the median of all.
+     * How far a member's wall clock is ahead of the median of all members' clocks.
      *
-     * @param error the true offset is at most so far from {@code offset}
+     * @param error the most by which the true offset can differ from {@code offset}
      */
     public record ClockOffset(Duration offset, Duration error) {}
 
@@ -239,11 +239,12 @@ public record MemberStatus(
      * @param clientAddress empty until the two have been connected
      * @param connected whether the member that answers has a live connection to it
      * @param matchIndex from a leader: the highest index known to be durable on it, else 0
-     * @param standing its part until the current change of the members is complete
-     * @param next its part after that change; equal to {@code standing} if there is none
+     * @param standing its membership status until the current membership change is complete
+     * @param next its status after that change; equal to {@code standing} if there is none
      * @param incarnation a random number that names its data directory; 0 until the two have been
      *     connected
-     * @param clock empty with fewer than three members, and until a majority's clocks were read
+     * @param clock its clock offset; empty with fewer than three members, and until a majority's
+     *     clocks were read
      * @param zone empty if it has none
      */
     public record Peer(

@@ -42,7 +42,7 @@ public final class MicrometerMetrics extends ClientMetrics {
     private final Counter cacheLoads;
     private final AtomicBoolean hasWarned = new AtomicBoolean();
 
-    /** Counts in a registry. */
+    /** Registers the client's meters in a registry. */
     public MicrometerMetrics(MeterRegistry registry) {
         this.registry = registry;
         this.reconnects =
@@ -105,7 +105,7 @@ public final class MicrometerMetrics extends ClientMetrics {
                 .register(registry);
     }
 
-    /** Of {@code quorate.v1.Kv/Put}: {@code kv.put}. */
+    /** The tag for a method: {@code quorate.v1.Kv/Put} becomes {@code kv.put}. */
     private static String verb(MethodDescriptor<?, ?> method) {
         String name = method.getFullMethodName();
         return name.substring(name.lastIndexOf('.') + 1).replace('/', '.').toLowerCase(Locale.ROOT);

@@ -35,7 +35,7 @@ public record MultiTxn(List<Part> parts) {
         return new MultiTxn(List.of(new Part(keyspace, txn)));
     }
 
-    /** The same with a part in one more keyspace. */
+    /** A copy with a part in one more keyspace. */
     public MultiTxn and(String keyspace, Txn txn) {
         List<Part> more = new ArrayList<>(parts);
         more.add(new Part(keyspace, txn));

@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A transaction across keyspaces on its way to its coordinator, which is the lowest of their
- * groups. If a remembered group turns out to be wrong, it looks all up once more. Runs on the
- * client's event loop.
+ * Routes a transaction across keyspaces to its coordinator, the lowest-numbered of their groups. If
+ * a cached route turns out to be stale, it looks all routes up once more. Runs on the client's
+ * event loop.
  */
 final class MultiTxnCall extends CallerTask implements Completion<MultiTxnResult> {
 
@@ -79,7 +79,10 @@ final class MultiTxnCall extends CallerTask implements Completion<MultiTxnResult
         waiter.begin();
     }
 
-    /** A quorum keyspace coordinates nothing. Group 1 says which part is in the way. */
+    /**
+     * Sends the transaction to its coordinator. If a part is in a quorum keyspace, which is not
+     * allowed, it goes to group 1, whose error names that part.
+     */
     private void send() {
         boolean hasRing =
                 groups.values().stream().anyMatch(group -> core.routes().group(group).isRing());

@@ -11,7 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** A transaction across keyspaces has ended: all its parts are done, or a compare did not hold. */
+/** The result of a transaction across keyspaces: all its parts are done, or a compare failed. */
 public final class MultiTxnResult implements CallResult {
 
     /**
@@ -64,8 +64,9 @@ public final class MultiTxnResult implements CallResult {
     }
 
     /**
-     * By keyspace, in the order of the parts: its group, and the revision that the part made there,
-     * or found if it changed nothing. After a failed compare, only the keyspace of that compare.
+     * The header of each part by keyspace, in the order of the parts. It has the revision that the
+     * part made, or read if it changed nothing. After a failed compare, only that compare's
+     * keyspace is present.
      */
     public Map<String, Header> headers() {
         return Collections.unmodifiableMap(headers);

@@ -7,18 +7,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The name behind each address that the client has from a name of several members. Their
- * certificates need only that name, because the user has never named the addresses. Owned by the
+ * Maps each address back to the DNS name it came from, for names that cover several members. TLS
+ * verifies certificates against that name, because the user never gave the addresses. Owned by the
  * event loop.
  */
 final class NamedAddresses {
 
-    /** The routing has forgotten older addresses by then. */
+    /** The most addresses kept. The routing table has forgotten older ones by then. */
     private static final int ADDRESSES_MAX = 4 * Routing.ADDRESSES_MAX;
 
     private final Map<String, String> names = new LinkedHashMap<>();
 
-    /** Both are host:port. */
+    /** Records the name that an address came from. Both are host:port. */
     void add(String address, String name) {
         names.remove(address);
         names.put(address, name);

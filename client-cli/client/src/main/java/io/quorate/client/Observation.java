@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Follows an election: reads the leader, and reads it again after each change of the queue that may
- * have replaced it. A candidate that joins the queue behind the leader does not. Runs on the
+ * Follows an election. It reads the leader, and reads again after each change to the queue that may
+ * have replaced the leader; a candidate joining behind the leader causes no read. Runs on the
  * client's event loop, except for {@link #close}.
  */
 public final class Observation implements AutoCloseable {
@@ -95,7 +95,7 @@ public final class Observation implements AutoCloseable {
         call.begin();
     }
 
-    /** During a read, a change may concern a leader that only the response will name. */
+    /** Rereads the leader if a change concerns it. While a read is in flight, any change may. */
     private void changed(WatchUpdate update) {
         if (isReading) isStale |= !update.isMark();
         else if (update.changes().stream().anyMatch(this::concernsLeader)) read();
@@ -108,8 +108,8 @@ public final class Observation implements AutoCloseable {
     }
 
     /**
-     * Watches again. It does not matter if changes were compacted, because the state has the
-     * leader.
+     * Starts over after a compaction or a restore, since a read finds the leader. Other errors end
+     * the observation.
      */
     private void watchEnded(KvException why) {
         if (!CoalescingWatch.isStateNew(why.reason()) || isOver) {

@@ -14,8 +14,8 @@ public final class OutcomeUnknownException extends KvException {
     }
 
     /**
-     * Present if a quorum keyspace has the write on fewer than W replicas. A write with this
-     * context replaces it, and so does not become its sibling.
+     * The write's causal context, if a quorum keyspace stored it on fewer than W replicas. A retry
+     * with this context replaces the partial write, instead of becoming its sibling.
      */
     public Optional<KeyContext> context() {
         return ofRing().map(Header::context);

@@ -59,8 +59,8 @@ public final class Pipeline implements AutoCloseable {
     }
 
     /**
-     * A registration numbers a limited number of writes. A pipeline uses half of them, so that the
-     * client can make other writes too.
+     * Creates a pipeline. With exactly-once, it uses only half of the registration's window of
+     * unanswered writes, so that the client can make other writes too.
      */
     static Pipeline of(
             ClientContext core,
@@ -142,8 +142,8 @@ public final class Pipeline implements AutoCloseable {
     }
 
     /**
-     * An operation that is larger than the whole limit waits until the pipeline is empty, and is
-     * then refused.
+     * Admits and sends an operation. One that exceeds the whole byte limit waits until the pipeline
+     * is empty, and is then rejected.
      */
     private <T> CompletableFuture<T> submit(
             long payloadBytes, Function<Completion<T>, LoopTask> call) {

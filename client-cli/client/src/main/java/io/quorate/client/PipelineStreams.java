@@ -7,8 +7,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The stream of a {@link Pipeline}, and those that follow it if its keyspace is made again in
- * another group. Thread-safe.
+ * The stream of a {@link Pipeline}, and its successors if the keyspace is recreated in another
+ * group. Thread-safe.
  */
 final class PipelineStreams {
 
@@ -35,7 +35,7 @@ final class PipelineStreams {
                 group, number -> new BatchStream(leg.group(), CallKind.LINEARIZABLE_READ));
     }
 
-    /** Called on the event loop. */
+    /** Closes all streams. Must be called on the event loop. */
     synchronized void close() {
         isClosed = true;
         pipes.values().forEach(BatchStream::close);

@@ -12,9 +12,9 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 
 /**
- * Keeps secrets off a connection in plain text that leaves this machine. An attempt with one fails
- * as if the address could not be reached. Such an address may come from a member, which then
- * forwards the call.
+ * Keeps secrets off a plaintext connection that leaves this machine. An attempt that carries a
+ * secret fails as if the address were unreachable. If a member redirected the client to that
+ * address, the member then forwards the call instead.
  *
  * @param hasCredentials whether every call of the client has a secret
  * @param loop runs a task on the event loop, after the current one
@@ -40,7 +40,7 @@ record PlainTextGuard(boolean hasCredentials, Executor loop) implements ClientIn
         return METHODS_WITH_SECRETS.contains(method.getFullMethodName());
     }
 
-    /** Whether no attempt of this method is sent. */
+    /** Whether the guard blocks calls of this method, because they carry a secret. */
     boolean stops(MethodDescriptor<?, ?> method) {
         return hasCredentials || hasSecret(method);
     }

@@ -1,4 +1,4 @@
 package io.quorate.client;
 
-/** A value is stored, at the header's revision. */
+/** The result of a put. The value was stored at the header's revision. */
 public record PutResult(Header header) implements CallResult {}

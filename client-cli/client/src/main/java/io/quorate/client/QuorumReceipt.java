@@ -5,10 +5,10 @@ import java.util.List;
 /**
  * What the replicas of a quorum keyspace did for a call.
  *
- * @param replicas those that answered the read, or have the write on their disks
+ * @param replicas the replicas that answered the read, or have the write on disk
  * @param hints other members that keep the write for a replica
- * @param context for the next write of the key; none for a range
- * @param writes for people: the name of this write, or of the write of each value of a get
+ * @param context the causal context for the key's next write; none for a range
+ * @param writes human-readable ids: of this write, or for a get, of the write behind each value
  * @param values how many values the key has: in a get, or at the replica that took a write
  */
 public record QuorumReceipt(
@@ -20,7 +20,7 @@ public record QuorumReceipt(
         List<Repair> repairs) {
 
     /**
-     * A replica answered a read with less than the others, and was sent the rest.
+     * A read repair: a replica answered with stale data, and was sent what it missed.
      *
      * @param lacked the writes that it had not seen
      * @param outdated the replaced or deleted values that it still had

@@ -3,15 +3,15 @@ package io.quorate.client;
 import java.util.OptionalInt;
 
 /**
- * What the creator of a quorum keyspace chooses. {@link RingAlteration} changes the numbers later.
+ * The settings of a new quorum keyspace. {@link RingAlteration} changes the numbers later.
  *
  * @param copies the number of replicas, 1 to 5; empty: 3, or all voting members if they are fewer
- * @param r how many replicas answer a read that names no number; empty: a majority
- * @param w how many replicas store a write that names no number; empty: a majority
+ * @param r the default read quorum; empty: a majority
+ * @param w the default write quorum; empty: a majority
  */
 public record QuorumSettings(OptionalInt copies, OptionalInt r, OptionalInt w, Conflict conflict) {
 
-    /** Three copies, majorities, and siblings. */
+    /** Three replicas, majority quorums, and concurrent writes kept as siblings. */
     public static final QuorumSettings DEFAULT =
             new QuorumSettings(
                     OptionalInt.empty(),
@@ -19,11 +19,11 @@ public record QuorumSettings(OptionalInt copies, OptionalInt r, OptionalInt w, C
                     OptionalInt.empty(),
                     Conflict.SIBLINGS);
 
-    /** What a read shows of writes that did not know of each other. */
+    /** How concurrent writes to one key are resolved. */
     public enum Conflict {
-        /** All their values. */
+        /** All concurrent values are kept, and a read returns them all. */
         SIBLINGS,
-        /** The one with the latest time. The others are lost, although they were acknowledged. */
+        /** The write with the latest timestamp wins. The others are lost, although acknowledged. */
         LAST_WRITER_WINS,
         /** Each key is a counter, and all increments add up. See {@link Kv#increment}. */
         COUNTER,
@@ -31,28 +31,28 @@ public record QuorumSettings(OptionalInt copies, OptionalInt r, OptionalInt w, C
         SET
     }
 
-    /** These numbers, and siblings. */
+    /** Settings with the given replica count, R and W, which keep concurrent writes as siblings. */
     public static QuorumSettings of(int copies, int r, int w) {
         return new QuorumSettings(
                 OptionalInt.of(copies), OptionalInt.of(r), OptionalInt.of(w), Conflict.SIBLINGS);
     }
 
-    /** The same with this number of replicas. */
+    /** A copy with this number of replicas. */
     public QuorumSettings withCopies(int replicas) {
         return new QuorumSettings(OptionalInt.of(replicas), r, w, conflict);
     }
 
-    /** The same with this R. */
+    /** A copy with the default read quorum R. */
     public QuorumSettings withR(int replicas) {
         return new QuorumSettings(copies, OptionalInt.of(replicas), w, conflict);
     }
 
-    /** The same with this W. */
+    /** A copy with the default write quorum W. */
     public QuorumSettings withW(int replicas) {
         return new QuorumSettings(copies, r, OptionalInt.of(replicas), conflict);
     }
 
-    /** The same with another rule for conflicts. */
+    /** A copy with another rule for conflicts. */
     public QuorumSettings with(Conflict rule) {
         return new QuorumSettings(copies, r, w, rule);
     }

@@ -11,8 +11,8 @@ import io.quorate.v1.RangeResponse;
 import java.util.Optional;
 
 /**
- * A call whose response comes in pages. It asks for a page when the caller has taken the last one.
- * If its stream ends with its credential, another one continues it.
+ * A call whose response comes in pages. It asks for a page when the caller has taken the previous
+ * one. If the stream ends because its credential expired, a new stream continues.
  */
 final class RangeCall extends Call<RangeRequest, RangeResponse> {
 
@@ -23,12 +23,10 @@ final class RangeCall extends Call<RangeRequest, RangeResponse> {
     /** Takes the pages, on the event loop. */
     interface Sink {
 
-        /** Pages begin with the first one, and replace all earlier ones. */
+        /** Called when the range starts or restarts. Discard all pages received so far. */
         void begun();
 
-        /**
-         * Takes a page. Returns whether the caller has it, so that the range cannot start again.
-         */
+        /** Takes a page. Returns true if the user now has it, so that the range cannot restart. */
         boolean page(RangePage page);
 
         /** The last page has come. */
@@ -90,7 +88,7 @@ final class RangeCall extends Call<RangeRequest, RangeResponse> {
         if (!isWithCaller) attempt.request(1);
     }
 
-    /** The caller has taken the page and wants the next. */
+    /** Requests the next page, after the caller has taken the previous one. */
     void wantPage(long timeoutNanos) {
         if (core().isClosed()) return; // which ends the range, and the event loop
         long now = System.nanoTime();

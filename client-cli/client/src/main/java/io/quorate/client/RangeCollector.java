@@ -44,7 +44,7 @@ final class RangeCollector implements RangeCall.Sink {
         return bytes > Limits.GATHERED_BYTES_MAX;
     }
 
-    /** The range may end before it is cancelled. */
+    /** Completes the range. Checks the size again, as the range may end before its cancellation. */
     @Override
     public void ended() {
         if (isTooLarge()) {

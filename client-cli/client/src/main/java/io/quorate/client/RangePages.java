@@ -35,9 +35,9 @@ public final class RangePages implements Iterator<RangePage>, AutoCloseable {
     }
 
     /**
-     * Where the pages arrive.
+     * The sink that queues pages for this iterator.
      *
-     * @param seen gets each page before the reader has it
+     * @param seen gets each page before the reader does
      */
     RangeCall.Sink sink(Consumer<RangePage> seen) {
         return new RangeCall.Sink() {
@@ -89,7 +89,7 @@ public final class RangePages implements Iterator<RangePage>, AutoCloseable {
         return next.page();
     }
 
-    /** A page, or the end. */
+    /** Waits for the next page or the end, without consuming it. Throws if the read failed. */
     private Signal signal() {
         if (ahead.isEmpty()) ahead = Optional.of(awaited());
         if (ahead.get() instanceof Signal.Failed failed) throw failed.why().thrownHere();

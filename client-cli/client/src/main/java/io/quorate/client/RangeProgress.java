@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the caller has of a range, so that another stream can go on from there, at the same
- * revision. In the order of the keys, that stream begins at the last key that the caller has. In
- * any other order a range is small, and the stream repeats all of it. Owned by the event loop.
+ * Tracks how much of a range the caller has received, so that a new stream can resume at the same
+ * revision. In key order, it resumes at the last delivered key. In any other order a range is
+ * small, and the stream repeats all of it. Owned by the event loop.
  */
 final class RangeProgress {
 
@@ -35,7 +35,7 @@ final class RangeProgress {
         return first.isPresent();
     }
 
-    /** The caller has a page. A key with siblings counts once. */
+    /** Records that the caller has received a page. A key with siblings counts once. */
     void delivered(RangePage page) {
         if (first.isEmpty()) first = Optional.of(page.header());
         for (KeyValue kv : page.kvs()) {
@@ -44,7 +44,7 @@ final class RangeProgress {
         }
     }
 
-    /** A stream begins. Returns its request. */
+    /** The request for a new stream: the whole range at first, and later what remains of it. */
     RangeRequest nextRequest() {
         if (first.isEmpty()) return whole;
         RangeRequest.Builder rest = whole.toBuilder();
@@ -62,7 +62,7 @@ final class RangeProgress {
         return rest.setStart(lastKey.byteString()).build();
     }
 
-    /** A page of the current stream, without what the caller has. Empty if that is all of it. */
+    /** Trims already delivered keys from a page. Empty if nothing new remains. */
     Optional<RangePage> unseen(RangePage page) {
         if (!isResumed) return Optional.of(page);
         List<KeyValue> kvs = page.kvs();

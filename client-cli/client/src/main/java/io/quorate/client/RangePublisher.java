@@ -31,7 +31,7 @@ final class RangePublisher implements RangeCall.Sink, FlowSubscription.Source {
         subscription.begin();
     }
 
-    /** The first request begins the range. */
+    /** Does nothing: the read starts at the subscriber's first request. */
     @Override
     public void begin() {}
 

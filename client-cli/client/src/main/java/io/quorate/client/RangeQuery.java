@@ -18,7 +18,7 @@ public record RangeQuery(
     public enum Content {
         /** Key, value and revisions. */
         KEYS_AND_VALUES,
-        /** The same, with an empty value. */
+        /** Key and revisions, with an empty value. */
         KEYS
     }
 
@@ -28,7 +28,7 @@ public record RangeQuery(
         VERSION,
         CREATE_REVISION,
         MOD_REVISION,
-        /** As unsigned bytes. */
+        /** The value, compared as unsigned bytes. */
         VALUE
     }
 
@@ -38,7 +38,7 @@ public record RangeQuery(
         DESCENDING
     }
 
-    /** An order of keys. The bytes of the keys decide between those that are equal in it. */
+    /** A sort order for keys. Ties are broken by the keys' bytes. */
     public record Order(SortBy by, Direction direction) {
 
         /** Ascending, by the keys' bytes. */
@@ -55,7 +55,7 @@ public record RangeQuery(
      */
     public record Revisions(long minMod, long maxMod, long minCreate, long maxCreate) {
 
-        /** Every key. */
+        /** No bounds, so that every key matches. */
         public static final Revisions ALL = new Revisions(0, 0, 0, 0);
 
         public Revisions {
@@ -64,12 +64,12 @@ public record RangeQuery(
             }
         }
 
-        /** The same with other bounds on the last change; 0: no bound. */
+        /** A copy with other bounds on the revision of the last change; 0: no bound. */
         public Revisions withMod(long min, long max) {
             return new Revisions(min, max, minCreate, maxCreate);
         }
 
-        /** The same with other bounds on when the key was last created; 0: no bound. */
+        /** A copy with other bounds on the revision of the key's creation; 0: no bound. */
         public Revisions withCreate(long min, long max) {
             return new Revisions(minMod, maxMod, min, max);
         }
@@ -79,7 +79,7 @@ public record RangeQuery(
         if (limit < 0) throw new IllegalArgumentException("a limit is not negative: " + limit);
     }
 
-    /** All keys from {@code start} up to and without {@code end}. */
+    /** All keys from {@code start}, inclusive, to {@code end}, exclusive. */
     public static RangeQuery between(Bytes start, Bytes end) {
         return new RangeQuery(start, end, 0, Content.KEYS_AND_VALUES, Order.BY_KEY, Revisions.ALL);
     }
@@ -89,27 +89,27 @@ public record RangeQuery(
         return between(prefix, prefix.prefixEnd());
     }
 
-    /** The same with another limit. */
+    /** A copy with another limit on the number of keys. */
     public RangeQuery limitedTo(long keys) {
         return new RangeQuery(start, end, keys, content, order, revisions);
     }
 
-    /** The same without the values, which stay at the server. */
+    /** A copy that returns only keys. The server does not send the values. */
     public RangeQuery keysOnly() {
         return new RangeQuery(start, end, limit, Content.KEYS, order, revisions);
     }
 
-    /** The same in another order. A limit returns the first keys of that order. */
+    /** A copy with another sort order. A limit returns the first keys in that order. */
     public RangeQuery sortedBy(SortBy by, Direction direction) {
         return new RangeQuery(start, end, limit, content, new Order(by, direction), revisions);
     }
 
-    /** The same from the last key to the first. */
+    /** A copy that returns the keys in descending order. */
     public RangeQuery reversed() {
         return sortedBy(SortBy.KEY, Direction.DESCENDING);
     }
 
-    /** The same, with only the keys whose revisions are within bounds. */
+    /** A copy that returns only the keys whose revisions are within the bounds. */
     public RangeQuery within(Revisions bounds) {
         return new RangeQuery(start, end, limit, content, order, bounds);
     }

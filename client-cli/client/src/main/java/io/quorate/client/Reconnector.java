@@ -5,22 +5,24 @@ import io.grpc.ManagedChannel;
 import io.quorate.client.core.Endpoint;
 
 /**
- * Gives a channel a new connection when the member behind it cannot work, because a balancer may
- * lead the next one to another member. Calls that are under way stay on the old connection. Owned
- * by the event loop.
+ * Reconnects a channel when the member behind it is unhealthy, because a load balancer may then
+ * pick another member. Calls in flight stay on the old connection. Owned by the event loop.
  */
 final class Reconnector {
 
-    /** gRPC keeps an old connection for five seconds, so reconnects are rate-limited. */
+    /** The sustained interval between reconnects, as gRPC keeps each old connection for 5 s. */
     private static final long PACE_NANOS = 1_000_000_000L;
 
-    /** How many may come at once after a quiet time. */
+    /** How many reconnects may happen in a burst after a quiet period. */
     private static final int BURST = 4;
 
-    /** A balancer accepts connections for a member that is paused. Doubles each time. */
+    /**
+     * The first handshake timeout, which doubles on each retry. It is needed because a load
+     * balancer accepts connections even for a paused member.
+     */
     private static final long HANDSHAKE_NANOS = 1_000_000_000L;
 
-    /** TLS takes longer on a busy member, and a handshake that is given up adds to its work. */
+    /** The handshake timeout with TLS, which is slower on a busy member and costly to abandon. */
     private static final long TLS_HANDSHAKE_NANOS = 2 * HANDSHAKE_NANOS;
 
     private static final long HANDSHAKE_NANOS_MAX = 8 * HANDSHAKE_NANOS;
@@ -42,7 +44,10 @@ final class Reconnector {
         this.paidUntilNanos = nowNanos;
     }
 
-    /** An attempt has failed. One that began on an earlier connection says nothing of this one. */
+    /**
+     * Reconnects after a failed attempt if the member is unhealthy, within the rate limit. An
+     * attempt that began on an earlier connection is ignored.
+     */
     void failed(GroupContext group, long beganNanos, long nowNanos) {
         if (!group.routing().isTroubled(endpoint) || beganNanos - reconnectedNanos < 0) return;
         if (!is(ConnectivityState.READY) || !core.routing().mayBeBalanced(endpoint)) return;
@@ -53,7 +58,7 @@ final class Reconnector {
         channel.enterIdle();
     }
 
-    /** An attempt waits for a connection. */
+    /** Starts the handshake timeout, when an attempt has to wait for a connection. */
     void connecting() {
         if (isWatching || !core.routing().mayBeBalanced(endpoint)) return;
         isWatching = true;

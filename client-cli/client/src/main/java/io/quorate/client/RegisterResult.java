@@ -1,9 +1,9 @@
 package io.quorate.client;
 
 /**
- * The cluster has registered a client.
+ * The result of registering a client.
  *
  * @param id an id that no other client ever gets
- * @param ttlMs how long the registration lasts after the last sign of the client
+ * @param ttlMs how long the registration lasts after the cluster last heard from the client
  */
 record RegisterResult(Header header, long id, long ttlMs) implements CallResult {}

@@ -82,9 +82,9 @@ final class Registration {
     }
 
     /**
-     * Gives the next write its number.
+     * Assigns the next write its sequence number.
      *
-     * @throws KvException if too many are unanswered
+     * @throws KvException if too many writes are unanswered
      */
     synchronized Numbered next(RequestContext context) {
         OptionalLong sequence = numbering.next();

@@ -8,16 +8,16 @@ import io.quorate.v1.RegisterClientRequest;
 import java.util.ArrayDeque;
 
 /**
- * The registrations of this client with one group. The group's table serves all clients, so one
- * client takes only a few places in it, however often it calls {@link KvClient#exactlyOnce}. Owned
- * by the event loop.
+ * The registrations of this client with one group. All clients share the group's table of
+ * registrations, so one client takes only a few slots, however often it calls {@link
+ * KvClient#exactlyOnce}. Owned by the event loop.
  */
 final class RegistrationPool {
 
-    /** How many places one client takes. */
+    /** The most registrations that one client holds with a group. */
     static final int REGISTRATIONS_MAX = 16;
 
-    /** Those that are not answered yet count too, because any number of calls may come at once. */
+    /** The registrations, including pending ones, because any number of calls may come at once. */
     private final ArrayDeque<SharedLookup<Registration>> pool = new ArrayDeque<>();
 
     private final GroupContext group;
@@ -26,7 +26,7 @@ final class RegistrationPool {
         this.group = group;
     }
 
-    /** A new registration, or a shared one if there are enough. It is made when a call needs it. */
+    /** A new registration, or a shared one if the pool is full. It registers on first use. */
     SharedLookup<Registration> take() {
         pool.removeIf(place -> place.known().filter(Registration::isExpired).isPresent());
         SharedLookup<Registration> next =

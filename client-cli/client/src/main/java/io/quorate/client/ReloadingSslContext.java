@@ -10,7 +10,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSessionContext;
 
 /**
- * Gives each new connection the TLS of the files as they are then. Changed files get a whole new
+ * A TLS context that rereads its files for each new connection. Changed files get a whole new
  * context, so no session of the old certificate is resumed. Thread-safe.
  */
 final class ReloadingSslContext extends SslContext {

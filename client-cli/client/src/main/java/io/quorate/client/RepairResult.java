@@ -3,10 +3,10 @@ package io.quorate.client;
 import java.util.List;
 
 /**
- * How the replicas of a quorum keyspace compare.
+ * How the replicas of a quorum keyspace compare after a repair.
  *
- * @param behind those that still lack writes of another, or have other rows
- * @param silent those that did not answer
+ * @param behind the replicas that still lack writes, or whose rows differ
+ * @param silent the replicas that did not answer
  */
 public record RepairResult(
         Header header, List<String> replicas, List<String> behind, List<String> silent)

@@ -83,17 +83,17 @@ public final class RequestOptions {
         }
     }
 
-    /** Five seconds, linearizable, the default keyspace. */
+    /** The defaults: a timeout of five seconds, linearizable reads, the default keyspace. */
     public static RequestOptions defaults() {
         return DEFAULT;
     }
 
-    /** The same, with a time limit for the whole call, retries included. */
+    /** A copy with a timeout for the whole call, retries included. */
     public RequestOptions withTimeout(Duration timeout) {
         return new RequestOptions(timeout, consistency, keyspace, fence, group, quorum, member);
     }
 
-    /** The same, with a level for reads; writes are always linearizable. */
+    /** A copy with a consistency level for reads; writes are always linearizable. */
     public RequestOptions withConsistency(Consistency level) {
         return new RequestOptions(
                 Duration.ofNanos(timeoutNanos),
@@ -105,15 +105,15 @@ public final class RequestOptions {
                 member);
     }
 
-    /** The same, in a keyspace; empty: the default one. */
+    /** A copy for another keyspace; an empty name means the default one. */
     public RequestOptions withKeyspace(String name) {
         return new RequestOptions(
                 Duration.ofNanos(timeoutNanos), consistency, name, fence, group, quorum, member);
     }
 
     /**
-     * The same with a fence. The cluster applies each write only if the fence's lock is still held
-     * at that moment. Otherwise the write fails with {@code FENCE_STALE} and changes nothing.
+     * A copy with a fence. The cluster applies each write only if the fence's lock is still held at
+     * that moment. Otherwise the write fails with {@code FENCE_STALE} and changes nothing.
      */
     public RequestOptions withFence(Fence behind) {
         return new RequestOptions(
@@ -126,13 +126,13 @@ public final class RequestOptions {
                 member);
     }
 
-    /** The same with R and W for a quorum keyspace. Other keyspaces refuse writes with them. */
+    /** A copy with R and W for a quorum keyspace. Other keyspaces reject writes with them. */
     public RequestOptions withQuorum(QuorumOptions options) {
         return with(QuorumWire.options(options));
     }
 
     /**
-     * The same for the reads of a backup, from R replicas of a quorum keyspace. A session's token
+     * A copy for the reads of a backup, from R replicas of a quorum keyspace. A session's token
      * then gains just the writes that those replicas have, for {@link MemberSnapshots#holds}.
      */
     public RequestOptions withBackupQuorum(int r) {
@@ -140,12 +140,12 @@ public final class RequestOptions {
         return with(unconfirmed.toBuilder().setForBackup(true).build());
     }
 
-    /** The same for a write that replaces what an earlier response knew. */
+    /** A copy for a write that replaces the values that a causal context has seen. */
     RequestOptions replacing(KeyContext seen) {
         return with(context.getQuorum().toBuilder().setContext(seen.sealed().byteString()).build());
     }
 
-    /** The same for a delete that wants a context to carry, if it has none. */
+    /** A copy for a delete that, if it has no causal context, asks the server for one first. */
     RequestOptions askingForContext() {
         return with(context.getQuorum().toBuilder().setContextFirst(true).build());
     }
@@ -171,7 +171,7 @@ public final class RequestOptions {
         return consistency.orElse(Consistency.LINEARIZABLE);
     }
 
-    /** The same for calls that go to a given group, wherever their keyspace lives. */
+    /** A copy whose calls go to a given group, wherever their keyspace lives. */
     RequestOptions withGroup(int number) {
         if (number < Groups.FIRST)
             throw new IllegalArgumentException("groups are numbered from 1, not " + number);
@@ -185,7 +185,7 @@ public final class RequestOptions {
                 member);
     }
 
-    /** The same for calls to an address, which a given member has to answer. */
+    /** A copy in which calls to an address must be answered by the given member. */
     RequestOptions withMember(String id) {
         return new RequestOptions(
                 Duration.ofNanos(timeoutNanos), consistency, keyspace, fence, group, quorum, id);
@@ -222,8 +222,8 @@ public final class RequestOptions {
     }
 
     /**
-     * The context for a ring. The member gives up before the client does, because its response says
-     * what became of a write.
+     * The request context for a quorum keyspace. The member gets half the remaining time, so that
+     * its response, which tells a write's outcome, arrives before the client times out.
      */
     RequestContext inRing(long deadlineNanos) {
         var asked = context.toBuilder();
@@ -233,7 +233,7 @@ public final class RequestOptions {
         return asked.build();
     }
 
-    /** What decides for which replicas a call to a quorum keyspace waits. */
+    /** The quorum options without the causal context. Calls in one batch must agree on them. */
     io.quorate.v1.QuorumOptions quorumWithoutContext() {
         var asked = context.getQuorum();
         return asked.getContext().isEmpty() ? asked : asked.toBuilder().clearContext().build();

@@ -41,7 +41,7 @@ final class Requests {
         return value.byteString();
     }
 
-    /** Without its context. */
+    /** Builds an update request. The caller adds the request context. */
     static UpdateRequest update(Bytes key, Update update) {
         checkKey(key);
         var request = UpdateRequest.newBuilder().setKey(key.byteString());
@@ -70,7 +70,7 @@ final class Requests {
         return TxnRequest.newBuilder().setContext(context).setTxn(TxnWire.txn(txn)).build();
     }
 
-    /** The request without its context. */
+    /** Builds a request for a transaction across keyspaces. The caller adds the request context. */
     static MultiTxnRequest multiTxn(MultiTxn txn) {
         if (txn.parts().isEmpty()) throw KvException.invalid("a transaction has at least one part");
         var request = MultiTxnRequest.newBuilder();
@@ -118,7 +118,7 @@ final class Requests {
         };
     }
 
-    /** Whether gRPC would end the stream at the server before anyone there reads the request. */
+    /** Whether a request is so large that the server's gRPC layer would reject it unread. */
     static boolean isTooLarge(MessageLite request) {
         return request.getSerializedSize() > Limits.REQUEST_BYTES_MAX;
     }

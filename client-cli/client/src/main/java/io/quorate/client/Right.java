@@ -6,9 +6,9 @@ public enum Right {
     READ,
     /** Puts and deletes. */
     WRITE,
-    /** The locks and elections whose names are among the keys, and their fences. */
+    /** Use the locks and elections named in the key range, and their fencing tokens. */
     LOCK,
-    /** The user's own leases. */
+    /** Granting and using leases of the user's own. */
     LEASE,
     /** Metrics, digests, and the descriptions of all keyspaces and groups. */
     OBSERVE,
@@ -16,12 +16,12 @@ public enum Right {
     OPERATE,
     /** Snapshots, which hold everything. Includes {@link #OBSERVE}. */
     BACKUP,
-    /** Everything, also the changes of users and roles. */
+    /** Everything, including changes to users and roles. */
     ROOT,
     /** A right of a newer cluster, which this client does not know. */
     OTHER;
 
-    /** Whether it is granted for some keys, and not for the whole cluster. */
+    /** Whether the right is granted on keys, as opposed to the whole cluster. */
     public boolean isOfKeys() {
         return this == READ || this == WRITE || this == LOCK;
     }

@@ -6,17 +6,18 @@ import java.util.Optional;
 /**
  * The replicas of a quorum keyspace.
  *
- * @param r of reads that name none
- * @param w of writes that name none
- * @param replicas the members that get every write; fewer than the copies in too small a cluster
- * @param joining those of them that still fetch the keys
- * @param leaving former replicas that still transfer their keys
+ * @param r the default read quorum
+ * @param w the default write quorum
+ * @param replicas the members that get every write; fewer than {@code copies} if the cluster is too
+ *     small
+ * @param joining the replicas that are still fetching the keys
+ * @param leaving former replicas that are still transferring their keys
  * @param conflicts how many keys have several values on the member that answered
- * @param awaited while a replica joins or leaves: the holders that the member cannot reach. The
- *     ring waits for them
+ * @param awaited while a replica joins or leaves: the replicas that the member cannot reach, and
+ *     that the ring waits for
  * @param version grows with each change of the ring; 0 from an older release
- * @param target what an alteration is under way to. The numbers above are then those of its current
- *     step
+ * @param target the goal of an alteration in progress. The numbers above are then those of its
+ *     current step
  */
 public record Ring(
         int copies,
@@ -31,7 +32,7 @@ public record Ring(
         long version,
         Optional<Target> target) {
 
-    /** What an alteration leads to. */
+    /** The settings and replicas that a ring will have when its alteration is complete. */
     public record Target(int copies, int r, int w, List<String> replicas) {}
 
     /** A ring that is not being altered. */
@@ -59,7 +60,7 @@ public record Ring(
                 Optional.empty());
     }
 
-    /** A ring that waits for nobody. */
+    /** A ring that is not waiting for any unreachable replica. */
     public Ring(
             int copies,
             int r,

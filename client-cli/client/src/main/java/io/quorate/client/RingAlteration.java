@@ -22,22 +22,22 @@ public record RingAlteration(
         replicas = List.copyOf(replicas);
     }
 
-    /** The same with this number of replicas. */
+    /** A copy with this number of replicas. */
     public RingAlteration withCopies(int number) {
         return new RingAlteration(OptionalInt.of(number), r, w, replicas);
     }
 
-    /** The same with this R. */
+    /** A copy with the default read quorum R. */
     public RingAlteration withR(int number) {
         return new RingAlteration(copies, OptionalInt.of(number), w, replicas);
     }
 
-    /** The same with this W. */
+    /** A copy with the default write quorum W. */
     public RingAlteration withW(int number) {
         return new RingAlteration(copies, r, OptionalInt.of(number), replicas);
     }
 
-    /** The same on these members. */
+    /** A copy that places the replicas on these members. */
     public RingAlteration withReplicas(List<String> members) {
         return new RingAlteration(copies, r, w, members);
     }

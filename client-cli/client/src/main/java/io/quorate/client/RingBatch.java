@@ -27,17 +27,20 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Attempts of calls to a quorum keyspace that travel as one unordered batch. To its call, each
- * looks like an attempt of its own, so the rules for retries are the same. Runs on the event loop.
+ * An unordered batch of attempts from several calls to a quorum keyspace. Each call sees its
+ * attempt as an ordinary gRPC call, so the same retry rules apply. Runs on the event loop.
  */
 final class RingBatch extends ClientCall.Listener<PipelineResponse> {
 
-    /** Several batches under way keep the client, the member and its disk busy at once. */
+    /**
+     * The most operations in a batch. It is small, so that several batches in flight keep the
+     * client, the member and its disk busy at once.
+     */
     private static final int OPERATIONS_MAX = 64;
 
     /**
-     * What the attempts of a batch have in common. A member answers them together, so they must
-     * wait for the same replicas, and for as long.
+     * What all attempts of a batch must have in common. A member answers them together, so they
+     * must wait for the same replicas, with the same timeout.
      */
     record Key(
             Link link,
@@ -72,7 +75,7 @@ final class RingBatch extends ClientCall.Listener<PipelineResponse> {
         return new Attempt<>(verb, requests);
     }
 
-    /** A batch must not wait for a connection, because its requests name the time that is left. */
+    /** Sends the batch, or fails it if disconnected: waiting would outdate its timeouts. */
     void send() {
         if (haveAllEnded()) return;
         if (!link.isReady(System.nanoTime())) {
@@ -122,7 +125,7 @@ final class RingBatch extends ClientCall.Listener<PipelineResponse> {
         }
     }
 
-    /** The failure of an operation as that of a call. The client goes by its detail alone. */
+    /** Converts an operation's failure to a gRPC status. The client reads only the detail. */
     private static StatusRuntimeException status(PipelineFailure failure) {
         Any detail =
                 Any.newBuilder()
@@ -170,7 +173,9 @@ final class RingBatch extends ClientCall.Listener<PipelineResponse> {
         @Override
         public void halfClose() {}
 
-        /** Its listener learns of it later, because it may be in the middle of a step. */
+        /**
+         * Cancels the attempt. The listener is notified in a later task, as it may be in mid-step.
+         */
         @Override
         public void cancel(String message, Throwable cause) {
             alone.ifPresent(Link::cancel);
@@ -199,7 +204,7 @@ final class RingBatch extends ClientCall.Listener<PipelineResponse> {
             listener.onClose(status, trailers);
         }
 
-        /** The connection has gone since the attempt began. Its call goes on to another member. */
+        /** Fails the attempt as not done, as the connection closed. Its call tries elsewhere. */
         void endUnsent() {
             var detail =
                     ErrorDetail.newBuilder()
@@ -212,7 +217,7 @@ final class RingBatch extends ClientCall.Listener<PipelineResponse> {
             answer(PipelineResult.newBuilder().setFailure(failure).build());
         }
 
-        /** Becomes a call of its own, which tells the listener of its end. */
+        /** Resends the attempt as a separate gRPC call, with the same listener. */
         void sendAlone() {
             if (!link.isReady(System.nanoTime())) endUnsent();
             if (isEnded) return;

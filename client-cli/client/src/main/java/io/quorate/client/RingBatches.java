@@ -6,12 +6,12 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Gathers the batches for one quorum keyspace. What is called during one task of the event loop
- * leaves together after it. Runs on the event loop.
+ * Collects the batches for one quorum keyspace. Calls made during one task of the event loop are
+ * sent together after that task. Runs on the event loop.
  */
 final class RingBatches {
 
-    /** How long calls travel alone after a member of an earlier release has refused a batch. */
+    /** How long batching is suspended after a member of an older release has rejected a batch. */
     private static final long PAUSE_NANOS = 10_000_000_000L;
 
     private final GroupContext group;

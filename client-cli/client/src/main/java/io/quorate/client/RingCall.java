@@ -62,7 +62,7 @@ final class RingCall<Q extends MessageLite, R, T extends CallResult> extends Una
                         && hasTimeForOthers(leg, options);
     }
 
-    /** A batch is answered with its last result, which may take half of the timeout. */
+    /** Whether the call has time to join a batch, which may take half the timeout. */
     private static boolean hasTimeForOthers(GroupLeg leg, RequestOptions options) {
         return leg.deadlineNanos() - System.nanoTime() > options.timeoutNanos() / 4 * 3;
     }
@@ -73,7 +73,7 @@ final class RingCall<Q extends MessageLite, R, T extends CallResult> extends Una
         return requests.get();
     }
 
-    /** A repeat travels alone, so that it is not refused for the sake of others again. */
+    /** Batches a first attempt if possible. A retry goes alone, so others cannot fail it. */
     @Override
     ClientCall<Q, R> newAttempt(Link over, Authenticator.Bearer credential, long nowNanos) {
         if (!mayShare || wasSent || batches.isPaused(nowNanos))

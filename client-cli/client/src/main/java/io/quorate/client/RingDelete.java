@@ -8,9 +8,9 @@ import io.quorate.v1.RequestContext;
 import java.util.function.Function;
 
 /**
- * A delete in a quorum keyspace. Without a context it asks for one first, and then carries it. A
- * delete that read only when it arrived would remove what was written after its caller gave up.
- * Runs on the client's event loop.
+ * A delete in a quorum keyspace. Without a causal context, it fetches one first and then deletes
+ * with it. Otherwise a delayed delete could remove values written after its caller gave up. Runs on
+ * the client's event loop.
  */
 final class RingDelete extends CallerTask implements Completion<DeleteResult> {
 
@@ -59,7 +59,7 @@ final class RingDelete extends CallerTask implements Completion<DeleteResult> {
         if (isCancelled) call.cancelFromOutside();
     }
 
-    /** The coordinator counts what it had itself, and it may not have had the value yet. */
+    /** Prefers the count from the first read, as the coordinator may not have had the value yet. */
     private DeleteResult counted(DeleteResult result) {
         return found == 0 ? result : new DeleteResult(result.header(), found);
     }

@@ -5,14 +5,14 @@ import io.quorate.v1.KeyspaceRoute;
 import java.util.Optional;
 
 /**
- * Decides whether a call follows a route that a member names. A member that is cut off may name
- * that of a deleted keyspace, so the call asks others first. If none confirms a route, group 1 has
- * no majority, and the newest route keeps the other groups and the rings in use. Owned by the event
- * loop.
+ * Decides whether a call follows a route that a member names. A partitioned member may name the
+ * route of a deleted keyspace, so the call asks other members first. If none confirms a route,
+ * group 1 has no majority. The call then follows the newest route, which keeps the other groups and
+ * the rings available. Owned by the event loop.
  */
 final class RouteCheck {
 
-    /** More than a minority of seven members has. */
+    /** The most members to ask about a route: a majority of a cluster of seven. */
     static final int RESPONSES_MAX = 4;
 
     /** How long a call looks for a member that can confirm a route. */
@@ -38,8 +38,8 @@ final class RouteCheck {
             responses = 0;
             firstNanos = nowNanos;
         }
-        // Group 1 confirms the route to an ended group until it frees the name. Earlier releases
-        // mark no route.
+        // A confirmed route to an ended group may be current: group 1 confirms it until it frees
+        // the name, and older releases never mark a route as unconfirmed.
         boolean isKnownAsOld = hasEnded && route.getUnconfirmed();
         if (!isKnownAsOld && route.getGroup() > newest.map(KeyspaceRoute::getGroup).orElse(0)) {
             newest = Optional.of(route);

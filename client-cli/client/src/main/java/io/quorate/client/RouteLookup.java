@@ -15,9 +15,9 @@ import io.quorate.v1.RequestContext;
 import java.util.Optional;
 
 /**
- * Asks group 1 to describe a keyspace. Both its response and its refusal name the keyspace's group.
- * Its first attempts are linearizable whatever the level is, because a member that is cut off may
- * know a deleted keyspace.
+ * Finds a keyspace's group by asking group 1 to describe the keyspace; both a response and a
+ * redirect name the group. The first attempts are always linearizable, because a partitioned member
+ * may still know a deleted keyspace.
  */
 final class RouteLookup extends Call<DescribeKeyspaceRequest, KeyspaceResponse> {
 
@@ -85,7 +85,7 @@ final class RouteLookup extends Call<DescribeKeyspaceRequest, KeyspaceResponse> 
         found.succeeded(core().routes().groupOf(route.build()));
     }
 
-    /** A server that cannot describe keyspaces has no groups either. */
+    /** Takes the group from a redirect. A server too old to describe keyspaces has only group 1. */
     @Override
     void failed(KvException why) {
         if (elsewhere.isPresent()) found.succeeded(core().routes().groupOf(elsewhere.get()));

@@ -11,9 +11,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * A call on its way to the group of its keyspace. If a group says that the keyspace is not there,
- * and has done nothing, the call is made anew for the group that has it now. It asks no group
- * twice, except for group 1. Runs on the client's event loop.
+ * Routes a call to the group of its keyspace. If a group answers that the keyspace is not there,
+ * and did nothing, the call is remade for the group that has it now. No group but group 1 is asked
+ * twice. Runs on the client's event loop.
  *
  * @param <C> the call within one group
  */
@@ -68,8 +68,7 @@ final class RoutedCall<C extends LoopTask> extends CallerTask implements GroupLe
     }
 
     /**
-     * A guess saves a keyspace of group 1 the lookup. But many concurrent calls should not each be
-     * refused.
+     * Whether to try group 1 without a lookup. Not under load, when many calls would be refused.
      */
     private boolean triesFirstGroup() {
         return switch (mode) {
@@ -115,15 +114,15 @@ final class RoutedCall<C extends LoopTask> extends CallerTask implements GroupLe
         waiting.begin();
     }
 
-    /** Without a group the lookup has failed, and with one the registration. */
+    /** Handles a failed route lookup or, if the group is already known, a failed registration. */
     private void lookupFailed(KvException why) {
         if (group == null && firstGroupStandsIn(why)) enter(Groups.FIRST);
         else if (group == null || !reroutes(why)) failed.accept(why);
     }
 
     /**
-     * A keyspace of group 1 shares its leases and history with others, so they outlive it. Those of
-     * a group that has ended must not be looked for there.
+     * Whether to use group 1 for a missing keyspace. Group 1's leases and history are shared, so
+     * they outlive its keyspaces. A keyspace that had its own group must not fall back there.
      */
     private boolean firstGroupStandsIn(KvException why) {
         boolean isMissing =
@@ -151,7 +150,7 @@ final class RoutedCall<C extends LoopTask> extends CallerTask implements GroupLe
         if (options.group().isPresent()) return false;
         int asked = group.number();
         boolean isMissing = why.reason() == Reason.KEYSPACE_NOT_FOUND;
-        // A request for a lease names no keyspace, so group 1 cannot say that the route is old.
+        // A missing lease may mean a stale route: lease requests name no keyspace to check.
         boolean mayBeOld =
                 asked == Groups.FIRST
                         && mode == RoutingMode.KNOWN
@@ -164,7 +163,7 @@ final class RoutedCall<C extends LoopTask> extends CallerTask implements GroupLe
                         && core.routes().known(options.keyspace()).isEmpty();
         if (isNowhere || isCancelled || why.outcome() != Outcome.NOT_DONE) return false;
         refusals = new HashMap<>(refusals);
-        // If group 1 has named a group that has ended, the keyspace may now be in group 1.
+        // Allow group 1 again: it named a group that has ended, and may now hold the keyspace.
         if (asked != Groups.FIRST) refusals.remove(Groups.FIRST);
         refusals.put(asked, why);
         group = null;

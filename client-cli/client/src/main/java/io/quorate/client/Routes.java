@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  */
 final class Routes {
 
-    /** With so many names or groups, most have ended, and the client clears the cache. */
+    /** The cache is cleared above this many keyspaces and groups, most of them deleted. */
     private static final int REMEMBERED_MAX = 16_384;
 
     private final ClientContext core;
@@ -25,7 +25,7 @@ final class Routes {
     private final Map<Integer, GroupContext> others = new HashMap<>();
     private final Map<String, SharedLookup<Integer>> keyspaces = new HashMap<>();
 
-    /** By the name of a keyspace: the last group that has ended with one of this name. */
+    /** For each keyspace name, the last group that was deleted with a keyspace of that name. */
     private final Map<String, Integer> ofEndedGroups = new HashMap<>();
 
     private long clusterId;
@@ -68,13 +68,13 @@ final class Routes {
         return of(keyspace).known();
     }
 
-    /** The group of a keyspace. Looking it up needs no majority. */
+    /** The cached lookup of a keyspace's group, which works without a majority. */
     SharedLookup<Integer> of(String keyspace) {
         purgeOutdated();
         return keyspaces.computeIfAbsent(keyspace, name -> lookUp(name, ConsistencyLevel.EVENTUAL));
     }
 
-    /** The group of a keyspace, whatever the client remembers. */
+    /** A fresh, linearizable lookup of a keyspace's group, which bypasses the cache. */
     SharedLookup<Integer> confirmed(String keyspace) {
         return lookUp(keyspace, ConsistencyLevel.LINEARIZABLE);
     }
@@ -88,7 +88,10 @@ final class Routes {
                                 .run());
     }
 
-    /** A cluster that replaces this one, as after a restore, may number its groups otherwise. */
+    /**
+     * Clears the cache if it is too large, or if the cluster was replaced, as by a restore, and may
+     * number its groups differently.
+     */
     private void purgeOutdated() {
         long now = first.routing().clusterId();
         boolean isReplaced = clusterId != 0 && clusterId != now;
@@ -100,19 +103,19 @@ final class Routes {
         }
     }
 
-    /** A member has said where a keyspace lives. */
+    /** Caches a route that a member has reported. */
     void learn(KeyspaceRoute route) {
         of(route.getKeyspace()).learn(groupOf(route));
     }
 
-    /** The number of a route's group. From now on the client knows whether that is a ring. */
+    /** Returns the number of a route's group, and records whether that group is a ring. */
     int groupOf(KeyspaceRoute route) {
         int number = Wire.group(route.getGroup());
         if (route.getQuorum()) group(number).markAsRing();
         return number;
     }
 
-    /** A group does not hold a keyspace. */
+    /** Drops a route after a group denied holding the keyspace. Any group but 1 has then ended. */
     void invalidate(String keyspace, int group) {
         if (known(keyspace).equals(Optional.of(group))) of(keyspace).invalidate();
         if (group == Groups.FIRST) return;
@@ -120,7 +123,7 @@ final class Routes {
         Optional.ofNullable(others.remove(group)).ifPresent(GroupContext::markAsEnded);
     }
 
-    /** This client has deleted a keyspace. */
+    /** Drops the route of a keyspace that this client has deleted. */
     void deleted(String keyspace) {
         known(keyspace).ifPresent(group -> invalidate(keyspace, group));
     }

@@ -7,15 +7,15 @@ enum RoutingMode {
      * or else group 1.
      */
     GUESSED,
-    /** As {@link #GUESSED}, but it asks group 1 first, which holds the directory. */
+    /** As {@link #GUESSED}, but always tries group 1 first, which holds the keyspace directory. */
     BY_DIRECTORY,
     /**
-     * The client looks the group up unless it remembers it: the request names no keyspace, or must
-     * keep its place among others.
+     * The client uses the cached group, or else looks it up first. For a request that names no
+     * keyspace, or must stay in order with others.
      */
     KNOWN,
     /** The client looks the group up anew, because the request would do harm in a wrong one. */
     CONFIRMED,
-    /** As {@link #CONFIRMED}, and group 1 is not used instead if there is no such keyspace. */
+    /** As {@link #CONFIRMED}, but with no fallback to group 1 if the keyspace is missing. */
     EXISTING
 }

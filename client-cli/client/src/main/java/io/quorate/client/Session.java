@@ -38,9 +38,7 @@ public final class Session implements Kv {
     private final AtomicReference<Floors> floors;
     private final KeyContextCache contexts;
 
-    /**
-     * The group in which the session last met each keyspace. One that is created again may move.
-     */
+    /** The group in which the session last saw each keyspace. A recreated keyspace may move. */
     private final Map<String, Integer> groups;
 
     Session(KvClient client, Token token, Set<Guarantee> guarantees) {
@@ -122,31 +120,29 @@ public final class Session implements Kv {
         groups.put(MultiTxn.nameOf(keyspace), header.group());
     }
 
-    /** Records a read that went past this session. */
+    /** Records a read that was made outside this session, such as on a cache miss. */
     void hasRead(Header header) {
         met(client.options().keyspace(), header);
         readAt(header);
     }
 
-    /** Whether a response is from another cluster than this session, or a restore lies between. */
+    /** Whether a response comes from another cluster or epoch than the session has seen. */
     boolean isForeignTo(Header header) {
         Floors mine = floors.get();
         return !mine.isNone()
                 && (mine.clusterId() != header.clusterId() || mine.epoch() != header.epoch());
     }
 
-    /**
-     * Forgets what it has seen if that is of another cluster than a response, or before a restore.
-     */
+    /** Resets the session if a response comes from another cluster or epoch. */
     void beginAnewIfForeignTo(Header header) {
         if (isForeignTo(header)) floors.set(Floors.NONE);
     }
 
     /**
-     * Forgets what it has seen if the cluster has lost some of that.
+     * Resets the session if the cluster has lost revisions that the session has seen.
      *
-     * @param before its token when a linearizable read began
-     * @param header that of the read
+     * @param before the session's token when a linearizable read began
+     * @param header the header of that read
      */
     void beginAnewIfLost(Token before, Header header) {
         if (before.floors().demand(header.group(), EnumSet.allOf(Guarantee.class))
@@ -154,8 +150,8 @@ public final class Session implements Kv {
     }
 
     /**
-     * The lowest revision at which a cached keyspace keeps this session's guarantees; empty if the
-     * session has met another one.
+     * The lowest revision at which a cache keeps this session's guarantees. Empty if the session
+     * has seen the keyspace in another cluster, epoch or group.
      */
     OptionalLong floorOf(Header cached) {
         int group =
@@ -165,7 +161,7 @@ public final class Session implements Kv {
                 : OptionalLong.of(floors.get().demand(group, guarantees));
     }
 
-    /** Records a read from a cache. That allocates nothing unless it has shown a new revision. */
+    /** Records a read from a cache, without allocating unless its revision is new. */
     void hasReadCached(Header cached) {
         groups.putIfAbsent(MultiTxn.nameOf(client.options().keyspace()), cached.group());
         Floors.Floor floor = floors.get().groups().get(cached.group());
@@ -195,7 +191,7 @@ public final class Session implements Kv {
         floors.updateAndGet(mine -> mine.afterWrite(made));
     }
 
-    /** Only the member knows which writes a response depends on, so its token counts. */
+    /** Adopts a quorum keyspace's token: only the member knows a response's dependencies. */
     private void inRing(Header header) {
         if (header.level().orElse(Consistency.EVENTUAL) instanceof Consistency.InSession after) {
             floors.updateAndGet(mine -> following(mine, after.token().floors()));
@@ -203,8 +199,8 @@ public final class Session implements Kv {
     }
 
     /**
-     * As in {@link Floors#afterRead}: a response of an earlier epoch changes nothing, and one of
-     * another cluster or a later epoch begins a new session.
+     * Merges a response's floors into the session's. As in {@link Floors#afterRead}, an earlier
+     * epoch changes nothing, and another cluster or a later epoch begins a new session.
      */
     private static Floors following(Floors mine, Floors answered) {
         if (answered.isNone() || answered.epoch() < mine.epoch()) return mine;
@@ -241,7 +237,7 @@ public final class Session implements Kv {
         return CallFutures.start(future -> call.apply(now().calls, noting(noted, future)));
     }
 
-    /** A member takes floors only out of a token that is full. */
+    /** Drops the floors of deleted groups, which a member prunes only from a full token. */
     private void forgetEnded(Floors sent, Header header) {
         if (sent.rings().size() + sent.groups().size() < Floors.VECTORS_MAX) return;
         if (header.level().orElse(Consistency.EVENTUAL) instanceof Consistency.InSession after) {
@@ -261,7 +257,7 @@ public final class Session implements Kv {
                 then.succeeded(result);
             }
 
-            // If the operation was done, later reads must show it, although its response is lost.
+            // Records a write that took effect despite the error, because later reads must show it.
             @Override
             public void failed(KvException why) {
                 if (why.ofRing().isPresent()) inRing(why.ofRing().get());
@@ -336,7 +332,7 @@ public final class Session implements Kv {
         return keyed(key, this::wrote, (calls, end) -> calls.update(key, update, end));
     }
 
-    /** A time to live that is out of bounds fails the future. */
+    /** Puts a value. The expiry is lazy, so that an invalid time to live fails the future. */
     private CompletableFuture<PutResult> put(
             Bytes key, Bytes value, KeyContext seen, Supplier<KeyExpiry> expiry) {
         return keyed(
@@ -423,10 +419,7 @@ public final class Session implements Kv {
         return client.userFuture(noted(this::compared, (calls, noting) -> calls.txn(txn, noting)));
     }
 
-    /**
-     * Records the read of a transaction: at the revision that it made or, if it changed nothing,
-     * that it found.
-     */
+    /** Records a transaction as a read and a write, at the revision that it made or found. */
     private void compared(TxnResult result) {
         read(result);
         wrote(result);
@@ -447,7 +440,7 @@ public final class Session implements Kv {
         return Transaction.run(this::keyspace, client.options(), body);
     }
 
-    /** The same for each part of a transaction across keyspaces. */
+    /** Records each part of a transaction across keyspaces as a read and a write. */
     private void metAll(MultiTxnResult result) {
         result.headers().forEach(this::met);
         for (Header part : result.headers().values()) {
@@ -456,7 +449,7 @@ public final class Session implements Kv {
         }
     }
 
-    /** A delete that finds no key has read that the key does not exist. */
+    /** Records a delete as a write or, if it found no key, as a read. */
     private void deleted(DeleteResult result) {
         if (result.deleted()) wrote(result);
         else read(result);

@@ -18,12 +18,12 @@ import java.util.function.Predicate;
 final class SharedLookup<T> {
 
     /**
-     * A call waits this long beyond its deadline, because the lookup's error says more than a
+     * How long a call waits past its deadline for the lookup's error, which says more than a
      * timeout.
      */
     private static final long GRACE_NANOS = 20_000_000L;
 
-    /** Asks the cluster. */
+    /** Sends the lookup's request to the cluster. */
     interface Request<T> {
         void send(long deadlineNanos, Completion<T> response);
     }
@@ -36,7 +36,7 @@ final class SharedLookup<T> {
     private Optional<T> known = Optional.empty();
     private boolean isInFlight;
 
-    /** A lookup of a keyspace's group. It retries as long as that may help. */
+    /** Creates a lookup of a route or a registration, which retries transient failures. */
     SharedLookup(ClientContext core, Request<T> request) {
         this(core, request, Reason::mayPass, "the keyspace's group was not reached in time");
     }
@@ -60,7 +60,7 @@ final class SharedLookup<T> {
         return known;
     }
 
-    /** The result has arrived, perhaps from another source. */
+    /** Sets the result, which may come from another source, and resumes the waiting calls. */
     void learn(T response) {
         while (!waiters.isEmpty()) {
             Waiter next = waiters.iterator().next();
@@ -75,7 +75,7 @@ final class SharedLookup<T> {
         return known.isEmpty() && !isInFlight && waiters.isEmpty();
     }
 
-    /** The result is no longer valid. */
+    /** Forgets the result, so that the next call looks it up again. */
     void invalidate() {
         known = Optional.empty();
     }
@@ -95,8 +95,8 @@ final class SharedLookup<T> {
 
                     @Override
                     public void failed(KvException why) {
-                        // A refusal may be older than the calls that came meanwhile, so they ask
-                        // again.
+                        // Calls that joined after the request was sent ask again: its error may
+                        // predate them.
                         for (Waiter each :
                                 isRetried.test(why.reason()) ? expiredWaiters() : callers) {
                             each.fail(why.ofUnsent());

@@ -5,12 +5,11 @@ import java.util.List;
 /**
  * All values of a key.
  *
- * @param values none if the key does not exist; several after writes that did not know of each
- *     other
+ * @param values none if the key does not exist; several after concurrent writes
  */
 public record Siblings(Header header, List<Bytes> values) implements CallResult {
 
-    /** With it, a write replaces all these values. */
+    /** The causal context with which a write replaces all these values. */
     public KeyContext context() {
         return header.context();
     }

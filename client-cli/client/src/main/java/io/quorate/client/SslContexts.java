@@ -21,7 +21,7 @@ import javax.net.ssl.TrustManager;
 /** Builds Netty's contexts for TLS. gRPC turns the check of host names on for each connection. */
 final class SslContexts {
 
-    /** Whose TLS runs. */
+    /** Which TLS implementation to use. */
     enum Provider {
         /** gRPC's BoringSSL where its native library loads, else the JDK's. */
         FASTEST,
@@ -42,15 +42,15 @@ final class SslContexts {
                 throw own.certificate().problem("the certificate expired at " + end);
             }
             builder.keyManager(alwaysShowing(chain, key));
-            // Netty gives BoringSSL no such key.
+            // Netty cannot pass an EdDSA key to BoringSSL.
             isNative &= !key.getAlgorithm().equals("EdDSA");
         }
         return build(builder, isNative ? SslProvider.OPENSSL : SslProvider.JDK);
     }
 
     /**
-     * The JDK's key managers hide a certificate whose CA the server does not list. The client would
-     * then call as nobody, where it should hear that its certificate is refused.
+     * A key manager that always presents the certificate. The JDK's hide one whose CA the server
+     * does not list, so the client would run anonymously instead of learning that it is rejected.
      */
     private static KeyManager alwaysShowing(List<X509Certificate> chain, PrivateKey key) {
         var keys = new AdvancedTlsX509KeyManager();
@@ -58,7 +58,7 @@ final class SslContexts {
         return keys;
     }
 
-    /** With the JDK's TLS, because a manager's key may lie in hardware that does not export it. */
+    /** Builds a context on the JDK's TLS, because a manager's key may be locked in hardware. */
     static SslContext ofManagers(Optional<TrustManager> trust, Optional<KeyManager> keys) {
         var builder = SslContextBuilder.forClient();
         trust.ifPresent(builder::trustManager);

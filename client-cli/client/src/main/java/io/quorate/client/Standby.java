@@ -22,13 +22,13 @@ import java.util.function.Function;
 /** Shows the sites of a cluster, and moves the votes to a standby site. Thread-safe. */
 public final class Standby {
 
-    /** How a member is, as the one that has answered sees it. */
+    /** A member's state, as seen by the member that answered. */
     public enum State {
         UP,
         DOWN,
-        /** It waits for the promotion of its site. */
+        /** The member is waiting for the promotion of its site. */
         FROZEN,
-        /** A promotion has left it out. */
+        /** The member was left out of a promotion, and serves only eventual reads. */
         FENCED
     }
 
@@ -36,17 +36,18 @@ public final class Standby {
     public record Member(String id, String clientAddress, State state) {}
 
     /**
-     * How far a site is behind in one group.
+     * How far a site lags in one group.
      *
-     * @param keyspace that of the group; {@code default} stands for all keyspaces of group 1
-     * @param behind the site has every write that was acknowledged longer ago; empty if not known
+     * @param keyspace the group's keyspace; {@code default} stands for all keyspaces of group 1
+     * @param behind the site has every write that was acknowledged longer ago than this; empty if
+     *     unknown
      */
     public record Lag(int group, String keyspace, Optional<Duration> behind) {}
 
     /**
      * One site.
      *
-     * @param lags of each consensus group; none in a primary site
+     * @param lags its lag in each consensus group; none for a primary site
      */
     public record Site(String name, boolean isPrimary, List<Member> members, List<Lag> lags) {}
 
@@ -54,11 +55,12 @@ public final class Standby {
      * The sites, as one member sees them.
      *
      * @param timeout the standby timeout; empty if it is off
-     * @param fence why that member serves only eventual reads, as the words that follow its name
-     * @param isSwitchingOver whether a group has not followed the last switchover yet
+     * @param fence why that member serves only eventual reads, worded to follow its name; empty if
+     *     it is not fenced
+     * @param isSwitchingOver whether a group has not completed the last switchover yet
      * @param haveLeaders whether that member knows a leader in every group
-     * @param quorumKeyspaces they have no standby
-     * @param movingKeyspaces those of them that still have replicas outside the primary site
+     * @param quorumKeyspaces the quorum keyspaces, which have no standby
+     * @param movingKeyspaces the quorum keyspaces that still have replicas outside the primary site
      */
     public record Status(
             Header header,
@@ -79,10 +81,11 @@ public final class Standby {
     /**
      * What a promotion keeps and loses.
      *
-     * @param epoch the one that it begins
+     * @param epoch the epoch that the promotion begins
      * @param voters the members from then on
-     * @param lags what each group may lose; none if the promotion was complete before
-     * @param tornKeyspaces they keep parts of transactions across groups, or lack some
+     * @param lags what each group may lose; none if the promotion was already complete
+     * @param tornKeyspaces keyspaces affected by transactions across groups that survive only in
+     *     part
      * @param emptiedKeyspaces quorum keyspaces that lose all their keys
      */
     public record Promotion(
@@ -95,10 +98,10 @@ public final class Standby {
             implements CallResult {}
 
     /**
-     * A promotion, and where it cuts each history.
+     * A promotion, and where it truncates each history.
      *
-     * @param lastRevisions the last one that stays, by the keyspaces of the lags; empty below
-     *     cluster version 9
+     * @param lastRevisions the last surviving revision of each keyspace in the promotion's lags;
+     *     empty below cluster version 9
      */
     public record PromotionReport(Promotion promotion, Map<String, Long> lastRevisions)
             implements CallResult {
@@ -111,9 +114,9 @@ public final class Standby {
 
     /** How a promotion is asked for. */
     public enum Mode {
-        /** It only says what it would lose. */
+        /** Only reports what the promotion would lose. */
         DRY_RUN,
-        /** It is refused if it would tear a transaction across groups. */
+        /** Refuses a promotion that would keep only part of a transaction across groups. */
         WHOLE,
         ALLOW_TORN
     }
@@ -143,8 +146,8 @@ public final class Standby {
     }
 
     /**
-     * Makes the members of a site the voters, and all others learners. Nothing is lost. This
-     * returns when group 1 has begun; {@link Status#isSwitchingOver} shows the end.
+     * Makes the members of a site the voters, and all others learners. Nothing is lost. Returns
+     * once group 1 has begun the change; {@link Status#isSwitchingOver} shows when it is complete.
      *
      * @throws KvException with {@code UNFIT_CHANGE} if the site is not ready
      */
@@ -160,18 +163,18 @@ public final class Standby {
     }
 
     /**
-     * Makes a site go on alone, because the primary site is gone. Its members restart when this has
-     * returned. The client's timeout has to be longer than the standby timeout.
+     * Makes a site continue alone, because the primary site is gone. Its members restart after this
+     * returns. The client's timeout must be longer than the standby timeout.
      *
      * @param coordinator a member of that site
      * @throws KvException with {@code UNFIT_CHANGE} if this call has changed nothing. After any
-     *     other, repeat it
+     *     other error, repeat the call
      */
     public Promotion promote(String site, Member coordinator, Mode mode) {
         return promoteWithReport(site, coordinator, mode).promotion();
     }
 
-    /** The same as {@link #promote}, with the last revisions that stay. */
+    /** Like {@link #promote}, and also returns the last surviving revisions. */
     public PromotionReport promoteWithReport(String site, Member coordinator, Mode mode) {
         var request =
                 PromoteSiteRequest.newBuilder()

@@ -33,8 +33,7 @@ final class SuspendAwareClock {
 
     /** Nanoseconds; never goes back. */
     synchronized long nanos() {
-        // In this order, a pause of the thread between the two reads does not look like a
-        // suspension.
+        // Read in this order, so that a thread pause in between does not look like a suspension.
         long passed = sinceBoot.getAsLong();
         long ran = monotonic.getAsLong();
         aheadNanos = Math.max(aheadNanos, passed - ran);
@@ -42,8 +41,8 @@ final class SuspendAwareClock {
     }
 
     /**
-     * Uses the time of day if the kernel does not show the time since the boot. If somebody sets
-     * that forward, a lease seems to end early, which does no harm.
+     * A clock that keeps running during a suspension: the kernel's uptime, or else the wall clock.
+     * If the wall clock is set forward, a lease seems to end early, which is harmless.
      */
     private static LongSupplier sinceBoot() {
         try {
@@ -69,9 +68,7 @@ final class SuspendAwareClock {
             return (long) (Double.parseDouble(text.substring(0, text.indexOf(' '))) * 1e9);
         }
 
-        /**
-         * The time since the boot. Returns the last one if the process has no free file descriptor.
-         */
+        /** The uptime in nanoseconds, or the last value if the process is out of descriptors. */
         @Override
         public long getAsLong() {
             try {

@@ -25,7 +25,7 @@ final class SystemLookup {
 
     private static final long TIMEOUT_SECONDS = 1;
 
-    /** Each address has a line for each kind of socket. */
+    /** Matches the STREAM lines of getent, which prints each address once per socket type. */
     private static final Pattern LINE =
             Pattern.compile("(?m)^([0-9.]+|[0-9a-f]*:[0-9a-f:.]+) +STREAM");
 
@@ -55,7 +55,7 @@ final class SystemLookup {
         }
     }
 
-    /** The JVM puts IPv4 first, unless it is told otherwise. */
+    /** Whether an address is of the JVM's preferred family: IPv4, unless configured otherwise. */
     private static boolean isPreferred(InetAddress address) {
         return (address instanceof Inet6Address)
                 == Boolean.getBoolean("java.net.preferIPv6Addresses");

@@ -3,7 +3,7 @@ package io.quorate.client;
 /**
  * A snapshot that a member took and keeps for a while.
  *
- * @param header its revision is the snapshot's
+ * @param header carries the snapshot's revision
  * @param manifest the list of the snapshot's files, in the format of docs/operators/snapshots.md.
  *     Its SHA-256 is the snapshot's name
  */

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The timers of a client's outstanding calls: arming and disarming cost a few stores, where the
- * event loop's own queue would cost a heap insertion and an object each. A timer fires up to one
- * tick late. Owned by the event loop, which it wakes only while a timer is armed.
+ * A hashed timer wheel for a client's outstanding calls. Arming and disarming cost a few field
+ * writes, where the event loop's own queue would cost a heap insertion and an object. A timer fires
+ * up to one tick late. Owned by the event loop, which it wakes only while a timer is armed.
  */
 final class TimerWheel {
 
@@ -33,7 +33,7 @@ final class TimerWheel {
     /** Something that a timer wakes. */
     interface Task {
 
-        /** The time has come. The timer is disarmed. */
+        /** Called when the timer fires. It is already disarmed then. */
         void elapsed(long nowNanos);
     }
 
@@ -108,7 +108,7 @@ final class TimerWheel {
         if (armed > 0 && !ticking) scheduleTick();
     }
 
-    /** Takes the due timers out first: a task may arm and disarm any timer. */
+    /** Fires a bucket's due timers, collected first because a task may arm or disarm others. */
     private void fire(Timer head, long reached, long now) {
         List<Timer> due = null;
         for (Timer timer = head.next; timer != head; timer = timer.next) {

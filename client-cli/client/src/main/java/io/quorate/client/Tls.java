@@ -14,13 +14,13 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.TrustManager;
 
 /**
- * How a client encrypts its connections: whom it trusts, and which certificate it shows. A member's
- * certificate must name the host by which the client reaches it. Thread-safe; several clients may
- * share one.
+ * How a client encrypts its connections: which CAs it trusts, and which certificate it presents. A
+ * member's certificate must name the host by which the client reaches it. Thread-safe; several
+ * clients may share one.
  *
  * <p>Files are in PEM format. A key is in PKCS#8, PKCS#1 or SEC1, without a password. A certificate
  * may be followed by its chain. Each new connection reads the files again, so renewed ones need no
- * restart. If they are wrong then, the client logs why and goes on with what it has.
+ * restart. If they are invalid then, the client logs why and keeps the previous ones.
  *
  * <p>The methods that take files throw an {@link IllegalArgumentException} that names the file and
  * the cause.
@@ -34,7 +34,7 @@ public final class Tls {
     }
 
     /**
-     * Trusts the CAs in {@code ca.crt}, and shows {@code tls.crt} with {@code tls.key} if the
+     * Trusts the CAs in {@code ca.crt}, and presents {@code tls.crt} with {@code tls.key} if the
      * directory has them. cert-manager and {@code kvctl cert} write such directories.
      */
     public static Tls fromDirectory(Path directory) {
@@ -46,36 +46,36 @@ public final class Tls {
                 : fromFiles(ca, certificate, key);
     }
 
-    /** Not if that is unknown: a client must not lose its name because it may not look. */
+    /** Whether a file surely is missing. A permission error must not drop the certificate. */
     private static boolean isAbsent(Path file) {
         return Files.notExists(file, LinkOption.NOFOLLOW_LINKS);
     }
 
-    /** Trusts the CAs in a file, and shows no certificate. */
+    /** Trusts the CAs in a file, and presents no client certificate. */
     public static Tls fromFiles(Path ca) {
         return of(new TlsFiles(ca, Optional.empty()), SslContexts.Provider.FASTEST);
     }
 
-    /** Trusts the CAs in a file, and shows a certificate. */
+    /** Trusts the CAs in a file, and presents a client certificate. */
     public static Tls fromFiles(Path ca, Path certificate, Path key) {
         var own = new TlsFiles.Identity(certificate, key);
         return of(new TlsFiles(ca, Optional.of(own)), SslContexts.Provider.FASTEST);
     }
 
-    /** Trusts the CAs that the JVM trusts, and shows no certificate. */
+    /** Trusts the CAs that the JVM trusts, and presents no client certificate. */
     public static Tls fromSystem() {
         return new Tls(SslContexts.ofManagers(Optional.empty(), Optional.empty()));
     }
 
-    /** Leaves it to a trust manager whom to trust, and shows no certificate. */
+    /** Verifies servers with a trust manager, and presents no client certificate. */
     public static Tls fromManagers(TrustManager trust) {
         return new Tls(SslContexts.ofManagers(Optional.of(trust), Optional.empty()));
     }
 
     /**
-     * Leaves both to managers, such as those of a key store. They are called on the client's event
-     * loop. The JDK checks the host name, unless the trust manager is an {@code
-     * X509ExtendedTrustManager}: that must do so itself, as those of the JDK do.
+     * Uses a trust manager and a key manager, such as those of a key store. They are called on the
+     * client's event loop. The JDK checks the host name, unless the trust manager is an {@code
+     * X509ExtendedTrustManager}, which must check it itself, as the JDK's own do.
      */
     public static Tls fromManagers(TrustManager trust, KeyManager keys) {
         return new Tls(SslContexts.ofManagers(Optional.of(trust), Optional.of(keys)));
@@ -89,7 +89,7 @@ public final class Tls {
         }
     }
 
-    /** The same TLS for a gRPC channel of your own. It fits only {@code grpc-netty-shaded}. */
+    /** These TLS settings for a gRPC channel of your own. Needs {@code grpc-netty-shaded}. */
     public ChannelCredentials channelCredentials() {
         return NettySslContextChannelCredentials.create(context);
     }

@@ -11,7 +11,7 @@ record TlsFiles(Path ca, Optional<Identity> identity) {
 
     record Identity(Path certificate, Path key) {}
 
-    /** What the files held at one time. */
+    /** The contents of the files when they were read. */
     record Content(PemFile ca, Optional<IdentityContent> identity) {}
 
     record IdentityContent(PemFile certificate, PemFile key) {}

@@ -22,7 +22,7 @@ import java.util.zip.CRC32C;
  */
 public final class Token {
 
-    /** The token of a new session, which demands nothing. */
+    /** The token of a new session, which has seen nothing yet. */
     public static final Token NONE = new Token(Floors.NONE);
 
     private final Floors floors;
@@ -53,7 +53,7 @@ public final class Token {
         return of(bytes);
     }
 
-    /** Reads what a header or a file holds. */
+    /** Parses the binary form, as found in a response header or a file. */
     static Token of(ByteString bytes) {
         if (bytes.isEmpty()) return NONE;
         try {
@@ -145,7 +145,7 @@ public final class Token {
         return floors;
     }
 
-    /** What goes into a request. */
+    /** The binary form, which requests carry. */
     ByteString bytes() {
         return bytes;
     }

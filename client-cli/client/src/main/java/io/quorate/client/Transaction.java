@@ -12,13 +12,13 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
 /**
- * What the function of {@link Kv#transact} reads and writes through. Reads go to the cluster, and
- * writes wait here. When the function returns, one request checks that all keys that it has read
- * are unchanged, and makes the writes. For one thread.
+ * The handle through which the function of {@link Kv#transact} reads and writes. Reads go to the
+ * cluster, and writes are buffered. When the function returns, one request checks that all keys
+ * that it has read are unchanged, and applies the writes. For one thread.
  */
 public final class Transaction {
 
-    /** The longest pause between two runs. */
+    /** The longest backoff before the function is run again. */
     private static final long PAUSE_NANOS_MAX = 100_000_000;
 
     /** The reads and writes in one keyspace. An empty write is a delete. */
@@ -106,7 +106,8 @@ public final class Transaction {
     }
 
     /**
-     * Otherwise the function may have thrown because it saw values that never were there together.
+     * Whether the function's reads were consistent. If not, that may be why it threw, so it is
+     * rerun.
      */
     private boolean hasReadOneState(RuntimeException thrown) {
         all.values().forEach(its -> its.writes().clear());
@@ -119,7 +120,7 @@ public final class Transaction {
         }
     }
 
-    /** Returns false if another run may succeed. */
+    /** Commits the transaction. Returns false on a conflict, after which a rerun may succeed. */
     private boolean commit() {
         List<MultiTxn.Part> parts = new ArrayList<>();
         all.forEach(
@@ -139,7 +140,7 @@ public final class Transaction {
         }
     }
 
-    /** A random time that grows with the runs, so that rivals stop meeting. */
+    /** Backs off for a random time that grows with each run. Throws if the timeout is over. */
     private static void pause(long beganNanos, int runs, long endNanos) {
         long now = System.nanoTime();
         if (now - endNanos >= 0)

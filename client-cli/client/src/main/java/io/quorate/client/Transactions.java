@@ -16,11 +16,11 @@ public final class Transactions {
 
     /** How far a transaction has come. */
     public enum Stage {
-        /** The groups vote. */
+        /** The participating groups are voting. */
         PREPARING,
-        /** It is committed, and some groups have not done their parts yet. */
+        /** The transaction is committed, and some groups have not applied their parts yet. */
         COMMITTING,
-        /** It is aborted, and some groups have not unlocked its keys yet. */
+        /** The transaction is aborted, and some groups have not unlocked its keys yet. */
         ABORTING
     }
 
@@ -39,7 +39,7 @@ public final class Transactions {
     public record OpenList(Header header, List<Open> transactions) implements CallResult {}
 
     /**
-     * A group's leader has taken a pause.
+     * The result of pausing new transactions at a group's leader.
      *
      * @param open how many transactions the group has begun that are not complete
      */
@@ -86,10 +86,10 @@ public final class Transactions {
     }
 
     /**
-     * Makes a group's leader refuse new transactions that it would coordinate. Their clients repeat
-     * them. A new leader knows of no pause.
+     * Makes a group's leader reject new transactions that it would coordinate; their clients retry.
+     * The pause ends if the leader changes.
      *
-     * @param duration from now, in place of an earlier pause: at most 30 seconds. Zero ends a pause
+     * @param duration from now, replacing any earlier pause: at most 30 seconds. Zero ends a pause
      */
     public CompletableFuture<Paused> pauseAsync(int group, Duration duration) {
         var request =

@@ -33,12 +33,12 @@ public record Txn(List<Compare> compares, List<Operation> success, List<Operatio
     public record Put(Bytes key, Bytes value, long lease, Duration ttl, Previous previous)
             implements Operation {
 
-        /** One without a time to live. */
+        /** A put without a time to live. */
         public Put(Bytes key, Bytes value, long lease, Previous previous) {
             this(key, value, lease, Duration.ZERO, previous);
         }
 
-        /** The same, and the result includes the key's previous version. */
+        /** A copy whose result includes the key's previous version. */
         public Put withPrevious() {
             return new Put(key, value, lease, ttl, Previous.WANTED);
         }
@@ -51,19 +51,19 @@ public record Txn(List<Compare> compares, List<Operation> success, List<Operatio
      */
     public record Delete(Keys keys, Previous previous) implements Operation {
 
-        /** The same, and the result includes the removed versions. */
+        /** A copy whose result includes the removed versions. */
         public Delete withPrevious() {
             return new Delete(keys, Previous.WANTED);
         }
     }
 
     /**
-     * Reads.
+     * Reads keys.
      *
      * @param limit how many keys at most; 0: no limit
      * @param order the order of the keys; keys and values to sort count towards the transaction's 2
      *     MiB
-     * @param revisions which of the keys count
+     * @param revisions returns only keys whose revisions are within these bounds
      */
     public record Read(
             Keys keys,
@@ -73,7 +73,7 @@ public record Txn(List<Compare> compares, List<Operation> success, List<Operatio
             RangeQuery.Revisions revisions)
             implements Operation {
 
-        /** All keys, in the order of their bytes. */
+        /** A read in key order, without revision filters. */
         public Read(Keys keys, long limit, RangeQuery.Content content) {
             this(keys, limit, content, RangeQuery.Order.BY_KEY, RangeQuery.Revisions.ALL);
         }
@@ -84,9 +84,9 @@ public record Txn(List<Compare> compares, List<Operation> success, List<Operatio
 
     /** Whether the result of a change includes the version that it replaced. */
     public enum Previous {
-        /** It does not. */
+        /** The result omits the previous version. */
         LEFT_OUT,
-        /** It does. */
+        /** The result includes the previous version. */
         WANTED
     }
 
@@ -137,12 +137,12 @@ public record Txn(List<Compare> compares, List<Operation> success, List<Operatio
         return new Txn(List.of(), puts, List.of());
     }
 
-    /** The same, with operations to run if all compares hold. */
+    /** A copy with the operations to run if all compares hold. */
     public Txn then(Operation... operations) {
         return new Txn(compares, List.of(operations), failure);
     }
 
-    /** The same, with operations to run if any compare fails. */
+    /** A copy with the operations to run if any compare fails. */
     public Txn otherwise(Operation... operations) {
         return new Txn(compares, success, List.of(operations));
     }

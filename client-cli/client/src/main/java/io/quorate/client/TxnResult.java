@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A transaction is done.
+ * The result of a transaction.
  *
- * @param header its revision is the one that the transaction made; if the transaction changed
- *     nothing, the one that it read
+ * @param header has the revision that the transaction made or, if it changed nothing, the one that
+ *     it read
  * @param branch the list of operations that the cluster ran, with their results
  */
 public record TxnResult(Header header, Branch branch) implements CallResult {
@@ -33,7 +33,7 @@ public record TxnResult(Header header, Branch branch) implements CallResult {
     public sealed interface Each {}
 
     /**
-     * A value is stored.
+     * The result of a put.
      *
      * @param previous the version that the put replaced, if the transaction asked for it and the
      *     key existed

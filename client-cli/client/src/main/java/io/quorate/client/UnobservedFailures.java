@@ -4,10 +4,10 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 
-/** Failures that would be lost, because nobody has used the futures that hold them. */
+/** Collects failed futures that the user has never looked at, so their errors are not lost. */
 final class UnobservedFailures {
 
-    /** How many to remember. Later ones mostly fail for the same reason. */
+    /** The most failed futures to keep. Later ones mostly fail for the same reason. */
     private static final int REMEMBERED_MAX = 1_000;
 
     private final Queue<UserFuture<?>> failed = new ArrayBlockingQueue<>(REMEMBERED_MAX);
@@ -17,7 +17,7 @@ final class UnobservedFailures {
         if (failed.removeIf(UserFuture::isObserved)) failed.offer(future);
     }
 
-    /** Throws the first one whose future nobody has used, and clears all. */
+    /** Throws the first failure whose future nobody has used, and forgets all failures. */
     void throwFirst() {
         Optional<UserFuture<?>> first =
                 failed.stream().filter(each -> !each.isObserved()).findFirst();

@@ -1,7 +1,7 @@
 package io.quorate.client;
 
 /**
- * A counter or a set is changed.
+ * The result of changing a counter or a set.
  *
  * @param sum after an increment: the counter, as far as the replicas that answered know it
  */

@@ -9,9 +9,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
- * A future for users. The event loop completes its source. An executor then completes the future
- * itself and runs its stages, so none of them runs on the event loop. A thread that waits for the
- * future or reads its state uses the source, and does not depend on the executor.
+ * The future that users get. It follows a source future, which the event loop completes. An
+ * executor then completes this future and runs its stages, so none of them runs on the event loop.
+ * A thread that waits for the future or reads its state uses the source, and does not depend on the
+ * executor.
  */
 final class UserFuture<T> extends CompletableFuture<T> {
 
@@ -33,27 +34,27 @@ final class UserFuture<T> extends CompletableFuture<T> {
         this.caller = Optional.of(caller);
     }
 
-    /** The future for the user, in place of the one that the event loop completes. */
+    /** Wraps an event loop's future in one whose stages run on the callback executor. */
     static <T> UserFuture<T> of(ClientContext core, CompletableFuture<T> source) {
         return of(core, source, new Throwable());
     }
 
     /**
-     * The same for a call that is one of very many.
+     * Wraps the future of one of very many calls.
      *
-     * @param caller has the stack for a failure, because taking the stack for each call would cost
-     *     too much
+     * @param caller supplies the stack trace for a failure, because capturing one for each call
+     *     would cost too much
      */
     static <T> UserFuture<T> of(ClientContext core, CompletableFuture<T> source, Throwable caller) {
         return new UserFuture<>(core, source, result -> {}, caller).begun();
     }
 
     /**
-     * The same for a result that must be released if nobody takes it. If the user ends the future
-     * before the result comes, as {@link #completeOnTimeout} and {@link #orTimeout} do, this
-     * cancels the source.
+     * Wraps a future whose result must be released if nobody takes it. If the user completes the
+     * future first, as {@link #completeOnTimeout} and {@link #orTimeout} do, the source is
+     * cancelled.
      *
-     * @param unwanted gets a result that comes after that
+     * @param unwanted gets a result that arrives after that
      */
     static <T> UserFuture<T> of(
             ClientContext core, CompletableFuture<T> source, Consumer<T> unwanted) {
@@ -102,7 +103,7 @@ final class UserFuture<T> extends CompletableFuture<T> {
         return getNumberOfDependents() > 1 || either.get().getNumberOfDependents() > 0;
     }
 
-    /** Java calls this for each stage that is added to this future. */
+    /** Marks this future as observed. The JDK calls it for each stage that is added. */
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture() {
         isObserved = true;
@@ -121,8 +122,7 @@ final class UserFuture<T> extends CompletableFuture<T> {
     }
 
     /**
-     * Completes when this or its source does, and never with a failure. All waiting threads share
-     * it.
+     * A shared future for waiting threads. It succeeds as soon as this one or its source is done.
      */
     private synchronized CompletableFuture<Object> either() {
         if (core.isOnLoop()) {
@@ -165,13 +165,13 @@ final class UserFuture<T> extends CompletableFuture<T> {
         return super.isDone() ? super.getNow(absent) : source.getNow(absent);
     }
 
-    /** Overrides what Java has from 19 on. */
+    /** Overrides the method that {@code CompletableFuture} has since Java 19. */
     public T resultNow() {
         if (isDone() && !isCompletedExceptionally()) return join();
         throw new IllegalStateException("there is no result");
     }
 
-    /** Overrides what Java has from 19 on. */
+    /** Overrides the method that {@code CompletableFuture} has since Java 19. */
     public Throwable exceptionNow() {
         try {
             if (isCompletedExceptionally()) join();
@@ -199,7 +199,7 @@ final class UserFuture<T> extends CompletableFuture<T> {
         return super.isDone() ? super.isCancelled() : source.isCancelled();
     }
 
-    /** The result of the source cannot be replaced: a thread may have taken it already. */
+    /** Does nothing once the source is done, because a thread may already have taken its result. */
     @Override
     public boolean complete(T value) {
         return !source.isDone() && super.complete(value);
@@ -211,7 +211,7 @@ final class UserFuture<T> extends CompletableFuture<T> {
         return !source.isDone() && super.completeExceptionally(why);
     }
 
-    /** Ends the call too. The outcome of a write is then unknown to the caller. */
+    /** Cancels the future and its call. The outcome of a write is then unknown to the caller. */
     @Override
     public boolean cancel(boolean mayInterruptIfRunning) {
         if (isDone()) return isCancelled();

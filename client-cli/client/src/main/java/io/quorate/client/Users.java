@@ -32,7 +32,7 @@ public final class Users {
     /**
      * All users, ascending by name.
      *
-     * @param revokedCertificates their fingerprints
+     * @param revokedCertificates the fingerprints of revoked client certificates
      */
     public record Listing(Header header, List<User> users, List<String> revokedCertificates)
             implements CallResult {}

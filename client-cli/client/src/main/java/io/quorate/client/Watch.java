@@ -55,7 +55,7 @@ public final class Watch implements AutoCloseable {
         begun.begin();
     }
 
-    /** Waits until the watch shows every later change, or has ended. */
+    /** Waits until the watch is established, so that it misses no later change, or has ended. */
     void awaitBegin() {
         CallFutures.uninterruptibly(
                 () -> {
@@ -66,10 +66,10 @@ public final class Watch implements AutoCloseable {
     }
 
     /**
-     * The next update. Waits for it. A thread that is interrupted closes the watch.
+     * Waits for the next update. Interrupting the thread closes the watch.
      *
-     * @throws KvException if the watch has ended; its facts say why. CANCELLED: the caller closed
-     *     it
+     * @throws KvException if the watch has ended; its message says why. CANCELLED: the caller
+     *     closed it
      */
     public WatchUpdate next() {
         if (end.isPresent()) throw end.get().thrownHere();

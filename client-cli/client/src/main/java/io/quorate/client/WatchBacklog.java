@@ -20,7 +20,7 @@ final class WatchBacklog {
         bytes.addAndGet(update.bytes());
     }
 
-    /** Removes an update. Returns whether the watch can continue because of it. */
+    /** Removes an update. Returns true if that brings the backlog below its limit again. */
     boolean remove(WatchUpdate update) {
         long left = bytes.addAndGet(-update.bytes());
         return left < BYTES_MAX && left + update.bytes() >= BYTES_MAX;

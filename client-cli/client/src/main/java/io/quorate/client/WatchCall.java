@@ -25,13 +25,15 @@ import java.util.Optional;
  */
 final class WatchCall implements LoopTask, TimerWheel.Task {
 
-    /** Takes what the watch shows, on the event loop. */
+    /** Receives the updates of a watch, on the event loop. */
     interface Sink {
 
         /** Takes an update. */
         void updated(WatchUpdate update);
 
-        /** A stream has ended for another reason than its token. The watch may go on. */
+        /**
+         * Called when a stream breaks, other than for an expired token. The watch may still resume.
+         */
         default void interrupted() {}
 
         /** Whether there is capacity for one more response. */
@@ -55,7 +57,7 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
     private String node = "";
     private boolean hasBegun;
 
-    /** A revision at which the keyspace existed. One that was created later only has its name. */
+    /** A revision at which the keyspace existed. One created after it is a different keyspace. */
     private long existedAt;
 
     /** A watch with a client's options. */
@@ -136,7 +138,7 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
         core.execute(this::cancel);
     }
 
-    /** The caller has taken something: there may be capacity again. */
+    /** Requests the next response if the watch was paused and the sink has capacity again. */
     void resume() {
         if (stream.isEmpty() || stream.get().isRequesting || !sink.hasCapacity()) return;
         stream.get().requestNext();
@@ -157,7 +159,7 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
         for (WatchEffect<KeyChange> effect : effects) carryOut(now, effect);
     }
 
-    /** While the client asks for no response, the machine must not take the stream for silent. */
+    /** Arms the timer, except while the stream is paused, when silence is not a failure. */
     private void arm(long now) {
         boolean isPaused = stream.filter(Stream::isPaused).isPresent();
         if (isPaused) core.wheel().disarm(timer);
@@ -177,7 +179,7 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
             core.watches().remove(this);
             core.callEnded();
             KvException why = KvException.of(fail.failure());
-            // A watch that has begun ends with its keyspace, whatever takes the name.
+            // Never reroute an established watch: it ends with its keyspace, even if recreated.
             if (hasBegun || !leg.reroutes(why)) sink.ended(why);
         } else {
             throw new IllegalStateException("no way to carry out " + effect);

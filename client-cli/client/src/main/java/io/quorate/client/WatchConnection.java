@@ -6,7 +6,10 @@ package io.quorate.client;
  */
 final class WatchConnection {
 
-    /** A server allows 10,000. With fewer, a broken connection interrupts fewer watches. */
+    /**
+     * The most watches per connection. A server allows 10,000, but with fewer, a broken connection
+     * interrupts fewer watches.
+     */
     static final int WATCHES_MAX = 1_000;
 
     private final Link link;

@@ -7,7 +7,7 @@ package io.quorate.client;
  */
 public interface WatchListener {
 
-    /** A revision's changes, or a mark. */
+    /** Called with the changes of one revision, or with a progress notification. */
     void updated(WatchUpdate update);
 
     /** The watch has ended. The client calls this after {@link WatchSubscription#close} too. */

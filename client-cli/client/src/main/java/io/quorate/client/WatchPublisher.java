@@ -2,7 +2,7 @@ package io.quorate.client;
 
 import java.util.concurrent.Flow;
 
-/** The watch of one subscriber. */
+/** Connects one watch to one reactive subscriber. */
 final class WatchPublisher implements WatchCall.Sink, FlowSubscription.Source {
 
     private final FlowSubscription<WatchUpdate> subscription;

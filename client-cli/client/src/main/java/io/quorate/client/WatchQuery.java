@@ -3,22 +3,22 @@ package io.quorate.client;
 import java.time.Duration;
 
 /**
- * Which changes a watch shows. Immutable.
+ * Which changes a watch delivers. Immutable.
  *
- * @param keys whose changes
- * @param fromRevision the first revision whose changes are shown, at most the one that comes next;
- *     0: that one
+ * @param keys the keys to watch
+ * @param fromRevision the first revision whose changes are delivered, at most the cluster's next
+ *     revision; 0: the next revision
  * @param kinds puts, deletes or both
  * @param previous whether each change includes the version that it replaced
- * @param progress the longest time between marks while nothing changes
+ * @param progress the longest time between progress notifications while nothing changes
  */
 public record WatchQuery(
         Keys keys, long fromRevision, Kinds kinds, Previous previous, Duration progress) {
 
-    /** The shortest time between marks. */
+    /** The shortest interval between progress notifications. */
     public static final Duration PROGRESS_MIN = Duration.ofMillis(100);
 
-    /** The longest time between marks. */
+    /** The longest interval between progress notifications. */
     public static final Duration PROGRESS_MAX = Duration.ofHours(24);
 
     private static final Duration PROGRESS_DEFAULT = Duration.ofSeconds(30);
@@ -35,9 +35,9 @@ public record WatchQuery(
 
     /** Whether changes include the versions that they replaced. */
     public enum Previous {
-        /** They do. */
+        /** Each change includes the version that it replaced. */
         SHOWN,
-        /** They do not. */
+        /** Changes omit the versions that they replaced. */
         LEFT_OUT
     }
 
@@ -63,27 +63,27 @@ public record WatchQuery(
         return of(Keys.prefix(prefix));
     }
 
-    /** Every change, from now on, of keys from {@code start} up to and without {@code end}. */
+    /** Every change, from now on, of keys from {@code start} to {@code end}, exclusive. */
     public static WatchQuery between(Bytes start, Bytes end) {
         return of(Keys.between(start, end));
     }
 
-    /** The same from a revision on; 0: from the next. */
+    /** A copy that starts at a given revision; 0: at the next one. */
     public WatchQuery from(long revision) {
         return new WatchQuery(keys, revision, kinds, previous, progress);
     }
 
-    /** The same, of some kinds of changes. */
+    /** A copy that delivers only the given kinds of changes. */
     public WatchQuery only(Kinds some) {
         return new WatchQuery(keys, fromRevision, some, previous, progress);
     }
 
-    /** The same, and each change includes the version that it replaced. */
+    /** A copy in which each change includes the version that it replaced. */
     public WatchQuery withPrevious() {
         return new WatchQuery(keys, fromRevision, kinds, Previous.SHOWN, progress);
     }
 
-    /** The same with a mark at least so often. */
+    /** A copy with another interval between progress notifications. */
     public WatchQuery withProgress(Duration often) {
         return new WatchQuery(keys, fromRevision, kinds, previous, often);
     }

@@ -37,7 +37,7 @@ final class Wire {
                 switch (header.getLevel()) {
                     case LINEARIZABLE -> LINEARIZABLE;
                     case EVENTUAL -> EVENTUAL;
-                    // Nothing was made before the first revision, so that is what it shows.
+                    // An empty store reports revision 0, but this level needs at least 1.
                     case AT_REVISION ->
                             Optional.of(Consistency.atRevision(Math.max(1, header.getRevision())));
                     case SESSION -> Optional.of(session(header));
@@ -60,7 +60,7 @@ final class Wire {
                         : Optional.empty());
     }
 
-    /** Members leave the number of group 1 out. */
+    /** The group number in a response, where 0 (unset) means group 1. */
     static int group(int number) {
         return Math.max(number, Groups.FIRST);
     }

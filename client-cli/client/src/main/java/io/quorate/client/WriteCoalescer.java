@@ -13,16 +13,16 @@ import java.util.List;
 
 /**
  * Coalesces the small buffers between two flushes into one, because HTTP/2 writes several for each
- * request. The server does the same, with a Netty whose classes have other names.
+ * request. The server has its own copy, because its Netty is in other packages.
  *
  * <p>The promise of a write completes when the buffer with its copy was written.
  */
 final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
 
-    /** Larger buffers are passed on as they are. */
+    /** The largest buffer that is coalesced. Larger ones are passed on unchanged. */
     private static final int SMALL_BYTES_MAX = 4 << 10;
 
-    /** A gathered buffer begins small, because a full socket may keep one for each flush. */
+    /** The initial size of a coalesced buffer; small, as a full socket may queue many. */
     private static final int FIRST_BYTES = 512;
 
     /** The greatest size of a gathered buffer. */
@@ -56,8 +56,8 @@ final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
     }
 
     /**
-     * gRPC adds its TLS later than this handler, and the handshake is the first flush. TLS would
-     * gather the buffers too, but at a greater cost.
+     * Moves this handler above the TLS handler, which gRPC adds later; the handshake is the first
+     * flush. The TLS handler would coalesce the buffers too, but at a greater cost.
      */
     private void moveAboveTls(ChannelPipeline pipeline) {
         ChannelHandlerContext tls = pipeline.context(SslHandler.class);

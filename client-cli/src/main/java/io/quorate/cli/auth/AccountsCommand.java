@@ -21,7 +21,7 @@ abstract class AccountsCommand extends Subcommand {
         return warnOfLag(result, streams);
     }
 
-    /** An object that is still open. */
+    /** The result as a JSON object that is left open for more fields. */
     static Json json(AccountsResult result) {
         return new Json()
                 .object()
@@ -29,7 +29,7 @@ abstract class AccountsCommand extends Subcommand {
                 .field("lagging_keyspaces", result.laggingKeyspaces());
     }
 
-    /** The change is done even if groups lag, so this returns that exit code. */
+    /** Warns if groups have not stored the change yet. The exit code is still success. */
     final int warnOfLag(AccountsResult result, Streams streams) throws IOException {
         if (!result.laggingKeyspaces().isEmpty()) {
             note(
@@ -42,7 +42,7 @@ abstract class AccountsCommand extends Subcommand {
         return ExitCode.DONE;
     }
 
-    /** Tells a person something after the result. Scripts that ask for JSON get nothing. */
+    /** Prints a note on standard error after the result, unless the output is JSON. */
     final void note(String text, Streams streams) throws IOException {
         streams.flush();
         if (!wantsJson()) streams.err().println(spec().qualifiedName() + ": " + text);

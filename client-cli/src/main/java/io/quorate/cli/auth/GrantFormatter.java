@@ -18,7 +18,7 @@ final class GrantFormatter {
         return right.name().toLowerCase(Locale.ROOT);
     }
 
-    /** The words with which 'kvctl role revoke' names the grant. A key cannot break the line. */
+    /** The grant as arguments of 'kvctl role revoke'. Keys are escaped to stay on one line. */
     static String words(Grant grant) {
         if (!grant.right().isOfKeys()) return name(grant.right());
         return name(grant.right())

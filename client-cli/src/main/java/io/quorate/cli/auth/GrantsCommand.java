@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** A command that names grants of a role. */
+/** The base of the commands that grant rights to a role or revoke them. */
 abstract class GrantsCommand extends AccountsCommand {
 
     private static final List<Right> RIGHTS =

@@ -1,6 +1,6 @@
 /**
- * {@code kvctl auth}, {@code kvctl user} and {@code kvctl role}: turns users on, and manages users
- * and their rights. This package must not know other commands.
+ * {@code kvctl auth}, {@code kvctl user} and {@code kvctl role}: enables authentication, and
+ * manages users and their rights. This package must not know other commands.
  *
  * <p>Start reading at {@code AuthCommand}.
  */

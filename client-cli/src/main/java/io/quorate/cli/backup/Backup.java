@@ -26,8 +26,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * Writes a backup. It takes snapshots of all consensus groups, which hold whole transactions, and
- * writes them one after the other. The snapshot of a ring is taken when it is written.
+ * Writes a backup. It takes snapshots of all consensus groups, such that no cross-group transaction
+ * is split, and writes them one after the other. A quorum keyspace's snapshot is taken only when
+ * its turn to be written comes.
  */
 final class Backup {
 
@@ -37,7 +38,7 @@ final class Backup {
         REFUSE
     }
 
-    /** A state was refused. */
+    /** Thrown when a snapshot is refused because it may lack acknowledged writes. */
     static final class NotUpToDate extends IOException {
         private static final long serialVersionUID = 1L;
     }
@@ -48,14 +49,14 @@ final class Backup {
         REFUSE
     }
 
-    /** Such snapshots were refused. */
+    /** Thrown when snapshots are refused because they have only parts of some transactions. */
     static final class NotWhole extends IOException {
         private static final long serialVersionUID = 1L;
     }
 
     /**
-     * How long transactions pause at most, in each attempt. A member needs that time to flush a
-     * store, and hashes the files afterwards.
+     * The longest pause of cross-group transactions, for each attempt. The pause must cover a
+     * member's flush of its store; the files are hashed afterwards.
      */
     private static final List<Duration> PAUSES =
             List.of(Duration.ofSeconds(2), Duration.ofSeconds(8), Duration.ofSeconds(30));
@@ -82,12 +83,12 @@ final class Backup {
         return saved;
     }
 
-    /** Whether each of them has all writes that were acknowledged before the backup began. */
+    /** Whether every snapshot has all writes that were acknowledged before the backup began. */
     boolean isUpToDate() {
         return doubts.isEmpty();
     }
 
-    /** Why not, for each keyspace that may lack some. */
+    /** For each keyspace that may lack acknowledged writes, the reason. */
     List<String> doubts() {
         return doubts;
     }
@@ -119,8 +120,8 @@ final class Backup {
     }
 
     /**
-     * A snapshot has waited while the earlier ones were written. Empty if its group has ended. If
-     * its member has lost it, a new one with the same transactions takes its place.
+     * Returns a group's snapshot when its turn to be written comes; empty if the group was deleted.
+     * If the member has lost it meanwhile, takes a new one, which must have the same transactions.
      */
     private Optional<HeldSnapshot> stillHeld(int group, String keyspace, GroupSnapshots snapshots)
             throws IOException {
@@ -155,7 +156,10 @@ final class Backup {
         }
     }
 
-    /** A cluster without transactions across groups needs no pause. */
+    /**
+     * Takes a snapshot of each consensus group. If there are cross-group transactions, pauses them
+     * and takes the snapshots again.
+     */
     private void takeConsensusGroups(GroupSnapshots snapshots) throws IOException {
         takeFirst(1, snapshots);
         for (var other : snapshots.others().entrySet()) {
@@ -177,7 +181,8 @@ final class Backup {
                                                     + " and "
                                                     + tear.other()
                                                     + " differ in shared transactions");
-            // A sole survivor has lost parts. No backup of this cluster will ever have them.
+            // The same mismatch after a complete drain is permanent: a sole-survivor recovery has
+            // lost parts of transactions.
             boolean isClusterTorn = isDrained && tears.equals(before);
             if (tears.isEmpty() || isClusterTorn) return;
             before = tears;
@@ -185,7 +190,10 @@ final class Backup {
         if (torn == Torn.REFUSE) throw new NotWhole();
     }
 
-    /** Takes new snapshots of all groups during a pause. See {@link TxnPause#isDrained}. */
+    /**
+     * Takes new snapshots of all groups while transactions are paused. Returns {@link
+     * TxnPause#isDrained}.
+     */
     private boolean takeAllAtOnce(GroupSnapshots snapshots, Duration pauseMax) throws IOException {
         SortedMap<Integer, String> known = snapshots.others();
         snapshots.clear();
@@ -210,7 +218,7 @@ final class Backup {
         void run() throws IOException;
     }
 
-    /** Throws the first failure, when all have ended. */
+    /** Runs the tasks concurrently, waits for all, and then throws the first failure. */
     private static void runAll(List<Take> takes) throws IOException {
         List<Future<?>> results = new ArrayList<>();
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -245,8 +253,8 @@ final class Backup {
     }
 
     /**
-     * Waits for a leader that is being elected, unless an earlier group had none either. Takes
-     * nothing if the group has ended.
+     * Takes a group's snapshot, unless the group was deleted. Waits for a leader election, unless
+     * an earlier group had no leader either.
      */
     private void take(int number, String keyspace, int atOnce, GroupSnapshots snapshots)
             throws IOException {
@@ -265,7 +273,7 @@ final class Backup {
         requireUpToDate(snapshots.doubts());
     }
 
-    /** Empty if the ring has ended. */
+    /** Takes a snapshot of a quorum keyspace; empty if the keyspace was deleted. */
     private Optional<HeldSnapshot> takeRing(int number, String keyspace) throws IOException {
         try {
             return Optional.of(new RingBackup(client.inGroup(number), keyspace).take(members));
@@ -275,7 +283,9 @@ final class Backup {
         }
     }
 
-    /** Whether no other member can help: the keyspace was deleted, or the command was ended. */
+    /**
+     * Whether trying another member is useless: the keyspace was deleted, or the command canceled.
+     */
     static boolean isFinal(KvException why) {
         return hasEnded(why) || why.reason() == Reason.CANCELLED;
     }

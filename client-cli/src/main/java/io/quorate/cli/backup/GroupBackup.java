@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 
-/** Finds the member whose state a backup takes for a consensus group. */
+/** Chooses the member from which to back up a consensus group, and takes its snapshot. */
 final class GroupBackup {
 
     private final KvClient group;
@@ -34,12 +34,12 @@ final class GroupBackup {
     }
 
     /**
-     * Takes a snapshot at a member that has a confirmed revision, the leader if it can. Otherwise
-     * it takes that of the member that was asked, unless that has applied nothing.
+     * Takes a snapshot at a member that has the confirmed revision, preferably the leader. If there
+     * is none, uses the first endpoint that answered, or else any member that has applied entries.
      *
      * @param acknowledged a revision that a majority has confirmed
      * @param atOnce how many snapshots share the member's disk
-     * @throws IOException if no member that answers has a state
+     * @throws IOException if no member that answers has applied any entry
      */
     HeldSnapshot take(OptionalLong acknowledged, int atOnce) throws IOException {
         Predicate<MemberStatus> hasState = status -> status.appliedIndex() > 0;
@@ -76,7 +76,9 @@ final class GroupBackup {
                         .formatted(acknowledged.getAsLong(), keyspace));
     }
 
-    /** The first member that fits: the leader, the one that was asked, and then the others. */
+    /**
+     * The first matching member, trying the leader, the endpoint that answered, then the others.
+     */
     private Optional<MemberStatus> find(Predicate<MemberStatus> fits) {
         List<Peer> members =
                 asked.members().stream()
@@ -108,7 +110,10 @@ final class GroupBackup {
         }
     }
 
-    /** An empty state would pass for the keyspace, although the member's log may have all keys. */
+    /**
+     * The error if no member has applied its log. The backup would look like an empty keyspace,
+     * although the log may have all keys.
+     */
     private IOException onlyInTheLog() {
         return new IOException(
                 "without a majority, the member cannot apply the log of the keyspace '"

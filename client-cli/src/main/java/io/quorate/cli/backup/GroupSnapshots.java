@@ -24,8 +24,8 @@ final class GroupSnapshots implements AutoCloseable {
     private static final long KEEP_ALIVE_SECONDS = 15;
 
     /**
-     * Two groups of which one has transactions that the other lacks. Their checksums differ by so
-     * much.
+     * Two groups of which one has cross-group transactions that the other lacks, and the difference
+     * between their checksums.
      */
     record Tear(int group, int other, long difference) {}
 
@@ -51,12 +51,12 @@ final class GroupSnapshots implements AutoCloseable {
         held.put(group, snapshot);
     }
 
-    /** The caller has to close it. Empty if the group has ended. */
+    /** Removes a group's snapshot, which the caller must close. Empty if the group was deleted. */
     Optional<HeldSnapshot> remove(int group) {
         return Optional.ofNullable(held.remove(group));
     }
 
-    /** That of group 1, which names the others. */
+    /** The snapshot of group 1, which lists the other groups. */
     BackupPart first() {
         return held.get(Groups.FIRST).part();
     }
@@ -68,18 +68,19 @@ final class GroupSnapshots implements AutoCloseable {
         return others;
     }
 
-    /** Why some may lack acknowledged writes. */
+    /** The reasons why some snapshots may lack acknowledged writes. */
     List<String> doubts() {
         return held.values().stream().flatMap(its -> its.doubt().stream()).toList();
     }
 
-    /** Whether any has a transaction that has written in several groups. */
+    /** Whether any snapshot has a transaction that wrote in several groups. */
     boolean haveTxns() {
         return held.values().stream().anyMatch(its -> !its.taken().txnChecksums().isEmpty());
     }
 
     /**
-     * A group that has ended is in no tear. One that group 1 does not know yet lacks everything.
+     * The pairs of groups whose cross-group transactions differ. Deleted groups are ignored. A
+     * group that is newer than group 1's snapshot counts as having no transactions.
      */
     Set<Tear> tears() {
         int last = held.get(Groups.FIRST).taken().lastGroup();
@@ -103,14 +104,14 @@ final class GroupSnapshots implements AutoCloseable {
                 : 0;
     }
 
-    /** Releases those of other groups than these and group 1. */
+    /** Releases the snapshots of all groups except the given ones and group 1. */
     void retain(Set<Integer> groups) {
         for (int group : List.copyOf(held.keySet())) {
             if (group != Groups.FIRST && !groups.contains(group)) held.remove(group).close();
         }
     }
 
-    /** Releases all. */
+    /** Releases all snapshots. */
     void clear() {
         held.keySet().forEach(group -> held.remove(group).close());
     }

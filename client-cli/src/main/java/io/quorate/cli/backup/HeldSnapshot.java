@@ -32,7 +32,7 @@ record HeldSnapshot(MemberSnapshots member, GroupSnapshot taken, Optional<String
         return taken.part();
     }
 
-    /** Reads a byte. A member releases a snapshot that nobody has read for a minute. */
+    /** Keeps the snapshot alive by reading a byte. A member releases it after an idle minute. */
     CompletableFuture<Bytes> touch() {
         try {
             List<SavedFile> files = SavedSnapshot.of(manifest()).files();
@@ -49,12 +49,12 @@ record HeldSnapshot(MemberSnapshots member, GroupSnapshot taken, Optional<String
         return part().snapshot().manifest().toArray();
     }
 
-    /** By this name the member knows the snapshot. */
+    /** The snapshot's id on the member: the SHA-256 of its manifest. */
     private Bytes name() {
         return Bytes.wrap(BackupFrame.sha256().digest(manifest()));
     }
 
-    /** Writes it as a part of a {@link BackupFile}. */
+    /** Downloads the snapshot, and writes it as a part of a {@link BackupFile}. */
     SavedSnapshot writeTo(OutputStream out) throws IOException {
         SavedSnapshot snapshot = SavedSnapshot.of(manifest());
         BackupFrame.writeWithHash(out, manifest());
@@ -97,7 +97,7 @@ record HeldSnapshot(MemberSnapshots member, GroupSnapshot taken, Optional<String
         }
     }
 
-    /** If this fails, the member deletes the snapshot a minute later. */
+    /** Releases the snapshot. If that fails, the member deletes it a minute later. */
     @Override
     public void close() {
         try {

@@ -23,13 +23,13 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /**
- * Finds the replica whose rows a backup takes for a quorum keyspace. A session first reads all keys
- * from enough replicas to meet every write. A replica that then answers this session alone has all
- * those writes.
+ * Chooses the replica from which to back up a quorum keyspace. A session first reads all keys from
+ * enough replicas to overlap every write quorum. A replica that can then serve this session alone
+ * has all those writes.
  */
 final class RingBackup {
 
-    /** How long anti-entropy may take to complete one replica. */
+    /** How long to wait for anti-entropy to bring one replica up to date. */
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
 
     /** The longest wait for a replica that has just failed to give its status. */
@@ -92,8 +92,8 @@ final class RingBackup {
     }
 
     /**
-     * A token that has seen all writes with the keyspace's W, and all others if all replicas
-     * answer.
+     * A session token that covers all writes made with the keyspace's write quorum W, and weaker
+     * writes too if all replicas answer.
      */
     private Optional<Token> acknowledged(Ring ring, List<MemberStatuses.Row> members) {
         Duration timeout = Duration.ofNanos(group.options().timeoutNanos());
@@ -106,7 +106,8 @@ final class RingBackup {
         Duration forAll =
                 isOneSilent ? Collections.min(List.of(timeout, SILENT_REPLICA_TIMEOUT)) : timeout;
         return readAll(ring.replicas().size(), forAll)
-                // Until an alteration has ended, writes with an earlier W may be on fewer replicas.
+                // While the keyspace is being altered, writes made with the old W may be on fewer
+                // replicas, so no smaller read quorum is enough.
                 .or(
                         () ->
                                 ring.target().isPresent()

@@ -10,15 +10,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The manifest of one group's snapshot. {@code docs/operators/snapshots.md} has its bytes.
+ * The manifest of one group's snapshot. {@code docs/operators/snapshots.md} describes the format.
  *
- * @param term of the last entry that the state has applied
- * @param index of that entry
- * @param revision of the state
+ * @param term the term of the last entry that the state has applied
+ * @param index the index of that entry
+ * @param revision the revision of the state
  */
 record SavedSnapshot(long term, long index, long revision, List<SavedFile> files) {
 
-    /** One of its files. */
+    /** One file of the snapshot. */
     @SuppressWarnings("ArrayRecordComponent") // nothing compares two of them
     record SavedFile(String name, long bytes, byte[] hash) {}
 

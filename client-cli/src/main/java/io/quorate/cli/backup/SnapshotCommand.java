@@ -61,7 +61,7 @@ import java.util.SortedMap;
         })
 public final class SnapshotCommand extends Subcommand {
 
-    /** A backup holds the whole store. */
+    /** The permissions of a backup file: owner only, because it holds the whole store. */
     private static final Set<PosixFilePermission> OWNER_ONLY =
             PosixFilePermissions.fromString("rw-------");
 
@@ -147,7 +147,7 @@ public final class SnapshotCommand extends Subcommand {
         }
     }
 
-    /** Without a draft, the backup goes to standard output. */
+    /** Writes the backup through the temporary file, or to standard output if there is none. */
     private int save(KvClient client, Optional<Path> temp, Streams streams) throws IOException {
         var unconfirmed = wantsUpToDate ? Backup.Unconfirmed.REFUSE : Backup.Unconfirmed.SAVE;
         var backup =
@@ -196,7 +196,9 @@ public final class SnapshotCommand extends Subcommand {
         return ExitCode.DONE;
     }
 
-    /** In JSON, standard error stays one line. */
+    /**
+     * Prints why writes may be missing, except with JSON, where standard error must be one line.
+     */
     private void printDoubts(Backup backup, Streams streams) {
         if (wantsJson()) return;
         backup.doubts().forEach(doubt -> streams.err().println("Cause: " + doubt + "."));
@@ -228,7 +230,9 @@ public final class SnapshotCommand extends Subcommand {
         return ExitCode.NOT_FOUND_OR_REFUSED;
     }
 
-    /** The sizes at the top count all groups; revision and entry are those of group 1. */
+    /**
+     * Summarizes a backup. The totals cover all groups; revision and entry are those of group 1.
+     */
     private String report(
             SortedMap<Integer, SavedSnapshot> groups, String word, Optional<Boolean> isUpToDate) {
         SavedSnapshot first = groups.get(Groups.FIRST);

@@ -14,15 +14,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Keeps the groups from beginning transactions across groups while their snapshots are taken. It
- * may fail unnoticed, as when a leader changes, so only the snapshots show whether it has worked.
+ * Stops groups from starting cross-group transactions while their snapshots are taken. The pause
+ * may fail unnoticed, as when a leader changes, so only the snapshots show whether it worked.
  */
 final class TxnPause implements AutoCloseable {
 
-    /** Longer than groups have for their votes. */
+    /** How long to wait for open transactions. It exceeds the timeout for the groups' votes. */
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(4);
 
-    /** A group that needs longer has no leader, and so begins nothing. */
+    /**
+     * The timeout of a pause request. A slower group has no leader, so it starts no transactions.
+     */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(1);
 
     private static final long POLL_NANOS = 10_000_000;
@@ -42,7 +44,7 @@ final class TxnPause implements AutoCloseable {
     /**
      * Pauses some groups, and waits until their open transactions are complete.
      *
-     * @param duration after so long from its return, the pause ends by itself
+     * @param duration how long after this method returns the pause expires
      */
     static TxnPause begin(KvClient client, Set<Integer> groups, Duration duration) {
         var pause = new TxnPause(client, groups);
@@ -62,7 +64,7 @@ final class TxnPause implements AutoCloseable {
         return isDrained;
     }
 
-    /** Returns how many transactions are open. */
+    /** Extends the pause of each group, and returns how many transactions are open. */
     private int renew(Duration duration) {
         Map<Integer, CompletableFuture<Transactions.Paused>> responses = new TreeMap<>();
         for (int group : paused) responses.put(group, transactions.pauseAsync(group, duration));
@@ -78,7 +80,7 @@ final class TxnPause implements AutoCloseable {
         return open;
     }
 
-    /** A request that has failed may have paused its group all the same. */
+    /** Resumes all groups, since even a failed request may have paused its group. */
     @Override
     public void close() {
         paused.addAll(groups);

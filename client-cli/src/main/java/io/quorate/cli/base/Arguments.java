@@ -58,7 +58,7 @@ public final class Arguments {
         return words;
     }
 
-    /** The string that stands for bytes. */
+    /** Decodes UTF-8 without loss: each invalid byte becomes a lone surrogate. */
     public static String string(byte[] bytes) {
         CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
         ByteBuffer in = ByteBuffer.wrap(bytes);
@@ -71,7 +71,7 @@ public final class Arguments {
         return out.flip().toString();
     }
 
-    /** The bytes that a string stands for. */
+    /** Encodes a string as UTF-8, and turns lone surrogates back into the original bytes. */
     public static byte[] bytes(String string) {
         var bytes = new ByteArrayOutputStream(string.length());
         for (int i = 0; i < string.length(); ) {

@@ -20,7 +20,7 @@ public final class ByteOrderMark {
         return strip("standard input", text);
     }
 
-    /** The same for text that does not come from standard input, but from a file of this name. */
+    /** Drops the byte order mark from a file's text. The file's name is for the error message. */
     public static byte[] strip(String name, byte[] text) throws IOException {
         if (text.length < 2) return text;
         boolean isMarked = (text[0] & 0xFF) + (text[1] & 0xFF) == 0xFF + 0xFE;

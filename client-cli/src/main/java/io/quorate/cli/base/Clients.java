@@ -45,7 +45,7 @@ public interface Clients {
      */
     KvClient open(Settings settings, RequestOptions options, Streams streams);
 
-    /** The client's command has finished. */
+    /** Releases the client after its command has finished. */
     void release(KvClient client);
 
     /** Aborts the client's command, and so its calls. May be called from any thread. */
@@ -73,7 +73,9 @@ public interface Clients {
     /** Keeps clients open, with their connections, from one command to the next. Thread-safe. */
     final class Pooled implements Clients, AutoCloseable {
 
-        /** With more, all are closed: few commands name other endpoints. */
+        /**
+         * The most open clients. Beyond it all are closed, as few commands name other endpoints.
+         */
         private static final int OPEN_MAX = 8;
 
         private final Map<Settings, KvClient> open = new LinkedHashMap<>();
@@ -89,7 +91,9 @@ public interface Clients {
         @Override
         public void release(KvClient client) {}
 
-        /** The outstanding calls end with their client. The next command opens another. */
+        /**
+         * Closes all clients, which ends their outstanding calls. The next command opens a new one.
+         */
         @Override
         public void abort(KvClient client) {
             close();

@@ -6,10 +6,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 
-/** Makes many blocking calls at once, where each key costs one. */
+/** Runs many blocking calls concurrently, for commands that need one call per key. */
 public final class ConcurrentCalls {
 
-    /** Enough to share fsyncs, and far from overloading a member. */
+    /** The most concurrent calls: enough to share fsyncs, too few to overload a member. */
     private static final int CALLS_MAX = 64;
 
     private ConcurrentCalls() {}

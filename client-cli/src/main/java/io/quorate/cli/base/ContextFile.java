@@ -22,7 +22,7 @@ import java.util.SequencedMap;
 
 /**
  * The file that gives names to clusters. A line {@code [NAME]} begins a context, and lines {@code
- * SETTING = VALUE} follow. A wrong line is refused: skipping it could send a write to another
+ * SETTING = VALUE} follow. An invalid line is an error: skipping it could send a write to the wrong
  * place.
  */
 final class ContextFile {
@@ -41,7 +41,7 @@ final class ContextFile {
                     "password-file",
                     "key-file");
 
-    /** The values of the options of the same names. */
+    /** One context's settings, which correspond to the command-line options of the same names. */
     record Context(
             List<String> endpoints,
             Optional<String> keyspace,
@@ -141,7 +141,7 @@ final class ContextFile {
                         Optional.ofNullable(section.get("key-file")).map(this::path)));
     }
 
-    /** A relative path begins at this file, so that it means the same in every directory. */
+    /** Resolves a path relative to the contexts file, so the working directory does not matter. */
     private Path path(String text) {
         require(!text.isEmpty() && !text.startsWith("~"), "write a path, without ~");
         return file.resolveSibling(text);

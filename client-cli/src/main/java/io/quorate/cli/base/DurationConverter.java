@@ -11,7 +11,7 @@ import java.util.Optional;
 /** Reads the options that are a {@link DurationText}. */
 public final class DurationConverter implements ITypeConverter<Duration> {
 
-    /** Timers count nanoseconds in a long. */
+    /** The cap on a duration, because timers count nanoseconds in a long. */
     private static final Duration LONGEST = Duration.ofNanos(Long.MAX_VALUE);
 
     @Override

@@ -5,7 +5,7 @@ import java.util.HexFormat;
 /** The characters after a backslash in quoted text: a quote, a backslash, n, r, t or xNN. */
 public final class Escapes {
 
-    /** There is no such escape. */
+    /** Thrown for an invalid escape sequence. */
     public static final class Unknown extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -17,7 +17,7 @@ public final class Escapes {
     /**
      * What an escape stands for.
      *
-     * @param end the place of the first character after it
+     * @param end the index of the first character after it
      */
     public record Read(String text, int end) {}
 
@@ -26,7 +26,7 @@ public final class Escapes {
     /**
      * Reads an escape.
      *
-     * @param at the place after the backslash
+     * @param at the index after the backslash
      */
     public static Read read(String text, int at) throws Unknown {
         char c = at < text.length() ? text.charAt(at) : ' ';

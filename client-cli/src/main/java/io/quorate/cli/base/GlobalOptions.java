@@ -52,7 +52,7 @@ public final class GlobalOptions {
             };
         }
 
-        /** Reads a level, and leads those who look for a session to the option that keeps one. */
+        /** Parses a consistency level. For "session", the error points to {@code --session}. */
         static final class Names implements ITypeConverter<Level> {
             @Override
             public Level convert(String name) {
@@ -123,7 +123,7 @@ public final class GlobalOptions {
             description = "Be the user whose API key is in this file.")
     private Optional<Path> keyFile;
 
-    /** Those three, each from the strongest source that fits the others. */
+    /** The effective user, password file and key file, merged from all sources by precedence. */
     private Login login = Login.NONE;
 
     @Option(
@@ -199,8 +199,8 @@ public final class GlobalOptions {
     }
 
     /**
-     * Takes the settings of the context, if the command asks a cluster. Options win over a context.
-     * A named context wins over variables, and these win over the default context.
+     * Applies the context's settings, if the command contacts a cluster. The precedence is:
+     * options, a named context, environment variables, the default context.
      */
     public void enterContext(ParseResult parsed, Streams streams) {
         List<CommandLine> commands = parsed.asCommandLineList();
@@ -214,7 +214,8 @@ public final class GlobalOptions {
                         user.filter(_ -> isTyped("--user", commands)),
                         passwordFile.filter(_ -> isTyped("--password-file", commands)),
                         keyFile.filter(_ -> isTyped("--key-file", commands)));
-        // A member prefers a password or key, so none may come along from a weaker source.
+        // A member prefers a password or API key to a certificate. If the command line names only a
+        // certificate, take neither from the environment or a context.
         boolean isByCertificate =
                 typed.equals(Login.NONE)
                         && isTyped("--tls-dir", commands)
@@ -295,7 +296,7 @@ public final class GlobalOptions {
         return context;
     }
 
-    /** Empty if none is named. */
+    /** The keyspace's name; empty if none is given. */
     public String keyspace() {
         return keyspace;
     }
@@ -304,7 +305,7 @@ public final class GlobalOptions {
         return level.orElse(Level.linearizable);
     }
 
-    /** Without the spaces that may follow their commas. */
+    /** The endpoints, without the spaces that may follow their commas. */
     public List<String> endpoints() {
         return endpoints.stream().map(String::strip).toList();
     }

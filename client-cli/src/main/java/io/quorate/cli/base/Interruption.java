@@ -8,9 +8,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Handles Ctrl-C, and the end of a program that reads the output. It asks the running command to
- * end. The command says as usual what became of it, and the process ends with its exit code.
- * Thread-safe.
+ * Handles Ctrl-C, and the exit of the program that reads the output. Both cancel the running
+ * command, which reports its outcome as usual and sets the exit code. Thread-safe.
  */
 public final class Interruption {
 
@@ -27,13 +26,14 @@ public final class Interruption {
     private boolean isRequested;
     private boolean isUnread;
 
-    /** For a command whose output is read in this process. */
+    /** Creates a handler that does not watch for a closed pipe, for output read in this process. */
     public Interruption() {
         this(() -> false);
     }
 
     /**
-     * @param readerGone waits until nobody reads the output any more; false if nobody can tell
+     * @param readerGone blocks until the output pipe is closed; returns false if that cannot be
+     *     detected
      */
     public Interruption(BooleanSupplier readerGone) {
         this.readerGone = readerGone;
@@ -52,7 +52,7 @@ public final class Interruption {
         interrupt();
     }
 
-    /** The exit code of a command that only prints, and was ended. */
+    /** The exit code of a command that only prints, after it was interrupted. */
     public synchronized int exitCodeOfPrinting() {
         return isUnread ? ExitCode.BROKEN_STREAM : ExitCode.DONE;
     }

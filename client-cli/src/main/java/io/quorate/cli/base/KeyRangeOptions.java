@@ -33,12 +33,12 @@ public class KeyRangeOptions {
             description = "All keys from START up to END, without END. '' means no bound.")
     private List<String> range = List.of();
 
-    /** The keys that the command line names, in exactly one of the three ways. */
+    /** The keys that the command line names, by exactly one of KEY, --prefix and --range. */
     protected final Keys requiredKeys(Optional<String> key) {
         return keys(key).orElseThrow(() -> usage(CHOICE));
     }
 
-    /** The same in at most one of them. */
+    /** The keys that the command line names by KEY, --prefix or --range; empty if it names none. */
     public final Optional<Keys> keys(Optional<String> key) {
         int given = (key.isPresent() ? 1 : 0) + (prefix.isPresent() ? 1 : 0);
         if (given + (range.isEmpty() ? 0 : 1) > 1) throw usage(CHOICE);

@@ -17,7 +17,7 @@ public abstract class KeyspaceScopedCommand extends Subcommand {
         return isGiven("--keyspace");
     }
 
-    /** The client for the keyspace's group. A mistyped name must not lead to group 1. */
+    /** The client for the keyspace's group. An unknown keyspace fails instead of using group 1. */
     public final KvClient inGroup(KvClient client) {
         return namesKeyspace() ? client.inGroup(client.groups().of(globals().keyspace())) : client;
     }

@@ -20,7 +20,9 @@ public final class KeyspacesOption {
         return !names.isEmpty();
     }
 
-    /** The keyspaces of a command: these, or else the one of {@code --keyspace}. */
+    /**
+     * The command's keyspaces: those of {@code --keyspaces}, or else that of {@code --keyspace}.
+     */
     public List<String> of(Subcommand command) {
         if (!areNamed()) return List.of(command.globals().keyspace());
         if (command.isGiven("--keyspace"))

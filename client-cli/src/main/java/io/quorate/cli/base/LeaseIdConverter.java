@@ -8,7 +8,10 @@ import java.util.regex.Pattern;
 /** Reads the id of a lease as kvctl prints it, or as etcdctl does: 16 hexadecimal digits. */
 public final class LeaseIdConverter implements ITypeConverter<Long> {
 
-    /** kvctl prints no leading zero, so these forms never mean a decimal number. */
+    /**
+     * An id in etcdctl's format: 16 hex digits with a letter or a leading zero, which kvctl's
+     * decimal ids never have.
+     */
     private static final Pattern OF_ETCDCTL = Pattern.compile("(?=0|.*[a-f])[0-9a-f]{16}");
 
     /**

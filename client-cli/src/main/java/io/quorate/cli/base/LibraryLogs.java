@@ -10,16 +10,16 @@ import java.util.logging.Logger;
 public final class LibraryLogs {
 
     /**
-     * Netty's loggers are below it: the client's Netty is in packages of gRPC. In a field, because
-     * the logging framework forgets the level of a logger that nobody references.
+     * The parent logger of gRPC and its shaded Netty. It is kept in a field, because the logging
+     * framework forgets the level of a logger that nobody references.
      */
     private static final Logger GRPC = Logger.getLogger("io.grpc");
 
     private LibraryLogs() {}
 
-    /** Takes effect for the whole process. Every failure still reaches its caller. */
+    /** Turns library logs off for the whole process. Every failure still reaches its caller. */
     public static void silence() {
-        // The client logs by SLF4J, which else writes that it has nothing to log to.
+        // The client logs through SLF4J, which would otherwise warn that it has no provider.
         System.setProperty("slf4j.internal.verbosity", "ERROR");
         InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
         GRPC.setLevel(Level.OFF);

@@ -30,7 +30,7 @@ public record Login(Optional<String> user, Optional<Path> passwordFile, Optional
         return Optional.ofNullable(environment.get(name)).filter(value -> !value.isEmpty());
     }
 
-    /** As environment variables. An empty one hides what the process has. */
+    /** This login as environment variables. Empty values override those of the process. */
     Map<String, String> environment() {
         return Map.of(
                 USER, user.orElse(""),
@@ -39,13 +39,14 @@ public record Login(Optional<String> user, Optional<Path> passwordFile, Optional
     }
 
     /**
-     * A named context takes only its own user's password: other secrets are for another cluster.
+     * Adds the environment's password file to a named context, but only for the context's own user.
+     * Other secrets in the environment are for another cluster.
      */
     Login withPasswordOf(Login variables) {
         return user.isPresent() ? over(variables) : this;
     }
 
-    /** Completes this from a weaker source, but never with the secret of another user. */
+    /** Fills in missing values from a lower-priority source, but never another user's secret. */
     Login over(Login weaker) {
         if (keyFile.isPresent()) return this;
         if (user.isEmpty()) {

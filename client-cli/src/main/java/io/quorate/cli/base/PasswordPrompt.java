@@ -18,10 +18,10 @@ public final class PasswordPrompt {
     private PasswordPrompt() {}
 
     /**
-     * The password, which is not empty.
+     * Asks for a password, and returns it. It is never empty.
      *
-     * @param instead the options that help if there is no terminal
-     * @throws IllegalArgumentException if there is none, or nothing is typed
+     * @param instead the options to suggest if there is no terminal
+     * @throws IllegalArgumentException if there is no terminal, or nothing is typed
      */
     @SuppressWarnings("SystemConsoleNull") // it may be null again since Java 25
     public static String ask(String question, String instead, Streams streams) {
@@ -41,7 +41,7 @@ public final class PasswordPrompt {
         return typed;
     }
 
-    /** The JDK has no console while standard output goes to a file or a pipe. */
+    /** Prompts on standard error, as the JDK has no console while standard output is redirected. */
     private static String onStandardError(String prompt) {
         var builder = TerminalBuilder.builder().system(true);
         try (Terminal terminal =

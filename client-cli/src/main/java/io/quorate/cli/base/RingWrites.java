@@ -36,7 +36,7 @@ public final class RingWrites {
     /** How many keys a caller should gather for one call. */
     public static final int KEYS_MAX = 2_048;
 
-    /** How many bytes of them. */
+    /** How many bytes of keys and values a caller should gather for one call. */
     public static final int BYTES_MAX = 4 << 20;
 
     private static final int ATTEMPTS_MAX = 3;
@@ -70,7 +70,7 @@ public final class RingWrites {
                 || ring.conflict() == QuorumSettings.Conflict.SET;
     }
 
-    /** The number that a value gives to a counter, if it is one. */
+    /** Parses a value as a counter's number; empty if it is not a number. */
     public static OptionalLong number(Bytes value) {
         try {
             return OptionalLong.of(Long.parseLong(value.text().orElse("").strip()));
@@ -84,14 +84,14 @@ public final class RingWrites {
         return count.get();
     }
 
-    /** Whether the keyspace may have changed, also if no key is complete. */
+    /** Whether the keyspace may have changed, even if no key was written completely. */
     public boolean mayHaveWritten() {
         return mayHaveWritten;
     }
 
     /**
-     * Gives keys exactly these values. Only siblings and sets may have several, and those of
-     * counters are numbers.
+     * Sets keys to exactly these values. Only keyspaces of siblings and sets allow several values,
+     * and a counter's value must be a number.
      *
      * @throws KvException after which any of the keys may be stored
      */
@@ -117,13 +117,16 @@ public final class RingWrites {
         forEach(keys, key -> written(() -> store.delete(key)).deleted());
     }
 
-    /** No call is cancelled, so that all outcomes are known. */
+    /** Changes keys concurrently. A failure cancels no running call, so all outcomes are known. */
     private void forEach(Collection<Bytes> keys, Predicate<Bytes> changes) {
         var _ = ConcurrentCalls.call(keys, key -> failure.get() == null && attempt(key, changes));
         if (failure.get() != null) throw failure.get();
     }
 
-    /** Each attempt reads first. That does not make a second increment safe. */
+    /**
+     * Changes one key, and retries after an unknown outcome. Each attempt reads first, but a
+     * counter could still count twice, so it is not retried.
+     */
     private boolean attempt(Bytes key, Predicate<Bytes> changes) {
         for (int attempts = 1; ; attempts++) {
             try {
@@ -141,7 +144,7 @@ public final class RingWrites {
         }
     }
 
-    /** Calls compete for their user's rate, so one that loses is repeated while others succeed. */
+    /** Retries a throttled call while others succeed, since all share the user's rate limit. */
     private <T> T call(Supplier<T> request) {
         while (true) {
             long doneBefore = callsDone.get();
@@ -201,7 +204,10 @@ public final class RingWrites {
         return true;
     }
 
-    /** One replica alone may have the increment of an interrupted run, so all have to answer. */
+    /**
+     * Sets a counter by adding the difference. Reads all replicas, because only one may have the
+     * increment of an interrupted run.
+     */
     private void replaceCounter(Bytes key, long wanted) {
         BigInteger now =
                 call(() -> allReplicas.get(key))

@@ -23,7 +23,7 @@ public final class SecretFiles {
 
     private SecretFiles() {}
 
-    /** The TLS of a directory. */
+    /** Loads the TLS settings from a directory, and checks that its key is not world-readable. */
     static Tls tls(Path directory) {
         Tls tls = Tls.fromDirectory(directory);
         Path key = directory.resolve("tls.key");
@@ -38,8 +38,8 @@ public final class SecretFiles {
     }
 
     /**
-     * The file's group may read it. So may everybody if it is a secret that is mounted into a
-     * container: that has mode 0644 or 0444 by default, and the user cannot change it.
+     * Refuses a world-readable file, unless it is a secret mounted into a container: that has mode
+     * 0644 or 0444 by default, and the user cannot change it. Group access is allowed.
      */
     public static void checkIsPrivate(Path file) {
         try {

@@ -13,7 +13,7 @@ import java.util.TreeSet;
 
 /**
  * The options that all commands inherit. Each command uses some of them and refuses the others:
- * somebody who writes 'delete --revision 2 k' does not mean the key of today.
+ * ignoring the revision in 'delete --revision 2 k' would delete the current value.
  *
  * <p>Environment variables and options before 'shell' are defaults for all commands that use them.
  * The options that name the cluster and the user, and {@code --timeout}, are allowed everywhere,
@@ -44,7 +44,7 @@ public enum SharedOption {
         Set<SharedOption> uses();
     }
 
-    /** The options that every request to a member uses, and more. */
+    /** The options that every request to a member uses, plus the given ones. */
     public static Set<SharedOption> ofRequests(SharedOption... more) {
         var all =
                 EnumSet.of(

@@ -38,7 +38,7 @@ public abstract class Subcommand implements Callable<Integer>, SharedOption.User
         return SharedOption.ofRequests();
     }
 
-    /** A single call needs a fast start, not a fast transport. */
+    /** The client's transport. NIO starts fastest, which matters most for a single call. */
     protected Transport transport() {
         return Transport.NIO;
     }
@@ -48,7 +48,7 @@ public abstract class Subcommand implements Callable<Integer>, SharedOption.User
         return Batching.BY_LOAD;
     }
 
-    /** What the command asks of a quorum keyspace. */
+    /** The command's quorum options, such as R and W, for a quorum keyspace. */
     protected QuorumOptions quorum() {
         return QuorumOptions.DEFAULT;
     }
@@ -112,7 +112,7 @@ public abstract class Subcommand implements Callable<Integer>, SharedOption.User
         printError(reason, Outcome.NOT_DONE, why, streams);
     }
 
-    /** The same for any outcome. */
+    /** Prints an error with the given outcome on standard error, in the requested format. */
     public final void printError(String reason, Outcome outcome, String why, Streams streams) {
         String verb = spec.qualifiedName().replaceFirst("^kvctl ", "");
         String line =
@@ -138,7 +138,7 @@ public abstract class Subcommand implements Callable<Integer>, SharedOption.User
         return context().interruption().isInterrupted();
     }
 
-    /** A key of the command line. */
+    /** The exact bytes of a command-line argument, such as a key. */
     public static Bytes bytes(String argument) {
         return Bytes.wrap(Arguments.bytes(argument));
     }

@@ -10,7 +10,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Tells a directory for {@code --tls-dir} that proves a user from one that only encrypts. */
+/** Detects whether a {@code --tls-dir} authenticates a user or only enables encryption. */
 public final class UserCertificate {
 
     private static final Pattern NODE = Pattern.compile("quorate://[^/]*/node/.*");
@@ -18,8 +18,8 @@ public final class UserCertificate {
     private UserCertificate() {}
 
     /**
-     * Whether the directory has a certificate that is not a node's. Any such one may be a user's,
-     * because members can take the user from the common name.
+     * Whether the directory has a certificate that is not a node's. Any other certificate may be a
+     * user's, because members can take the user from the common name.
      */
     static boolean isIn(Path directory) {
         try {

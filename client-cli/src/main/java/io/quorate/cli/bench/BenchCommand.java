@@ -63,7 +63,7 @@ public final class BenchCommand extends Subcommand {
     private static final int SECONDS_MAX = 24 * 3600;
     private static final int LOAD_CLIENTS = 256;
 
-    /** More, so that batches form. */
+    /** How many clients load the keys with --pipeline: enough for batches to form. */
     private static final int LOAD_CLIENTS_PIPELINED = 4_096;
 
     enum Verb {
@@ -178,7 +178,7 @@ public final class BenchCommand extends Subcommand {
         }
     }
 
-    /** Also fails early if the keyspace does not answer. */
+    /** Whether the keyspace keeps siblings. Also fails early if the keyspace does not answer. */
     private static boolean keepsSiblings(KvClient there, String name) {
         if (there.siblings(bytes(KvTarget.key(0))).header().quorum().isEmpty()) return false;
         Optional<Ring> ring = there.keyspaces().describe(name).keyspace().ring();

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class ClosedLoop {
 
-    /** Latencies are recorded with three digits, up to a minute. */
+    /** The highest latency that the histogram records, with three significant digits. */
     private static final long LATENCY_MAX_NANOS = 60_000_000_000L;
 
     private enum Phase {
@@ -64,9 +64,9 @@ public final class ClosedLoop {
     }
 
     /**
-     * Issues every number once, in order, and waits for the last.
+     * Issues one request for each key, in order, and waits for the last.
      *
-     * @return what failed
+     * @return the report, with the failures
      */
     public BenchReport once() throws InterruptedException {
         inOrder = true;
@@ -147,7 +147,7 @@ public final class ClosedLoop {
         }
 
         /**
-         * Follows a request that ended before {@code issue} returned in a loop, because a recursion
+         * Issues the next request. Loops if a request completes synchronously, because recursion
          * could overflow the stack.
          */
         private void issue() {

@@ -15,7 +15,7 @@ import java.util.SplittableRandom;
 /** Sends the load to Quorate, with callbacks of the Java client. */
 public final class KvTarget {
 
-    /** Values are cut from so many random bytes: enough that no layer can compress them away. */
+    /** The number of distinct random values: enough that no layer can compress them away. */
     private static final int VALUES = 64;
 
     private static final byte[] KEY_OF_ZERO = "bench/000000000".getBytes(StandardCharsets.US_ASCII);
@@ -44,7 +44,10 @@ public final class KvTarget {
         for (int i = 0; i < VALUES; i++) values[i] = Bytes.wrap(value(i, valueBytes));
     }
 
-    /** The keyspace with this index keeps siblings, which puts without a context would pile up. */
+    /**
+     * Makes puts in the keyspace with this index read first. It keeps siblings, which would pile up
+     * without a causal context.
+     */
     public void readBeforePuts(int keyspace) {
         withSiblings.set(keyspace);
     }
@@ -99,7 +102,7 @@ public final class KvTarget {
                         .anyMatch(kind -> !kind.startsWith(Outcome.NOT_DONE + " "));
     }
 
-    /** Reads the key of each number, at the client's level. */
+    /** Reads the key of each number, at the client's consistency level. */
     public Target gets() {
         return new Requests() {
             @Override

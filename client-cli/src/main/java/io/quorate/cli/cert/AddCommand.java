@@ -5,7 +5,7 @@ import picocli.CommandLine.Option;
 import java.io.IOException;
 import java.util.List;
 
-/** A command that signs with a CA that exists. */
+/** A command that issues certificates from an existing CA. */
 abstract class AddCommand extends IssueCommand {
 
     @Option(names = "--force", description = "Replace a certificate and its key, to renew them.")

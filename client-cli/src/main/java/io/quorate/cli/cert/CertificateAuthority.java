@@ -59,7 +59,7 @@ final class CertificateAuthority {
         this.own = own;
     }
 
-    /** Its name has a random part, so that an old and a new CA can be told apart in one file. */
+    /** Creates a CA. Its name has a random part, to tell an old and a new CA apart in one file. */
     static Credential selfSigned(String cluster) throws IOException, GeneralSecurityException {
         KeyPair keys = newKeys();
         X500Name name = name(cluster, "Quorate CA " + HexFormat.of().toHexDigits(RANDOM.nextInt()));
@@ -70,7 +70,7 @@ final class CertificateAuthority {
         return new Credential(signed(draft, keys.getPrivate()), keys.getPrivate());
     }
 
-    /** The name of the cluster for which it was made: its organization. */
+    /** The name of the CA's cluster, from the organization field of its certificate. */
     Optional<String> cluster() {
         return Stream.of(subject().getRDNs(BCStyle.O))
                 .map(part -> part.getFirst().getValue().toString())
@@ -99,7 +99,7 @@ final class CertificateAuthority {
         return X500Name.getInstance(own.certificate().getSubjectX500Principal().getEncoded());
     }
 
-    /** A node also dials the other members. */
+    /** The key usages. A node is both server and client, since it also dials other members. */
     private static ExtendedKeyUsage purposes(Subject subject) {
         return switch (subject) {
             case Subject.Node _ ->

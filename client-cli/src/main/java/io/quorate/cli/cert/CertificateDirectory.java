@@ -20,7 +20,7 @@ import java.util.List;
 
 /**
  * The files of a CA, and below them a directory for each node and user. A node may read its files
- * at any time, so each one appears whole.
+ * at any time, so each is replaced atomically.
  */
 final class CertificateDirectory {
 
@@ -29,7 +29,7 @@ final class CertificateDirectory {
     private static final String CERTIFICATE = "tls.crt";
     private static final String KEY = "tls.key";
 
-    /** No node or user can have these names. */
+    /** The reserved file names, which no node or user can have as its name. */
     static final List<String> OWN_FILES = List.of(CA, CA_KEY, CERTIFICATE, KEY);
 
     private static final String SECRET = "rw-------";
@@ -59,14 +59,14 @@ final class CertificateDirectory {
         }
     }
 
-    /** Of two commands that do so at once, one fails. */
+    /** Writes a new CA's key and certificate. If two commands race, one fails. */
     void writeAuthority(Credential own) throws IOException, GeneralSecurityException {
         create(root);
         writeNew(root.resolve(CA_KEY), pem("PRIVATE KEY", own.key().getEncoded()), SECRET);
         writeNew(root.resolve(CA), pem("CERTIFICATE", own.certificate().getEncoded()), PUBLIC);
     }
 
-    /** The first certificate of the file signs. Others may follow while the CA changes. */
+    /** Reads the CA. The first certificate in the file signs; others may follow during rotation. */
     Credential readAuthority() throws IOException {
         PemFile certificates = PemFile.read(root.resolve(CA));
         PemFile key = PemFile.read(root.resolve(CA_KEY));
@@ -86,7 +86,7 @@ final class CertificateDirectory {
         return new Credential(signer, key.privateKey(certificates));
     }
 
-    /** Returns the subject's directory. */
+    /** Writes the subject's key and certificates, and returns their directory. */
     Path write(Subject subject, Credential its) throws IOException, GeneralSecurityException {
         Path directory = root.resolve(subject.name());
         create(directory);

@@ -28,7 +28,7 @@ import java.util.concurrent.Callable;
 /** A command that issues certificates. It writes nothing before it has checked all names. */
 abstract class IssueCommand implements Callable<Integer>, SharedOption.User {
 
-    /** The default of kvd. */
+    /** The default cluster name, the same as kvd's. */
     static final String CLUSTER = "quorate";
 
     static final String NODES =
@@ -64,7 +64,7 @@ abstract class IssueCommand implements Callable<Integer>, SharedOption.User {
      */
     abstract List<Subject> subjects();
 
-    /** Checks that no file is replaced by mistake, and sees to it that there is a CA. */
+    /** Checks that no file is replaced by mistake, and creates the CA if the command needs to. */
     abstract void prepare(CertificateDirectory directory, List<Subject> subjects)
             throws IOException, GeneralSecurityException;
 

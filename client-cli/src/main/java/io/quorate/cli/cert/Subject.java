@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /** Whom a certificate names. A wrong name is an {@link IllegalArgumentException}. */
 sealed interface Subject {
 
-    /** As kvd takes the names of nodes and clusters. Dots alone would name another directory. */
+    /** The node and cluster names that kvd accepts, except all dots, as in the directory "..". */
     Pattern NAME = Pattern.compile("(?!\\.+$)[a-zA-Z0-9._-]{1,64}");
 
     String name();

@@ -12,7 +12,7 @@ import io.quorate.client.Ring;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
-/** Waits until a ring has reached its target, and says meanwhile for which members it waits. */
+/** Waits until a quorum keyspace has finished an alteration, and prints which members it awaits. */
 record AlterationWait(Subcommand command, KvClient client, Streams streams) {
 
     private static final long PAUSE_NANOS = 200_000_000;
@@ -21,7 +21,7 @@ record AlterationWait(Subcommand command, KvClient client, Streams streams) {
         return keyspace.ring().flatMap(Ring::target).isPresent();
     }
 
-    /** The keyspace at the end of a change that has begun; or earlier, after an interrupt. */
+    /** Polls until the alteration ends or the command is interrupted. Returns the latest state. */
     KeyspaceResult until(KeyspaceResult begun) {
         KeyspaceResult latest = begun;
         List<String> awaited = List.of();
@@ -41,7 +41,9 @@ record AlterationWait(Subcommand command, KvClient client, Streams streams) {
         return latest;
     }
 
-    /** The member that answers may lag behind. */
+    /**
+     * Fetches the keyspace again. Keeps the known state if a lagging member returns an older one.
+     */
     private KeyspaceResult newer(KeyspaceResult known) {
         try {
             KeyspaceResult shown = client.keyspaces().describe(known.keyspace().name());

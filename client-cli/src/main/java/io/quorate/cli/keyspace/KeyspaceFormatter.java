@@ -48,12 +48,12 @@ final class KeyspaceFormatter {
         return max == 0 ? held + unit : held + " of " + max + unit;
     }
 
-    /** One keyspace, for people or for scripts. */
+    /** Formats one keyspace as text or JSON. */
     static String text(KeyspaceResult result, boolean isJson) {
         return isJson ? json(result) : describe(result.keyspace());
     }
 
-    /** Prints one keyspace, and says if its counts are those of a member without its keys. */
+    /** Prints one keyspace, and warns if its counts come from a member that is not a replica. */
     static void print(Subcommand command, KeyspaceResult result, Streams streams)
             throws IOException {
         streams.line(text(result, command.wantsJson()));

@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Chooses which copies of quorum keyspaces move. Each keyspace is first spread over the zones. Then
- * the members get as equal numbers of copies as that allows.
+ * Chooses which replicas of quorum keyspaces move. Each keyspace is first spread over the zones.
+ * Then the replica counts of the members are evened out, as far as the zones allow.
  */
 final class RebalancePlan {
 
@@ -30,7 +30,7 @@ final class RebalancePlan {
 
     /**
      * @param rings keyspaces whose replicas are all voters
-     * @param zones of each voter
+     * @param zones the zone of each voter
      */
     static List<Move> of(List<Keyspace> rings, Map<String, String> zones) {
         var plan = new RebalancePlan(zones);
@@ -42,7 +42,8 @@ final class RebalancePlan {
                                 replicas.forEach(
                                         member -> plan.copies.merge(member, 1, Integer::sum)));
         while (plan.moveOne(placed.values(), true) || plan.moveOne(placed.values(), false)) {
-            // Each move lowers the crowding of a zone, or else that of a member, so this ends.
+            // The loop ends, since each move improves the balance of the zones, or else of the
+            // members.
         }
         return placed.entrySet().stream()
                 .map(
@@ -59,7 +60,7 @@ final class RebalancePlan {
         return ring.ring().orElseThrow().replicas();
     }
 
-    /** Moves a copy from the fullest to the emptiest member that it can, and says if it did. */
+    /** Moves one replica from the fullest to the emptiest member possible. False if none helps. */
     private boolean moveOne(Collection<SortedSet<String>> rings, boolean isForZones) {
         List<String> emptiestFirst =
                 copies.keySet().stream().sorted(Comparator.comparing(copies::get)).toList();

@@ -10,7 +10,7 @@ import io.quorate.client.core.Reason;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Deletes a range that is too large for one change in parts, each of them as one change. */
+/** Deletes a range that is too large for one atomic delete, in chunks that are each atomic. */
 final class ChunkedRangeDelete {
 
     private static final int KEYS_MAX = 5_000;
@@ -42,7 +42,7 @@ final class ChunkedRangeDelete {
                 if (next.equals(end)) return new DeleteResult(part.header(), all);
                 start = next;
             } catch (KvException why) {
-                // Large values: fewer of them are in a change.
+                // If the values make a chunk too large, retry with fewer keys.
                 if (why.reason() != Reason.TOO_LARGE || keys == 1) throw why;
                 keys = Math.max(1, keys / 4);
             }

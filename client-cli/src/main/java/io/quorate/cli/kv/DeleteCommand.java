@@ -157,7 +157,7 @@ public final class DeleteCommand extends WriteCommand {
     }
 
     /**
-     * @param deletes returns the header of a read
+     * @param deletes performs the deletes, and returns the header of a read
      */
     private int deleteInRing(
             Kv store,
@@ -193,7 +193,7 @@ public final class DeleteCommand extends WriteCommand {
     }
 
     private int report(Keys unwanted, DeleteResult result, Streams streams) throws IOException {
-        // The replica that takes a delete may not have the values of its context yet.
+        // With --seen, always report success: the replica may not have received those values yet.
         boolean isDeleted = result.deleted() || seen.context().isPresent();
         if (wantsJson()) {
             var json = new Json().object().field("deleted", isDeleted);

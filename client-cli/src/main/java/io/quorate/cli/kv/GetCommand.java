@@ -121,12 +121,14 @@ public final class GetCommand extends KvCommand {
                         name, found.values().size(), resolveCommand(key, found));
     }
 
-    /** Elements are no conflict. Their response names no writes. */
+    /**
+     * Whether the values are a set's elements, not a conflict. A set's response lists no writes.
+     */
     private static boolean isSet(Siblings found) {
         return found.header().quorum().filter(receipt -> receipt.writes().isEmpty()).isPresent();
     }
 
-    /** Complete but for the merged value, and for the cluster that this command has asked. */
+    /** The 'kvctl resolve' command to suggest, for the same cluster. The user fills in VALUE. */
     private String resolveCommand(Bytes key, Siblings found) {
         var words = new StringJoiner(" ").add("kvctl resolve --seen " + found.context());
         if (isGiven("--context"))
@@ -149,7 +151,7 @@ public final class GetCommand extends KvCommand {
         return client().with(then).get(key);
     }
 
-    /** Returns whether the key exists. */
+    /** Prints the result of a get, and returns whether the key exists. */
     private boolean printResult(Bytes key, GetResult result, Streams streams) throws IOException {
         if (wantsJson()) streams.line(json(key, result));
         else if (result.kv().isPresent()) print(result.kv().get(), streams);

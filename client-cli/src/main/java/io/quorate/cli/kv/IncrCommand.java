@@ -51,7 +51,7 @@ public final class IncrCommand extends WriteCommand {
 
     private static final Duration TTL_MIN = Duration.ofSeconds(1);
 
-    /** Callers that have met on a key pause for a random time, so that they do not meet again. */
+    /** The longest random backoff after a compare-and-set has lost to another caller. */
     private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(20);
 
     @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
@@ -124,8 +124,8 @@ public final class IncrCommand extends WriteCommand {
     }
 
     /**
-     * The transaction that stores the sum if the key is still as it was found. Empty in the key's
-     * last second: a put would lengthen its life, and a busy counter would never expire.
+     * The transaction that stores the sum if the key is unchanged. Empty in the last second of the
+     * key's TTL: a put would extend it, and a busy counter would never expire.
      */
     private Optional<Txn> compareAndSet(Optional<KeyValue> found, long sum) {
         Bytes name = bytes(key);

@@ -13,7 +13,7 @@ final class KeyOptions extends KeyRangeOptions {
     @Parameters(index = "0", arity = "0..1", paramLabel = "KEY", description = "The key.")
     private Optional<String> key;
 
-    /** The keys that the command line names, in exactly one of the three ways. */
+    /** The keys that the command line names, by exactly one of KEY, --prefix and --range. */
     Keys keys() {
         return requiredKeys(key);
     }

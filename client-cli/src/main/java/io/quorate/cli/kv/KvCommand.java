@@ -40,15 +40,15 @@ public abstract class KvCommand extends KeyspaceScopedCommand {
         return client;
     }
 
-    /** While the command runs: the client outside the session, for what a session cannot ask. */
+    /** The running command's client outside the session, for calls that a session lacks. */
     final KvClient client() {
         return client;
     }
 
     /**
-     * The ring of the keyspace, after a refusal of what a quorum keyspace needs other calls for.
+     * The keyspace's replica set, if a request was refused because it is a quorum keyspace.
      *
-     * @throws KvException that refusal, if it has another cause
+     * @throws KvException the refusal itself, if it has another cause
      */
     final Ring ringAfter(KvException refusal) {
         if (refusal.reason() != Reason.UNSUPPORTED || globals().keyspace().isEmpty()) throw refusal;
@@ -103,7 +103,7 @@ public abstract class KvCommand extends KeyspaceScopedCommand {
         return code;
     }
 
-    /** What became of the command matters more than a session that cannot be saved. */
+    /** Saves the session after a failure. An error in saving must not hide the command's own. */
     private void saveSession(Session open, Exception failed) {
         try {
             session.save(open);
@@ -113,8 +113,8 @@ public abstract class KvCommand extends KeyspaceScopedCommand {
     }
 
     /**
-     * Runs a transaction. Empty if it ran but its response is lost, so that nobody knows whether
-     * its condition held. This has then told the user.
+     * Runs a transaction. If it ran but its response is lost, so that it is unknown whether the
+     * condition held, prints an error and returns empty.
      */
     public final Optional<TxnResult> runTxn(Kv store, Txn txn, Streams streams) {
         try {

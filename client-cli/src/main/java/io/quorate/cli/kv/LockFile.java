@@ -12,15 +12,16 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * A lock file. It lets one process at a time read a file and replace it. The process locks a second
- * file beside it, because a lock on a file that is replaced stops nobody. When it is done, it
- * removes the lock file and writes a mark into it: a process that opened the lock file before sees
- * the mark and tries again. A lock file that a killed process leaves behind does not count as a
- * lock.
+ * Lets one process at a time read a file and replace it. The process locks a second file beside it,
+ * because a lock on a file that is replaced stops nobody. When done, it unlinks the lock file and
+ * writes a mark into it: a process that had already opened the lock file sees the mark and tries
+ * again. A lock file that a killed process leaves behind does not count as a lock.
  */
 final class LockFile implements AutoCloseable {
 
-    /** The holder writes a few bytes to the disk. A process that takes longer is stuck. */
+    /**
+     * How long to wait for the lock. The holder writes only a few bytes, so a slower one is stuck.
+     */
     private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
     /** The mark in a lock file that has been removed. */
@@ -28,7 +29,7 @@ final class LockFile implements AutoCloseable {
 
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    /** File locks belong to the process, so they do not keep its threads apart. */
+    /** Excludes other threads of this process, which file locks do not. */
     private static final ReentrantLock THREADS = new ReentrantLock();
 
     private final Path path;
@@ -78,8 +79,8 @@ final class LockFile implements AutoCloseable {
     }
 
     /**
-     * Some file systems have no locks. There every process gets the lock at once, and the last
-     * write wins.
+     * Tries to lock the file. On a file system without locks, every process succeeds at once, and
+     * the last write wins.
      */
     private static boolean isLocked(FileChannel channel) {
         try {
@@ -90,8 +91,7 @@ final class LockFile implements AutoCloseable {
     }
 
     /**
-     * Writes the mark before it gives up the lock, so that a process that gets the lock finds the
-     * mark.
+     * Releases the lock. First marks the file as removed, for a process that already has it open.
      */
     @Override
     public void close() throws IOException {

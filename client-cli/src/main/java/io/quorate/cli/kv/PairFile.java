@@ -22,10 +22,10 @@ import java.util.function.BiConsumer;
  */
 final class PairFile {
 
-    /** The file is held in memory, so that all its lines are checked before the first is stored. */
+    /** The largest file. It is held in memory, to check all lines before the first is stored. */
     private static final int BYTES_MAX = 64 << 20;
 
-    /** One character for each byte. */
+    /** The file's content, with one character for each byte (ISO 8859-1). */
     private final String text;
 
     private PairFile(String text) {
@@ -68,7 +68,7 @@ final class PairFile {
         }
     }
 
-    /** What is stored although it may not be meant: the first line of each kind. */
+    /** Warnings about lines that are valid but probably unintended: the first line of each kind. */
     List<String> warnings() {
         List<String> warnings = new ArrayList<>();
         var unseen = EnumSet.allOf(PairWarning.class);

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 /** Saves a session token in a file from one command to the next. */
 final class SessionFile {
 
-    /** No token is longer. */
+    /** The largest session file. No token is longer. */
     private static final int BYTES_MAX = 128 << 10;
 
     @Option(
@@ -53,7 +53,7 @@ final class SessionFile {
                             + " monotonic-writes, writes-follow-reads. Default: all of them")
     private List<Guarantee> guarantees = List.of();
 
-    /** Reads guarantees as people write them. */
+    /** Parses the names of guarantees, such as {@code read-your-writes}. */
     static final class Names implements ITypeConverter<Guarantee> {
 
         @Override
@@ -100,7 +100,8 @@ final class SessionFile {
         Path path = file.orElseThrow();
         try {
             if (isSaved(session, path)) return;
-            // A symbolic link stays one: others may use the file by its own name.
+            // Replace the target of a symbolic link, not the link: others may use the target's
+            // path.
             Path real = Files.exists(path) ? path.toRealPath() : path;
             try (var _ = LockFile.acquire(real)) {
                 if (!isSaved(session, real)) write(real, session.token());
@@ -123,7 +124,7 @@ final class SessionFile {
     }
 
     /**
-     * The token in a file. Without a file, or with an empty one as of mktemp, a new session begins.
+     * The token in a file. A missing or empty file (as from mktemp) begins a new session.
      *
      * @throws IllegalArgumentException if the file has no valid token
      */
@@ -143,7 +144,7 @@ final class SessionFile {
     }
 
     /**
-     * Replaces the file at once: a reader finds the old token or the new one, even after a crash.
+     * Replaces the file atomically: a reader finds the old or the new token, even after a crash.
      */
     private static void write(Path path, Token token) throws IOException {
         Path temp = TempFileName.of(path);

@@ -162,7 +162,7 @@ public final class WatchCommand extends Subcommand {
         return ExitCode.DONE;
     }
 
-    /** Closes the watch when the time for --count ends. */
+    /** With --count and an explicit --timeout, closes the watch when the timeout expires. */
     private void closeAtTimeout(Runnable close) {
         if (count.isEmpty() || !isGiven("--timeout")) return;
         long millis = globals().timeout().toMillis();

@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class WriteBatcher {
 
-    /** Well below the size of the largest transaction. A larger write is a change of its own. */
+    /** The largest batch, well below the transaction limit. A larger write is sent alone. */
     private static final int BATCH_BYTES_MAX = 512 << 10;
 
     private final Kv store;
@@ -48,7 +48,7 @@ final class WriteBatcher {
         return count.get();
     }
 
-    /** Sends what still waits. Returns the header of the last change; empty if there was none. */
+    /** Sends the pending batch. Returns the last transaction's header; empty if there was none. */
     Optional<Header> flush() {
         if (!batch.isEmpty()) send(List.copyOf(batch.values()));
         batch.clear();
@@ -60,7 +60,7 @@ final class WriteBatcher {
         int bytes = key.size() + valueBytes;
         boolean isFull =
                 batch.size() == Limits.TXN_LIST_MAX || batchBytes + bytes > BATCH_BYTES_MAX;
-        // A transaction changes no key twice.
+        // A transaction cannot change a key twice, so a repeated key starts a new batch.
         if (isFull || batch.containsKey(key)) flush();
         batch.put(key, write);
         batchBytes += bytes;
@@ -72,7 +72,8 @@ final class WriteBatcher {
             count.addAndGet(changed(result));
             last = Optional.of(result.header());
         } catch (KvException why) {
-            // The old values count too, and only the cluster knows their size.
+            // Split a batch that is too large: the old values count too, and only the cluster knows
+            // their size.
             if (why.reason() != Reason.TOO_LARGE || writes.size() == 1) throw why;
             send(writes.subList(0, writes.size() / 2));
             send(writes.subList(writes.size() / 2, writes.size()));

@@ -7,7 +7,7 @@ import picocli.CommandLine.Option;
 
 import java.util.Optional;
 
-/** A subcommand that writes keys, behind a fence if one is given. */
+/** A subcommand that writes keys, guarded by a fencing token if one is given. */
 public abstract class WriteCommand extends KvCommand {
 
     @Option(
@@ -18,7 +18,7 @@ public abstract class WriteCommand extends KvCommand {
                             + " elect' give out fences.")
     private Optional<String> fence;
 
-    /** The client with the fence on all its writes, if there is one. */
+    /** The client, with the fencing token attached to all its writes if one is given. */
     @Override
     final KvClient configure(KvClient client) {
         if (fence.isEmpty()) return client;

@@ -56,7 +56,8 @@ final class LeaseKeepAliveCommand extends KeyspaceScopedCommand {
             long sentNanos = System.nanoTime();
             try {
                 LeaseResult lease = leases.keep(id);
-                // If the keyspace is made again, the same id is another lease there.
+                // Stay with this group: if the keyspace is recreated, the same id means another
+                // lease.
                 leases = client.inGroup(lease.header().group()).leases();
                 streams.line(
                         wantsJson() ? LeaseFormatter.json(lease) : LeaseFormatter.describe(lease));
@@ -64,7 +65,8 @@ final class LeaseKeepAliveCommand extends KeyspaceScopedCommand {
                 validUntil = sentNanos + lease.ttl().toNanos();
                 pause = lease.ttl().dividedBy(RENEWALS_PER_TTL);
             } catch (KvException why) {
-                // The lease outlives a short failure, as during an election.
+                // Keep retrying while the lease is valid, to survive short failures such as an
+                // election.
                 boolean lasts = System.nanoTime() - validUntil < 0;
                 boolean isGone =
                         why.reason() == Reason.LEASE_NOT_FOUND

@@ -13,12 +13,12 @@ import java.util.List;
  */
 final class ByteExactCommandLine {
 
-    /** Java's name of the locale's charset. */
+    /** The system property that holds the locale's charset. */
     private static final String CHARSET_PROPERTY = "native.encoding";
 
     /**
-     * Turns each argument from octal numbers into bytes, and becomes the command. The x keeps sh
-     * from dropping newlines at the end of an argument.
+     * A shell script that decodes each argument from octal escapes, and execs the command. The x
+     * keeps sh from dropping newlines at the end of an argument.
      */
     private static final String SCRIPT =
             "for QUORATE_WORD do shift; QUORATE_WORD=$(printf %bx \"$QUORATE_WORD\");"
@@ -26,7 +26,7 @@ final class ByteExactCommandLine {
 
     private ByteExactCommandLine() {}
 
-    /** The words themselves if Java can write them, or else a command that becomes them. */
+    /** The arguments unchanged if Java can encode them, or else wrapped in the decoding script. */
     static List<String> of(List<String> words) {
         Charset charset = Charset.forName(System.getProperty(CHARSET_PROPERTY));
         if (words.stream().allMatch(word -> charset.newEncoder().canEncode(word))) return words;

@@ -22,13 +22,15 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /**
- * The child process that runs under a lock, and all processes that it has started. Each of them has
- * the lock's fence in its environment, so kvctl finds it even if its parent has ended. They stay in
- * the terminal's process group: they can read from the terminal, and Ctrl-C reaches them.
+ * The child process that runs under a lock, and all its descendants. Each has the lock's fencing
+ * token in its environment, so kvctl finds it even if its parent has exited. They stay in the
+ * terminal's process group: they can read from the terminal, and Ctrl-C reaches them.
  */
 final class ChildProcess {
 
-    /** The fences of all locks that a process runs under, with spaces between. */
+    /**
+     * The variable with the space-separated fencing tokens of all locks that a process runs under.
+     */
     private static final String LOCKS = "QUORATE_LOCKS";
 
     private static final Path PROCESSES = Path.of("/proc");
@@ -78,7 +80,7 @@ final class ChildProcess {
     }
 
     /**
-     * Ends all these processes, and what they start meanwhile: by SIGTERM, and after the grace time
+     * Ends the child and all its descendants, even new ones: by SIGTERM, and after the grace period
      * by SIGKILL. If the thread is interrupted, it kills them at once.
      */
     void terminate(Duration grace) {
@@ -136,12 +138,12 @@ final class ChildProcess {
         return alive;
     }
 
-    /** An ended process that its parent has not reaped is still listed, but has no program. */
+    /** Whether a process runs and is no zombie. A zombie is still listed, but has no command. */
     private static boolean isRunning(ProcessHandle process) {
         return process.isAlive() && process.info().command().isPresent();
     }
 
-    /** The processes with the fence in their environment; none if the system hides it. */
+    /** The processes with the fencing token in their environment; none if /proc is unreadable. */
     private Stream<ProcessHandle> marked() {
         if (!Files.isDirectory(PROCESSES)) return Stream.empty();
         var found = Stream.<ProcessHandle>builder();

@@ -35,10 +35,10 @@ final class LockRunner {
 
     /**
      * @param verb the subcommand
-     * @param held what is held, in words
-     * @param isHeld whether it is still held, by this process's own clock
-     * @param lost completes when it is lost
-     * @param release releases it
+     * @param held "the lock" or "the leadership", for messages
+     * @param isHeld whether the lock is still held, by this process's own clock
+     * @param lost completes when the lock is lost
+     * @param release releases the lock
      */
     LockRunner(
             String verb,
@@ -57,7 +57,7 @@ final class LockRunner {
         interruption.onInterrupt(() -> interrupted.complete(null));
     }
 
-    /** Prints the key and the fence. */
+    /** Prints the lock's key and fencing token. */
     static void printFence(Fence fence, Streams streams, boolean wantsJson) throws IOException {
         if (wantsJson) {
             streams.line(
@@ -75,7 +75,7 @@ final class LockRunner {
         streams.flush();
     }
 
-    /** Holds it until Ctrl-C. */
+    /** Holds the lock until Ctrl-C, and returns the exit code. */
     int untilInterrupted() {
         waitFor(CompletableFuture.anyOf(interrupted, lost));
         if (lost.isDone()) return reportLost("");
@@ -83,7 +83,7 @@ final class LockRunner {
         return ExitCode.DONE;
     }
 
-    /** Holds it while a command runs, and returns the exit code of the command. */
+    /** Holds the lock while a command runs, and returns the exit code of the command. */
     int run(List<String> command, Fence fence, Duration grace) {
         ChildProcess child;
         try {
@@ -108,9 +108,7 @@ final class LockRunner {
         return process.exitValue();
     }
 
-    /**
-     * The command has ended. If this process was paused, the lock may have been lost before that.
-     */
+    /** Handles the command's exit. If kvctl was paused, the lock may have been lost before it. */
     private int ended(ChildProcess child, int code, Duration grace) {
         if (!isHeld.getAsBoolean()) {
             int lostCode = reportLost(" The command had ended with exit code " + code + ".");
@@ -129,7 +127,7 @@ final class LockRunner {
         return ExitCode.LOST;
     }
 
-    /** Releases it. If that fails, it ends with its lease. */
+    /** Releases the lock. If that fails, warns that the lock will expire with its lease. */
     private void releaseOrWarn() {
         try {
             release.get().get();

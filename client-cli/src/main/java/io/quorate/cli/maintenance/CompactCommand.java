@@ -78,7 +78,10 @@ public final class CompactCommand extends KeyspaceScopedCommand {
         return ExitCode.UNREACHABLE;
     }
 
-    /** A compaction cannot be undone, so a default keyspace does not choose another group. */
+    /**
+     * The client for group 1. A compaction cannot be undone, so a keyspace from the environment or
+     * a context that is in another group is a usage error.
+     */
     private KvClient inFirstGroup(KvClient client) {
         String keyspace = globals().keyspace();
         try {
@@ -103,7 +106,7 @@ public final class CompactCommand extends KeyspaceScopedCommand {
         return false;
     }
 
-    /** Members that are down do not count. */
+    /** Whether all members that are up have deleted the compacted versions. */
     private boolean isRemoved(KvClient client, long compacted) {
         MemberStatuses cluster = MemberStatuses.fetch(client, globals().endpoints());
         return cluster.anyResponded()

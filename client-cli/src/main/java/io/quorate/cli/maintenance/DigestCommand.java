@@ -63,7 +63,7 @@ public final class DigestCommand extends KeyspaceScopedCommand {
                                         each -> WORST_FIRST.indexOf(each.verdict())))
                         .toList();
         boolean allMatch = groups.stream().allMatch(each -> each.verdict() == Verdict.ALIKE);
-        // A group that did not answer fails the command, but hides no difference in another one.
+        // Fail for a group that did not answer, unless that would hide a difference in another.
         if (allMatch) asked.forEach(Futures::await);
         if (wantsJson()) streams.line(json(groups));
         else print(groups, streams);

@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
-/** A change of who is a member or a voter, which the leader judges against every keyspace. */
+/** A change of members or voters, which the leader checks for its effect on every keyspace. */
 abstract class CheckedMemberChangeCommand extends MemberChangeCommand {
 
     @Option(

@@ -21,7 +21,7 @@ final class JoinCommandLine {
 
     private static final int PEER_PORT = 7201;
 
-    /** The distance of the HTTP port from the port for clients. */
+    /** The offset from a node's client port to its HTTP port. */
     private static final int HTTP_DISTANCE = 200;
 
     private static final int PORT_MAX = 65_535;
@@ -29,10 +29,10 @@ final class JoinCommandLine {
     private JoinCommandLine() {}
 
     /**
-     * The command line.
+     * The kvd command line for a new member.
      *
      * @param peer the address at which the other members reach the node
-     * @param members the present members, whose ports serve as an example
+     * @param members the current members, whose ports serve as an example
      */
     static String command(String name, Address peer, List<Peer> members) {
         List<Peer> known =
@@ -54,8 +54,8 @@ final class JoinCommandLine {
     }
 
     /**
-     * A node without the flag would be a site of its own, whose loss stops a cluster with a standby
-     * timeout. Empty if the members name no sites.
+     * The {@code --site} flag; empty if the members name no sites. Without it the node would be a
+     * site of its own, whose loss stops a cluster that has a standby timeout.
      */
     static String siteFlag(List<Standby.Site> sites, Predicate<Standby.Site> isOfNode) {
         if (sites.isEmpty()) return "";
@@ -67,7 +67,9 @@ final class JoinCommandLine {
                         .orElse("SITE");
     }
 
-    /** As far from the port for peers as on the other members, or the next free port. */
+    /**
+     * The client port: at the same offset from the peer port as on other members, or the next free.
+     */
     private static int clientPort(Address peer, List<Peer> known) {
         Optional<Peer> example =
                 known.stream().filter(member -> Address.isFit(member.peerAddress())).findFirst();

@@ -93,7 +93,7 @@ abstract class MemberChangeCommand extends Subcommand {
         return false;
     }
 
-    /** False too while no member answers or leads: that passes. */
+    /** Whether the change is complete. Also false while no member answers or leads. */
     private boolean isComplete(KvClient client) {
         try {
             return ClusterView.fetch(client, globals().endpoints()).isSettled();
@@ -129,8 +129,8 @@ abstract class MemberChangeCommand extends Subcommand {
     }
 
     /**
-     * The commands that start the new nodes, one a line. Empty if no member answers, as after
-     * Ctrl-C: the cluster has accepted the change all the same.
+     * The commands that start the new nodes, one per line. Empty if no member answers, as after
+     * Ctrl-C, although the cluster has accepted the change.
      *
      * @param site finds the site of the new nodes, if the cluster has any
      */

@@ -44,7 +44,7 @@ import java.util.concurrent.TimeUnit;
         })
 final class MemberListCommand extends Subcommand {
 
-    /** The limit of the alert ClockIsOff. */
+    /** The clock offset above which a member is highlighted, as in the alert ClockIsOff. */
     private static final Duration OFFSET_MAX = Duration.ofMillis(500);
 
     @Option(
@@ -69,7 +69,7 @@ final class MemberListCommand extends Subcommand {
             return ExitCode.DONE;
         }
         Table table = table(view);
-        // Scripts take the last word of a row for the peer address.
+        // Omit LIVENESS for scripts, which expect the peer address in the last column.
         if (!showsLiveness && !streams.outIsTerminal()) table.dropLastColumn();
         table.print(streams);
         MemberWriteQuorumCommand.print(view.best().writeQuorum(), streams);
@@ -169,7 +169,7 @@ final class MemberListCommand extends Subcommand {
         return peer.incarnation() == 0 ? "?" : HexFormat.of().toHexDigits(peer.incarnation());
     }
 
-    /** What a table of members does not say. */
+    /** A note below the table if there is no leader or a change is under way; otherwise empty. */
     private static String note(ClusterView view) {
         MemberStatus best = view.best();
         if (!view.isLeader()) {

@@ -16,12 +16,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Finds out in a dry run whether all keys fit together. A key may replace another, so the exact
- * answer takes memory for each key. It is needed only where the plain sums pass a limit.
+ * Checks in a dry run whether all keys fit the keyspace's limits. A key may replace another, so the
+ * exact answer takes memory for each key. It is needed only if the plain sums exceed a limit.
  */
 final class CapacityCheck {
 
-    /** What a group holds. A key with its own time to live takes one. */
+    /** The most leases that a group holds. A key with its own time to live uses one. */
     static final int LEASES_MAX = 100_000;
 
     private final Keyspace keyspace;
@@ -50,7 +50,7 @@ final class CapacityCheck {
                 || (expiringKeys > LEASES_MAX && keyspace.ring().isEmpty());
     }
 
-    /** Counts a key that the import would store, and stops where the import would. */
+    /** Counts a key that the import would store, and throws if the import would hit a limit. */
     void add(Entry entry) {
         int keysBefore = sizes.size();
         long bytesBefore = bytes;

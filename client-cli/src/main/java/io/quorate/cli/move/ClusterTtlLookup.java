@@ -37,7 +37,7 @@ final class ClusterTtlLookup implements TtlLookup {
         }
     }
 
-    /** The lease has ended and its keys are about to go, or it is another user's. */
+    /** The TTL for a lease that was not found: it has expired, or it may be another user's. */
     @Override
     public KeyTtl ofHiddenLease(long lease) {
         return seesAllLeases() ? new KeyTtl.Left(0, "") : new KeyTtl.Unknown(Long.toString(lease));

@@ -52,7 +52,7 @@ final class EtcdOptions {
 
     record Url(boolean isHttps, HostPort address) {}
 
-    /** Takes an address also as etcdctl does. */
+    /** Parses HOST:PORT, also with {@code http://} or {@code https://} as etcdctl allows. */
     static final class UrlConverter implements ITypeConverter<Url> {
         @Override
         public Url convert(String text) {

@@ -27,7 +27,7 @@ public final class Export {
 
     private final KvClient latest;
 
-    /** Reads with the keyspace's R, if that is a quorum keyspace. It has no revisions. */
+    /** The client for a quorum keyspace, which has no revisions and is read with its quorum R. */
     private final Optional<KvClient> ring;
 
     private final boolean isRevisionGiven;
@@ -38,7 +38,7 @@ public final class Export {
     private Bytes lastKey = Bytes.EMPTY;
 
     /**
-     * Chooses the revision: the one that the client reads now.
+     * Prepares an export at the revision that the client reads now.
      *
      * @param keyspace the name of the client's keyspace
      */
@@ -70,7 +70,7 @@ public final class Export {
         return progress.get();
     }
 
-    /** How many keys this run has written without the time that their leases have left. */
+    /** How many keys this run has written whose remaining time to live is unknown. */
     long keysWithUnknownTtl() {
         return keysWithUnknownTtl;
     }
@@ -95,7 +95,7 @@ public final class Export {
     }
 
     private void finish(ExportWriter lines) throws IOException {
-        // Revision 0 is a cluster that nobody has written to.
+        // At revision 0 nothing was ever written, so there is nothing to copy.
         if (head.revision() > 0 || isOfRing()) copyWhileItAdvances(lines);
         if (idOf(head.keyspace()) != head.keyspaceId()) {
             throw new MoveException(
@@ -106,7 +106,10 @@ public final class Export {
         lines.flush();
     }
 
-    /** A range ends with its member. Any other member has the rest, at the same revision. */
+    /**
+     * Copies the keys, and retries while it makes progress. If a member fails, any other has the
+     * rest at the same revision.
+     */
     private void copyWhileItAdvances(ExportWriter lines) throws IOException {
         while (true) {
             long before = progress();
@@ -119,7 +122,10 @@ public final class Export {
         }
     }
 
-    /** Begins at the last key, because the one after the longest key is too long to ask for. */
+    /**
+     * Copies the keys after the last one written. Starts at that key and skips it, because the
+     * successor of a maximum-length key is too long to request.
+     */
     private void copyRest(ExportWriter lines) throws IOException {
         Bytes written = lastKey;
         var rest =
@@ -153,7 +159,9 @@ public final class Export {
         lines.entry(entry);
     }
 
-    /** A page has all values of its keys, each with its own time to live. */
+    /**
+     * Writes a page of a quorum keyspace. It has all siblings of its keys, each with its own TTL.
+     */
     private static void copyValues(List<KeyValue> page, ExportWriter lines) throws IOException {
         Map<Bytes, List<Entry>> keys = new LinkedHashMap<>();
         for (KeyValue kv : page) {

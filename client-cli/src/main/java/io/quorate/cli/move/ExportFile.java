@@ -17,8 +17,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /**
- * The file of an export. It is FILE.part until it is whole and on the disk. A lock keeps a second
- * export out of it.
+ * The file of an export. It is named FILE.part until it is complete and fsynced. A file lock keeps
+ * a second export from writing to it.
  */
 public final class ExportFile implements Closeable {
 
@@ -39,7 +39,8 @@ public final class ExportFile implements Closeable {
                 throw new MoveException(
                         MoveException.Why.FILE_EXISTS, "another export is writing " + part);
             }
-            // The export that had the lock may have renamed what this one has opened.
+            // Check again: the previous lock holder may have renamed the open file to its final
+            // name.
             checkNameIsFree();
         } catch (IOException | MoveException failed) {
             channel.close();
@@ -62,7 +63,7 @@ public final class ExportFile implements Closeable {
         publish();
     }
 
-    /** Writes what an earlier export has left to do. */
+    /** Continues an interrupted export after its last complete key. */
     public void resume(Export export) throws IOException {
         if (channel.size() == 0) {
             write(export);

@@ -43,7 +43,7 @@ final class ExportWriter {
         bytes("key", entry.key());
         bytes("value", entry.value().orElseThrow());
         if (entry.ttl() instanceof KeyTtl.Left left) json.writeNumberField("ttl_ms", left.millis());
-        // A string, because jq rounds numbers beyond 2^53.
+        // The lease id is written as a string, because jq rounds numbers beyond 2^53.
         if (!entry.ttl().lease().isEmpty()) json.writeStringField("lease", entry.ttl().lease());
         if (hasMore) json.writeBooleanField(ExportMarkers.MORE_VALUES, true);
         endLine();
@@ -70,7 +70,7 @@ final class ExportWriter {
         json.writeRaw('\n');
     }
 
-    /** Not to be called after a failed write: it would write the same bytes again. */
+    /** Flushes the output. Do not call it after a failed write: it would repeat the same bytes. */
     void flush() throws IOException {
         json.flush();
     }

@@ -27,7 +27,9 @@ import java.util.function.BooleanSupplier;
 /** One run of an import. Other threads may only ask for its {@link #progress}. */
 public final class Import {
 
-    /** After a kill, the next run repeats about this much work. */
+    /**
+     * How often to save the checkpoint. After a kill, the next run repeats about this much work.
+     */
     private static final long CHECKPOINT_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long SKIPPED_REVISION_MAX = 1L << 32;
@@ -47,7 +49,7 @@ public final class Import {
     /**
      * Prepares the import of the keys with a prefix.
      *
-     * @param refused learns of each key that the keyspace cannot take
+     * @param refused is called for each key that the keyspace cannot take
      */
     public Import(
             ImportPolicy policy,
@@ -175,13 +177,13 @@ public final class Import {
     }
 
     /**
-     * Goes on above the source's revision. Else a client that resumes its watch there would wait in
-     * silence. Returns a warning if the cluster cannot.
+     * Advances the cluster's revision beyond etcd's. Otherwise a client that resumes its watch at
+     * an etcd revision would get no events. Returns a warning if the cluster cannot.
      */
     private Optional<String> skipRevisions(KvClient client, long ofSource) {
         if (ofSource == 0 || policy.keyspace().ring().isPresent()) return Optional.empty();
         try {
-            // Writes to other keys may go on there for a while.
+            // Skip to twice etcd's revision, since etcd may take writes to other keys for a while.
             client.history()
                     .skipTo(Math.max(ofSource + 1, Math.min(2 * ofSource, SKIPPED_REVISION_MAX)));
             return Optional.empty();

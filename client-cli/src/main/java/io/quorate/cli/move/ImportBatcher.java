@@ -23,12 +23,12 @@ import java.util.function.BiConsumer;
 
 /**
  * Stores entries in batches, one after the other. So the last value of a key wins, except in a set,
- * and what is settled is always a beginning of the source. A batch is a transaction, except in a
+ * and the finished entries are always a prefix of the source. A batch is a transaction, except in a
  * quorum keyspace.
  */
 final class ImportBatcher {
 
-    /** Half of what a transaction may hold. A larger entry goes alone. */
+    /** The largest batch: half of what a transaction may hold. A larger entry is sent alone. */
     private static final int BYTES_MAX = 512 << 10;
 
     private final KvClient client;
@@ -39,13 +39,13 @@ final class ImportBatcher {
     private final List<Entry> waiting = new ArrayList<>();
     private final Set<Bytes> waitingKeys = new HashSet<>();
 
-    /** The sets that this import has replaced. Later lines of theirs only add elements. */
+    /** The sets that this import has replaced. Later lines for these keys only add elements. */
     private final Set<Bytes> begunSets = new HashSet<>();
 
     private long waitingBytes;
 
     /**
-     * Registers the client, so that it can repeat a transaction whose response is lost.
+     * Opens an exactly-once session, so that a transaction with a lost response can be retried.
      *
      * @param settled receives the outcome of each entry, in order, once that is certain
      */
@@ -62,14 +62,16 @@ final class ImportBatcher {
                 waiting.size() == (ring.isPresent() ? RingWrites.KEYS_MAX : Limits.TXN_LIST_MAX)
                         || waitingBytes + entry.bytes()
                                 > (ring.isPresent() ? RingWrites.BYTES_MAX : BYTES_MAX);
-        // A transaction puts no key twice.
+        // A transaction cannot put a key twice, so a repeated key starts a new batch.
         if (isFull || (!policy.isOfSets() && waitingKeys.contains(entry.key()))) flush();
         waiting.add(entry);
         waitingKeys.add(entry.key());
         waitingBytes += entry.bytes();
     }
 
-    /** An earlier run has dealt with an entry. */
+    /**
+     * Records an entry that an earlier run has processed, so that its set is not replaced again.
+     */
     void skip(Entry entry) {
         if (policy.of(entry) == KeyOutcome.STORED) begunSets.add(entry.key());
     }
@@ -87,7 +89,9 @@ final class ImportBatcher {
         return ring.filter(RingWrites::mayHaveWritten).isPresent();
     }
 
-    /** A ring has no leases, so each value gets a time to live of its own. */
+    /**
+     * Stores the batch in a quorum keyspace. That has no leases, so each value gets its own TTL.
+     */
     private void storeInRing(RingWrites writes) {
         Map<Bytes, List<RingWrites.Value>> replaced = new LinkedHashMap<>();
         Map<Bytes, List<RingWrites.Value>> added = new LinkedHashMap<>();
@@ -109,7 +113,9 @@ final class ImportBatcher {
                 .toList();
     }
 
-    /** Halves a batch that replaces too many bytes, or in which some lease has ended. */
+    /**
+     * Stores a batch. Splits it in two if it replaces too many bytes, or if a lease has expired.
+     */
     private void store(List<Entry> batch) {
         try {
             put(batch.stream().filter(entry -> outcome(entry) == KeyOutcome.STORED).toList());

@@ -21,13 +21,13 @@ import java.nio.file.StandardOpenOption;
 import java.util.OptionalLong;
 
 /**
- * The file that says how far an import has come. It may lag behind the cluster, but is never ahead.
+ * The file that records an import's progress. It may lag behind the cluster, but is never ahead.
  *
  * @param task names the source, the target and the options; another task cannot use the file
  */
 record ImportCheckpoint(Path file, String task) {
 
-    /** Restores a tally, and returns the source's revision. Absent if the import is new. */
+    /** Restores the stats, and returns the source's revision. Empty if the import is new. */
     OptionalLong restore(ImportStats stats, Kv target) throws IOException {
         if (Files.notExists(file)) return OptionalLong.empty();
         if (!Files.isRegularFile(file)) throw invalid("is not a regular file");
@@ -38,7 +38,7 @@ record ImportCheckpoint(Path file, String task) {
                 throw invalid(
                         "is the checkpoint of an import with another source, target or options");
             }
-            // A cluster that was emptied, or wiped and started anew, has the same id as before.
+            // Check that a key stored earlier still exists: a wiped cluster may have the same id.
             Bytes witness = saved.base64(ImportStats.WITNESS);
             if (!witness.isEmpty() && target.siblings(witness).values().isEmpty()) {
                 throw invalid(

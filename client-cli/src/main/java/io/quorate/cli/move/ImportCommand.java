@@ -52,7 +52,7 @@ import java.util.Set;
         })
 public final class ImportCommand extends MoveCommand {
 
-    /** A refused key may have megabytes. */
+    /** How many bytes of a refused key to print. The key may have megabytes. */
     private static final int KEY_BYTES_SHOWN = 256;
 
     @Mixin private ImportOptions from;

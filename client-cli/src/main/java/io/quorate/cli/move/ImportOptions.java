@@ -41,7 +41,7 @@ final class ImportOptions {
 
     @Mixin private EtcdOptions etcdOptions;
 
-    /** Known once the options are checked. */
+    /** How to reach etcd, if it is the source. Set by {@code check}. */
     private Optional<EtcdAccess> etcd = Optional.empty();
 
     void check(Subcommand command, Streams streams) {

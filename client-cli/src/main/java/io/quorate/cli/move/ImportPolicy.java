@@ -21,7 +21,7 @@ public record ImportPolicy(Keyspace keyspace, Optional<Duration> fallbackTtl) {
 
     private static final int ELEMENT_BYTES_MAX = 1 << 20;
 
-    /** The replicas of a quorum keyspace share so many for the values of one key. */
+    /** The byte limit for a key's values in a quorum keyspace, divided among its replicas. */
     private static final int SIBLING_BYTES_MAX = 6 << 20;
 
     /** The shortest time to live that a cluster takes. */
@@ -36,7 +36,7 @@ public record ImportPolicy(Keyspace keyspace, Optional<Duration> fallbackTtl) {
                 .isPresent();
     }
 
-    /** A key with several values is stored whole, or not at all. */
+    /** Whether an entry is stored, or why not. Several values of a key are refused together. */
     KeyOutcome of(Entry entry) {
         if (entry.siblings().isEmpty()) return ofValue(entry);
         if (keyspace.ring().filter(RingWrites::takesSeveralValues).isEmpty())

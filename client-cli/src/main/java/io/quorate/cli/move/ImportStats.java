@@ -18,7 +18,7 @@ import java.util.Map;
 /** What became of the entries that an import has dealt with, in all its runs. */
 public final class ImportStats {
 
-    /** The field with the last stored key that does not expire; empty if there is none. */
+    /** The checkpoint's field for the last stored key without a TTL; its value is empty if none. */
     static final String WITNESS = "witness";
 
     private final Map<KeyOutcome, Long> counts = new EnumMap<>(KeyOutcome.class);
@@ -75,7 +75,7 @@ public final class ImportStats {
         witness = saved.base64(WITNESS);
     }
 
-    /** The checkpoint of an older release does not count these. */
+    /** Whether an outcome came with quorum keyspaces, so that older checkpoints lack its count. */
     private static boolean isOfRings(KeyOutcome outcome) {
         return outcome == KeyOutcome.SEVERAL_VALUES || outcome == KeyOutcome.NOT_A_COUNTER;
     }

@@ -11,7 +11,7 @@ import io.quorate.client.RangeQuery;
 import java.util.ArrayDeque;
 import java.util.Optional;
 
-/** The keys of a prefix at one revision, one by one. It goes on at another member if one fails. */
+/** Iterates over the keys of a prefix at one revision. Resumes at another member if one fails. */
 final class KeyCursor implements AutoCloseable {
 
     private final KvClient client;
@@ -38,7 +38,7 @@ final class KeyCursor implements AutoCloseable {
                 if (!hasAdvanced) throw why;
                 hasAdvanced = false;
                 pages.close();
-                // The key after the longest one would be too long to ask for.
+                // Resume at the last key itself: the successor of a maximum-length key is too long.
                 pages = client.pages(RangeQuery.between(lastFetched, prefix.prefixEnd()));
             }
         }

@@ -22,7 +22,7 @@ import java.util.Locale;
 /** What export, import and rewind share: which keys they move, and how they report. */
 abstract class MoveCommand extends Subcommand {
 
-    /** As a file's name: standard input or output. */
+    /** The file name that means standard input or output. */
     static final Path STANDARD_STREAM = Path.of("-");
 
     @Option(
@@ -52,7 +52,7 @@ abstract class MoveCommand extends Subcommand {
         return count + (count == 1 ? " key" : " keys");
     }
 
-    /** How long this run took to move so many keys, and its rate. */
+    /** Formats this run's duration, and its rate for the given number of keys. */
     final String rate(long keys) {
         double seconds = seconds();
         return String.format(Locale.ROOT, "in %.1f s (%.0f/s)", seconds, keys / seconds);
@@ -105,8 +105,8 @@ abstract class MoveCommand extends Subcommand {
         }
 
         /**
-         * The request for a lease's time to live goes through the log, so its outcome may be
-         * unknown.
+         * Maps an unknown outcome to UNREACHABLE. It comes from a lease's TTL request, which goes
+         * through the log but changes nothing.
          */
         private static int exitCode(KvException why) {
             return why.outcome() == Outcome.NOT_DONE

@@ -25,10 +25,10 @@ import java.util.Optional;
  */
 record PartialExport(ExportHeader head, long keys, Bytes lastKey, long bytes) {
 
-    /** The longest key and value, if each byte is an escape of six characters. */
+    /** The longest line: the largest key and value, with each byte escaped as six characters. */
     private static final int LINE_BYTES_MAX = 7 * Limits.VALUE_BYTES_MAX;
 
-    /** Absent if the stream does not begin as an export does. */
+    /** Reads the valid beginning of an export; empty if the stream has no export header. */
     static Optional<PartialExport> read(InputStream in) throws IOException {
         Optional<PartialExport> part = Optional.empty();
         long bytes = 0;
@@ -50,7 +50,7 @@ record PartialExport(ExportHeader head, long keys, Bytes lastKey, long bytes) {
         }
     }
 
-    /** A key counts only with its last value. */
+    /** Extends the valid part by one line. A key counts only once its last value is read. */
     private static PartialExport extended(
             Optional<PartialExport> before, ByteBuffer line, long bytes) throws IOException {
         try (JsonParser json = JsonInput.of(UTF_8.newDecoder().decode(line).toString())) {

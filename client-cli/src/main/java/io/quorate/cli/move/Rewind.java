@@ -27,20 +27,22 @@ import java.util.stream.Stream;
  */
 final class Rewind {
 
-    /** Well below the size of the largest transaction. */
+    /** The largest batch, well below the size limit of a transaction. */
     private static final int BATCH_BYTES_MAX = 512 << 10;
 
     /** What becomes of a key that differs. */
     enum Action {
         PUT,
         DELETE,
-        /** It belongs to a lease. A lock that came back or went away would have two holders. */
+        /**
+         * The key is left alone because it has a lease. Rewinding a lock could give it two holders.
+         */
         LEASED,
-        /** Somebody has written it since the run began. */
+        /** The key is left alone because another client has written it since the run began. */
         CONFLICT
     }
 
-    /** Hears of each key that differs. */
+    /** Is called for each key that differs. */
     interface Listener {
         void done(Action action, Bytes key);
     }
@@ -100,9 +102,9 @@ final class Rewind {
     }
 
     /**
-     * Reads all differences before the first write, because its own writes may push the earlier
-     * revision out of the history. Changes that free space come first, so that a keyspace at its
-     * limit can go back.
+     * Reads all differences before the first write, because its own writes may cause the earlier
+     * revision to be compacted. Changes that free space come first, so that a keyspace at its limit
+     * can be rewound.
      */
     void run(Path temporaryDirectory) throws IOException {
         if (isDry) {
@@ -177,7 +179,7 @@ final class Rewind {
             results = client.txn(new Txn(List.of(), writes, List.of())).results();
         } catch (KvException why) {
             mayHaveChangedMore = why.outcome() != Outcome.NOT_DONE;
-            // The values that are replaced count too.
+            // Split a batch that is too large: the replaced values count toward the limit too.
             if (why.reason() != Reason.TOO_LARGE || planned.size() == 1) throw why;
             send(planned.subList(0, planned.size() / 2));
             send(planned.subList(planned.size() / 2, planned.size()));

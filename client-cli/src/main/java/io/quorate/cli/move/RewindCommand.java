@@ -66,7 +66,7 @@ public final class RewindCommand extends MoveCommand {
                     "UNSUPPORTED", "a quorum keyspace has no history: restore a backup", streams);
             return ExitCode.NOT_FOUND_OR_REFUSED;
         }
-        // Other groups count from their keyspace's creation.
+        // Only group 1 can have revisions from before the keyspace; other groups start with it.
         if (keyspace.group() == Groups.FIRST && revision < keyspace.createdRevision()) {
             String why = "the keyspace was created at revision " + keyspace.createdRevision();
             printError("KEYSPACE_NOT_FOUND", why + "; nothing was changed", streams);
@@ -109,7 +109,7 @@ public final class RewindCommand extends MoveCommand {
         return run.count(Action.CONFLICT) == 0 ? ExitCode.DONE : ExitCode.NOT_FOUND_OR_REFUSED;
     }
 
-    /** A dry run lists all keys. A real one names those that it leaves, on standard error. */
+    /** Prints a key: in a dry run every one, otherwise only skipped ones, on standard error. */
     private void print(Action action, Bytes key, Streams streams) {
         if (!isDry && (action == Action.PUT || action == Action.DELETE)) return;
         String line =

@@ -25,8 +25,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Writes that a rewind is going to make. They wait in memory, because a container may have no place
- * for a file. What does not fit there waits in a temporary file.
+ * The writes that a rewind is going to make. They are kept in memory, because a container may have
+ * no writable directory. Only the excess spills to a temporary file.
  */
 final class RewindPlan implements Closeable {
 
@@ -40,7 +40,7 @@ final class RewindPlan implements Closeable {
             return 2 * key.size() + value.map(its -> key.size() + its.size()).orElse(0);
         }
 
-        /** Keeps no page of a response alive. */
+        /** A deep copy, so that the write does not keep a whole response buffer in memory. */
         private Write copy() {
             return new Write(
                     Bytes.wrap(key.toArray()),
@@ -59,10 +59,10 @@ final class RewindPlan implements Closeable {
         }
     }
 
-    /** A rewind has two plans, and kvctl a heap of 512 MiB. */
+    /** The memory limit of one plan. A rewind has two plans, and kvctl's heap is 512 MiB. */
     static final long MEMORY_BYTES_MAX = 64 << 20;
 
-    /** What the objects of a write take beside its bytes. */
+    /** The heap overhead of a write's objects, beyond its key and value. */
     private static final int WRITE_OVERHEAD_BYTES = 150;
 
     private record Overflow(FileChannel file, DataOutputStream out) {}
@@ -113,7 +113,7 @@ final class RewindPlan implements Closeable {
         out.write(bytes.toArray());
     }
 
-    /** Ends the plan. A lack of space shows here at the latest. */
+    /** Flushes the temporary file, so that a full disk is noticed before the first write. */
     void finish() throws IOException {
         if (overflow.isPresent()) overflow.get().out().flush();
     }

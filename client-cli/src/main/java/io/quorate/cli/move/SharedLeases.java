@@ -11,17 +11,17 @@ import java.util.Map;
 /** Grants one lease for each lease of the source, so that its keys still end together. */
 final class SharedLeases {
 
-    /** As many as a cluster holds. A lease that was evicted from here is granted again. */
+    /** The most leases to remember: as many as a cluster holds. An evicted one is granted again. */
     private static final int KNOWN_MAX = 100_000;
 
-    /** A grant may be repeated: if it took effect after all, a lease without keys expires. */
+    /** Attempts for each grant. A retry is safe: a duplicate lease has no keys, and expires. */
     private static final int ATTEMPTS_MAX = 3;
 
     private static final long ENDED = -1;
 
     private final Leases leases;
 
-    /** By the source's name. The one that was used last stands last. */
+    /** The granted lease ids by the source's lease name, least recently used first. */
     private final LinkedHashMap<String, Long> known = new LinkedHashMap<>(16, 0.75f, true);
 
     SharedLeases(Leases leases) {

@@ -13,7 +13,7 @@ public final class ErrorMessages {
 
     private ErrorMessages() {}
 
-    /** Whether a member has refused the caller, and not the request. */
+    /** Whether the failure is one of authentication or authorization. */
     public static boolean isDenial(KvException why) {
         return why.reason() == Reason.UNAUTHENTICATED || why.reason() == Reason.PERMISSION_DENIED;
     }
@@ -109,7 +109,9 @@ public final class ErrorMessages {
         return json(verb, reasonName(why.reason()), why.outcome(), why.facts(), why.leader());
     }
 
-    /** What scripts compare. They know a newer cluster's reason by the name that it always had. */
+    /**
+     * The reason's name for scripts. An unknown reason keeps its released name, PROTOCOL_BROKEN.
+     */
     public static String reasonName(Reason reason) {
         return reason == Reason.OTHER ? Reason.PROTOCOL_BROKEN.name() : reason.name();
     }
@@ -210,7 +212,8 @@ public final class ErrorMessages {
     }
 
     /**
-     * Nothing that is read shows that a write will not come later, so none is advised for a key.
+     * What to check after an unknown outcome. For a key no read is advised, since the write may
+     * still take effect later.
      */
     private static String adviceAfterUnknown(String verb) {
         String again = " before you try again";

@@ -36,7 +36,7 @@ public final class ExitCode {
     /** The lock or the leadership was lost while it was held. */
     public static final int LOST = 9;
 
-    /** The key has several values, from writes that did not know of each other. */
+    /** The key has several values (siblings) from concurrent writes. */
     public static final int CONFLICT = 10;
 
     private ExitCode() {}

@@ -30,7 +30,7 @@ public final class FileErrors {
     }
 
     /**
-     * Java lets a directory be opened, and then fails without naming it.
+     * Fails early for a directory. Java would open it, and then fail without naming it.
      *
      * @throws IOException if the path is a directory
      */

@@ -18,7 +18,7 @@ public final class HeaderFormatter {
 
     private HeaderFormatter() {}
 
-    /** One line of text. */
+    /** Describes the header in one line of text. */
     public static String describe(Header header) {
         if (header.quorum().isPresent()) return QuorumFormatter.describeRead(header.quorum().get());
         return header.node()
@@ -51,7 +51,7 @@ public final class HeaderFormatter {
         };
     }
 
-    /** In the order in which they are declared. */
+    /** Describes a session's read guarantees, in their declaration order. */
     private static String describeGuarantees(Set<Guarantee> guarantees) {
         List<String> shown = new ArrayList<>();
         for (Guarantee guarantee : EnumSet.copyOf(guarantees)) {
@@ -70,7 +70,7 @@ public final class HeaderFormatter {
         return staleness.isZero() ? "before" : staleness.toMillis() + " ms or more before";
     }
 
-    /** What follows the verb in the report on a write. */
+    /** The text after a write's verb, such as ", revision 7" or " on n1 and n3". */
     public static String ofWrite(Header header) {
         return header.quorum()
                 .map(write -> " " + QuorumFormatter.describeWrite(write))

@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Writes one JSON object, field by field, in the order of the calls. A call that does not fit what
- * is open throws {@link IllegalStateException}. The first instance loads Jackson, so make one only
+ * Writes one JSON object, field by field, in the order of the calls. A call that would break the
+ * nesting throws {@link IllegalStateException}. The first instance loads Jackson, so make one only
  * if it will be printed.
  */
 public final class Json {
@@ -46,7 +46,7 @@ public final class Json {
         }
     }
 
-    /** Begins an object that is a list's element, or the whole. */
+    /** Begins the root object, or an object in a list. */
     public Json object() {
         return write(generator::writeStartObject);
     }
@@ -71,7 +71,7 @@ public final class Json {
         return write(() -> generator.writeNumber(value));
     }
 
-    /** Ends the innermost object. The end of the whole frees the buffer for the next one. */
+    /** Ends the innermost object. Ending the root object releases Jackson's buffer for reuse. */
     public Json end() {
         write(generator::writeEndObject);
         return generator.getOutputContext().inRoot() ? write(generator::close) : this;
@@ -100,14 +100,14 @@ public final class Json {
         return endList();
     }
 
-    /** A number with so many decimals. */
+    /** Writes a number with the given number of decimal places. */
     public Json field(String name, double value, int decimals) {
         String digits = String.format(Locale.ROOT, "%." + decimals + "f", value);
         return write(() -> generator.writeFieldName(name))
                 .write(() -> generator.writeNumber(digits));
     }
 
-    /** Bytes, in base64 always and as text if they are text. */
+    /** Writes bytes as an object: always in base64, and also as text if they are valid UTF-8. */
     public Json field(String name, Bytes value) {
         object(name).field("base64", Base64.getEncoder().encodeToString(value.toArray()));
         value.text().ifPresent(words -> field("utf8", words));
@@ -128,7 +128,7 @@ public final class Json {
         return end();
     }
 
-    /** Names a group, unless it is group 1. */
+    /** Writes the field {@code group}, unless the number is 1. */
     public Json group(int number) {
         return number == Groups.FIRST ? this : field("group", number);
     }
@@ -162,7 +162,9 @@ public final class Json {
         }
     }
 
-    /** The text. Half a surrogate pair has no UTF-8, and Jackson leaves it, so this escapes it. */
+    /**
+     * The JSON text. Escapes lone surrogates, which have no UTF-8 form and which Jackson leaves.
+     */
     @Override
     public String toString() {
         write(generator::flush);
@@ -177,7 +179,7 @@ public final class Json {
         return escaped.toString();
     }
 
-    /** The released output has numeric escapes for backspace and form feed. */
+    /** Escapes backspace and form feed numerically, to match the output of earlier releases. */
     @SuppressWarnings("serial") // never serialized
     private static final class Escapes extends CharacterEscapes {
 

@@ -9,8 +9,8 @@ import java.lang.invoke.MethodHandle;
 import java.util.Optional;
 
 /**
- * Standard output, if it is a pipe. Java tells a program that nobody reads it any more only when
- * the program writes again. The kernel tells at once.
+ * Detects that the reader of standard output has closed the pipe. Java notices that only on the
+ * next write, but {@code poll(2)} reports it at once.
  */
 public final class OutputPipe {
 
@@ -18,7 +18,7 @@ public final class OutputPipe {
     private static final int NO_TIMEOUT = -1;
     private static final int NO_WAIT = 0;
 
-    /** The structure has the descriptor (4 bytes), what to wait for (2), and what came (2). */
+    /** The size of {@code struct pollfd}: fd (4 bytes), events (2) and revents (2). */
     private static final int POLL_BYTES = 8;
 
     private static final int REVENTS_OFFSET = 6;

@@ -5,7 +5,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** On a terminal, shows twice a second how far a load is. Elsewhere it prints nothing. */
+/** Shows a command's progress twice a second, if standard error is a terminal. */
 public final class ProgressLine implements AutoCloseable {
 
     private static final long PERIOD_MILLIS = 500;

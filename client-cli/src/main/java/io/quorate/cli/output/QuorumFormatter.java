@@ -41,7 +41,7 @@ public final class QuorumFormatter {
         return names.size() == 1 ? "it" : "them";
     }
 
-    /** As in "n1, n2 and n3". */
+    /** Joins names, as in "n1, n2 and n3". */
     public static String all(List<String> names) {
         if (names.size() < 2) return names.isEmpty() ? "no member" : names.getFirst();
         return String.join(", ", names.subList(0, names.size() - 1)) + " and " + names.getLast();

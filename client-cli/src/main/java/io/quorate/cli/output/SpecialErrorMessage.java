@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The message for an error whose reason's usual message would mislead.
+ * Replaces a reason's usual error message where that would mislead.
  *
  * @param marker the text in the member's message that identifies the case
  * @param description what went wrong

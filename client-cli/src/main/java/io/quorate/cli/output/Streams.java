@@ -36,7 +36,7 @@ public record Streams(
 
     private static final int BUFFER_BYTES = 64 * 1024;
 
-    /** The process's own. */
+    /** The standard streams and the environment of this process. */
     public static Streams ofProcess() {
         var err = new FileOutputStream(FileDescriptor.err);
         return new Streams(
@@ -55,7 +55,10 @@ public record Streams(
         return Path.of(named.isEmpty() ? System.getProperty("java.io.tmpdir") : named);
     }
 
-    /** Asks the kernel if it can: {@code System.console} is slow to load. */
+    /**
+     * Whether a descriptor is a terminal. Tries /proc first, as {@code System.console} loads
+     * slowly.
+     */
     @SuppressWarnings("SystemConsoleNull") // it may be null again since Java 25
     private static boolean isTerminal(int descriptor) {
         try {
@@ -70,8 +73,8 @@ public record Streams(
     }
 
     /**
-     * What a process that kvctl starts reads. In a script of the shell it is nothing, because the
-     * process would consume the rest of the script.
+     * The standard input for a child process. In a script of 'kvctl shell' it is /dev/null, because
+     * the child would consume the rest of the script.
      */
     public Redirect inputOfProcesses() {
         boolean isScript = in instanceof NoInput && !isTerminal(0);

@@ -23,7 +23,7 @@ public final class Shell {
         /** The next line; empty at the end. */
         Optional<String> next() throws IOException;
 
-        /** How to interrupt the next command. */
+        /** The Ctrl-C handler for the next command. */
         Interruption interruption();
     }
 
@@ -102,7 +102,7 @@ public final class Shell {
             return ExitCode.USAGE;
         }
         int code = runner.run(words.toArray(String[]::new), streams, interruption, clients);
-        // An interrupted command leaves this flag behind. The next command must not see it.
+        // Clear the thread's interrupt flag, so that the next command does not see it.
         Thread.interrupted();
         return code;
     }

@@ -108,11 +108,11 @@ public final class ShellCommand implements Callable<Integer>, SharedOption.User 
     }
 
     /**
-     * An interrupted script is not done. It has changed nothing only if no line came before the
-     * interrupted one.
+     * Reports an interrupted script, and returns its exit code. That is 130 (nothing changed) only
+     * if no line had finished.
      *
-     * @param lines how many were begun
-     * @param code of the last command
+     * @param lines how many lines were begun
+     * @param code the exit code of the last command
      */
     private int interrupted(int lines, int code) {
         String skipped = lines == 0 ? "no line" : "no line after line " + lines;

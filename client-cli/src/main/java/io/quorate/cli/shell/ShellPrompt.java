@@ -28,7 +28,7 @@ final class ShellPrompt implements Shell.Lines {
 
     private static final String PROMPT = "kvctl> ";
 
-    /** Lines that may have values, as patterns of JLine. */
+    /** JLine's patterns for the lines to keep out of the history, since they may hold values. */
     private static final String WITH_VALUES = "*put*:*txn*";
 
     /** Which typed lines are saved. */
@@ -66,7 +66,7 @@ final class ShellPrompt implements Shell.Lines {
         file.ifPresent(path -> builder.variable(LineReader.HISTORY_FILE, path));
         reader = builder.build();
         terminal.handle(Terminal.Signal.INT, _ -> current.interrupt());
-        // JLine reports no signals for a terminal that can only print.
+        // On a dumb terminal JLine reports no signals, so register the handler directly.
         boolean isDumb = terminal.getType().startsWith(Terminal.TYPE_DUMB);
         if (isDumb) Signals.register("INT", () -> current.interrupt());
     }

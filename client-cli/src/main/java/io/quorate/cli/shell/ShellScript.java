@@ -18,7 +18,7 @@ import java.util.Optional;
  */
 final class ShellScript implements Shell.Lines {
 
-    /** Makes one character of each byte, so that no byte is lost. */
+    /** The charset that maps each byte to one character, so that no byte is lost. */
     private static final Charset EACH_BYTE = StandardCharsets.ISO_8859_1;
 
     private final BufferedReader in;

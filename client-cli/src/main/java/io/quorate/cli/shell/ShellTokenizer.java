@@ -14,7 +14,7 @@ import java.util.List;
  */
 final class ShellTokenizer {
 
-    /** A quote is open at the end, or what follows a backslash has no meaning. */
+    /** Thrown for an unclosed quote or an invalid escape. */
     static final class SyntaxException extends Exception {
 
         private static final long serialVersionUID = 1L;
@@ -78,7 +78,7 @@ final class ShellTokenizer {
         }
     }
 
-    /** Bytes as 'kvctl range' prints them, in bash's notation. */
+    /** Reads bash's {@code $'...'}, with the escapes that 'kvctl range' prints. */
     private void escaped() throws SyntaxException {
         at++;
         inWord = true;

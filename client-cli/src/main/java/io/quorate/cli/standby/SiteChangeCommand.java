@@ -26,8 +26,8 @@ abstract class SiteChangeCommand extends Subcommand {
     String site;
 
     /**
-     * Waits until a member shows that the site is the primary one, and serves. Empty, and says so,
-     * if that takes too long.
+     * Waits until a member reports that the site is primary and serving. On a timeout, prints an
+     * error and returns empty.
      */
     final Optional<Standby.Status> awaitPrimary(
             Supplier<Standby.Status> ask, long epoch, Streams streams) {
@@ -37,7 +37,7 @@ abstract class SiteChangeCommand extends Subcommand {
                 Standby.Status status = ask.get();
                 if (status.header().epoch() >= epoch && serves(status)) return Optional.of(status);
             } catch (KvException why) {
-                // Members restart, and tokens of the old epoch are refused.
+                // Other errors are temporary: members restart, and refuse tokens of the old epoch.
                 if (why.reason() == Reason.PERMISSION_DENIED) throw why;
             }
             LockSupport.parkNanos(POLL_NANOS);

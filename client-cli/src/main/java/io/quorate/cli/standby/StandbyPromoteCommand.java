@@ -123,7 +123,10 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
         return ExitCode.OUTCOME_UNKNOWN;
     }
 
-    /** The member that has answered, unless it knows a better one. It refuses a wrong site too. */
+    /**
+     * The member that coordinates the promotion: a live one of the site, preferably the one that
+     * answered. If there is none, the one that answered, which then refuses a wrong site.
+     */
     private Standby.Member coordinator(Standby.Status status) {
         String asked = status.header().node();
         Comparator<Standby.Member> askedFirst =

@@ -24,14 +24,16 @@ import java.util.stream.Stream;
  */
 public record ClusterHealth(boolean serves, String leader, List<String> problems) {
 
-    /** A healthy member of a busy cluster lacks the writes that are on their way to it. */
+    /**
+     * The most revisions by which a healthy member may lag, given the writes in flight under load.
+     */
     private static final long LAG_REVISIONS_MAX = 10_000;
 
     private static final String LOST_DISK = "has lost its data directory";
 
     /**
-     * Asks for a linearizable read first. It waits for an election that is under way, and it
-     * detects a leader that has lost its majority.
+     * Checks the cluster's health. Starts with a linearizable read, which waits for an election
+     * that is under way, and detects a leader that has lost its majority.
      */
     static ClusterHealth of(KvClient client, List<String> endpoints) {
         List<String> problems = new ArrayList<>();
@@ -80,7 +82,8 @@ public record ClusterHealth(boolean serves, String leader, List<String> problems
                     .revision();
         } catch (KvException why) {
             if (!ErrorMessages.isDenial(why)) throw why;
-            // These are linearizable reads too, and need no right to read keys.
+            // Fall back to keyspace metadata: also a linearizable read, but it needs no right to
+            // read keys.
             return keyspace.equals("default")
                     ? client.keyspaces().list().header().revision()
                     : client.keyspaces().describe(keyspace).header().revision();
@@ -101,7 +104,7 @@ public record ClusterHealth(boolean serves, String leader, List<String> problems
                 .toList();
     }
 
-    /** A member that refuses to give its status says why. A lost disk has no reason of its own. */
+    /** Why a member gave no status. A lost disk has no reason code, so the message is matched. */
     private static String whyNoStatus(String id, MemberStatuses cluster) {
         for (MemberStatuses.Row row : cluster.rows()) {
             if (row.failure().isEmpty() || !cluster.nameOf(row).equals(Optional.of(id))) continue;
@@ -111,7 +114,7 @@ public record ClusterHealth(boolean serves, String leader, List<String> problems
         return " does not answer";
     }
 
-    /** What is wrong in another group than 1, with the members that answer. */
+    /** The problems of a group other than group 1, on the members that answer. */
     static List<String> problems(GroupView group, List<String> members) {
         String name = "group " + group.number();
         if (!group.hasLeader()) return List.of(name + " has no leader");
@@ -135,7 +138,7 @@ public record ClusterHealth(boolean serves, String leader, List<String> problems
         return lagRevisions > LAG_REVISIONS_MAX ? Optional.of(" is catching up") : Optional.empty();
     }
 
-    /** What scripts compare. */
+    /** The health as one word for scripts: healthy, degraded or unavailable. */
     String verdict() {
         if (!serves) return "unavailable";
         return problems.isEmpty() ? "healthy" : "degraded";

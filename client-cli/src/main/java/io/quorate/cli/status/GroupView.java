@@ -18,14 +18,11 @@ import java.util.stream.Stream;
 /**
  * One group, as all members that answer see it.
  *
- * @param byMember by their ids; at least one
+ * @param byMember each member's status, by its id; at least one
  */
 public record GroupView(SortedMap<String, GroupStatus> byMember) {
 
-    /**
-     * The groups of the members that returned a status, ascending. A release without groups names
-     * none.
-     */
+    /** Fetches the groups from the members that answered, in order. Old releases list no groups. */
     static List<GroupView> fetch(KvClient client, MemberStatuses cluster) {
         var asked =
                 cluster.rows().stream()
@@ -138,7 +135,7 @@ public record GroupView(SortedMap<String, GroupStatus> byMember) {
         return Stream.concat(Stream.of(first), Stream.of(last)).toArray(String[]::new);
     }
 
-    /** Adds its fields to the object that is open. */
+    /** Adds the group's fields to the open JSON object. */
     public Json fields(Json json) {
         GroupStatus best = best();
         json.field("group", best.number())

@@ -26,7 +26,8 @@ public record MemberStatuses(List<Row> rows) {
     /**
      * The status of a member, or why there is none.
      *
-     * @param id of the member that answered or was meant; empty for an endpoint that is down
+     * @param id the id of the member that answered or was addressed; empty for an endpoint that is
+     *     down
      * @param address the endpoint that was asked, or the address that the member announces
      * @param nanos how long the response took
      */
@@ -49,9 +50,10 @@ public record MemberStatuses(List<Row> rows) {
     }
 
     /**
-     * Asks every endpoint, and every member that those name.
+     * Asks every endpoint, and every member that those list.
      *
-     * @throws KvException if no member answers, and one refuses the user. That one is not down
+     * @throws KvException if no member gives a status and one denies access, so that it is not
+     *     reported as down
      */
     public static MemberStatuses fetch(KvClient client, List<String> endpoints) {
         var first =
@@ -79,7 +81,7 @@ public record MemberStatuses(List<Row> rows) {
     }
 
     /**
-     * The same, if a member has to answer.
+     * Like {@code fetch}, but at least one member must answer.
      *
      * @throws KvException if none does
      */
@@ -96,7 +98,7 @@ public record MemberStatuses(List<Row> rows) {
         }
     }
 
-    /** Asks all at once. */
+    /** Starts all requests, and then waits for their rows. */
     private static List<Row> all(Stream<CompletableFuture<Row>> asked) {
         return asked.toList().stream().map(CompletableFuture::join).toList();
     }
@@ -168,8 +170,8 @@ public record MemberStatuses(List<Row> rows) {
     }
 
     /**
-     * The id of the member at an address, as it says itself or as another member says. An address
-     * that several announce is a balancer's, and names none.
+     * The id of the member at a row's address, as reported by itself or another member. Empty if
+     * several members announce the address, as with a load balancer.
      */
     Optional<String> nameOf(Row one) {
         if (!one.id().isEmpty()) return Optional.of(one.id());
@@ -196,7 +198,7 @@ public record MemberStatuses(List<Row> rows) {
         return Math.max(0, commitMax() - status.appliedIndex());
     }
 
-    /** What the engine of the members calls the number of a leadership. */
+    /** The consensus engine's word for a leader's term: "term" in Raft, "ballot" in Paxos. */
     String termLabel() {
         return statuses().stream().anyMatch(it -> it.engine().equals("paxos")) ? "ballot" : "term";
     }

@@ -42,8 +42,8 @@ import java.util.StringJoiner;
 public final class StatusCommand extends Subcommand {
 
     /**
-     * Scripts wait for exactly this {@code cluster_version} before they create groups. So that
-     * field stops here, and {@code feature_level} goes on.
+     * The cap on the field {@code cluster_version}, since scripts wait for exactly this value
+     * before they create groups. {@code feature_level} has the real version.
      */
     private static final int VERSION_WITH_GROUPS = 3;
 
@@ -86,7 +86,10 @@ public final class StatusCommand extends Subcommand {
         GroupView.print(groups, streams);
     }
 
-    /** Only for people: scripts parse the table, and have {@code build_commit} in the JSON. */
+    /**
+     * Prints the members' build commits, for terminals only. Scripts use {@code build_commit} in
+     * JSON.
+     */
     private static void printBuildCommits(MemberStatuses cluster, Streams streams)
             throws IOException {
         Map<String, StringJoiner> members = new LinkedHashMap<>();

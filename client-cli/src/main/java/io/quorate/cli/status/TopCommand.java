@@ -39,7 +39,7 @@ import java.util.concurrent.TimeUnit;
         })
 public final class TopCommand extends Subcommand {
 
-    /** More frequent requests would keep the members busy. */
+    /** The shortest refresh interval. More frequent requests would keep the members busy. */
     private static final Duration INTERVAL_MIN = Duration.ofMillis(100);
 
     private static final String HOME_AND_CLEAR = "\u001b[H\u001b[J";

@@ -10,16 +10,16 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The groups in {@code kvctl top}. It shows none if there is only group 1.
+ * The groups in {@code kvctl top}, which shows none if there is only group 1.
  *
- * @param rates entries per second by the group's number, for those that were there the time before
+ * @param rates entries per second by group number, for the groups that the previous refresh had too
  */
 record TopGroups(List<GroupView> groups, Map<Integer, Double> rates) {
 
-    /** So many rows fit on a small terminal, below the members. */
+    /** The most groups to show: what fits on a small terminal, below the members. */
     private static final int ROWS_MAX = 12;
 
-    /** The groups some time later, with the rates since now. */
+    /** The next refresh, with the rates since this one. */
     TopGroups next(List<GroupView> later, double seconds) {
         var before = new TreeMap<Integer, Long>();
         groups.forEach(group -> before.put(group.number(), group.best().appliedIndex()));
@@ -36,7 +36,7 @@ record TopGroups(List<GroupView> groups, Map<Integer, Double> rates) {
         return rates.getOrDefault(group.number(), 0.0);
     }
 
-    /** Those without a leader, and then the busiest. */
+    /** The groups to show: those without a leader, and then the busiest. */
     List<GroupView> outstanding() {
         return groups.stream()
                 .sorted(

@@ -23,7 +23,7 @@ final class TxnRangeParser {
     }
 
     /**
-     * @param from the place of the verb
+     * @param from the index of the word {@code range} in the statement
      */
     static RangeQuery read(TxnTokenizer.Statement statement, int from)
             throws TxnParser.SyntaxException {

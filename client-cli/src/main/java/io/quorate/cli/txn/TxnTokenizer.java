@@ -18,9 +18,9 @@ import java.util.List;
 final class TxnTokenizer {
 
     /**
-     * Words that belong together.
+     * The words of one statement.
      *
-     * @param line where it begins, from 1
+     * @param line its line number, from 1
      */
     record Statement(int line, List<String> words) {
 
@@ -104,7 +104,7 @@ final class TxnTokenizer {
         at++;
     }
 
-    /** A sign of a compare. */
+    /** Reads a comparison operator or a parenthesis. */
     private void sign(char c) throws TxnParser.SyntaxException {
         if (c == '(' || c == ')') {
             parenthesis(c);
@@ -126,9 +126,7 @@ final class TxnTokenizer {
         else open.push(inWord ? Parenthesis.PART_OF_WORD : Parenthesis.AROUND_MORE);
     }
 
-    /**
-     * A parenthesis. Those of a word such as {@code job()} belong to it, and others are dropped.
-     */
+    /** Reads a parenthesis. It is kept in a word such as {@code job()}, and dropped elsewhere. */
     private void parenthesis(char c) throws TxnParser.SyntaxException {
         if (c == '(') opens();
         if (open.isEmpty()) throw unquoted();

@@ -80,7 +80,7 @@ public record Accounts(List<String> keyspaces, String prefix, int each) {
                 });
     }
 
-    /** A lost account shows in the sum. */
+    /** Adds to a balance. A missing account counts as 0, so its loss shows in the sum. */
     private void add(Transaction txn, Account account, long amount) {
         Transaction there = txn.keyspace(account.keyspace());
         Bytes key = key(account.number());

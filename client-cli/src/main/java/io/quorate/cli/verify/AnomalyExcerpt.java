@@ -12,14 +12,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The few operations that show a fault: those that the checker names and, for each value that one
- * of them read, the write that made it and the last write that was answered before the read began.
+ * The few operations that show an anomaly: those that the checker names and, for each value that
+ * one of them read, the write that made it and the last write that was answered before the read
+ * began.
  */
 public final class AnomalyExcerpt {
 
     private AnomalyExcerpt() {}
 
-    /** In the order in which they began. */
+    /** The operations to show for an anomaly, in the order in which they began. */
     public static List<Operation> of(Anomaly anomaly, History history) {
         var shown = new TreeMap<Integer, Operation>();
         for (Operation operation : anomaly.operations()) {

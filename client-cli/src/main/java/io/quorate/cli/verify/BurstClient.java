@@ -23,13 +23,15 @@ import java.util.function.Supplier;
  */
 final class BurstClient {
 
-    /** Each client's pipelines have one key below this. */
+    /** The prefix of the keys that pipelines use, one for each client. */
     static final String PIPELINED = "pipelined/";
 
-    /** Each key below this is written once, so no later write hides its loss. */
+    /** The prefix of keys that are written only once, so that no later write hides a loss. */
     static final String ONCE = "once/";
 
-    /** The operations of a burst. The linearizability search may try every subset of them. */
+    /**
+     * The operations per burst. It is small, as the linearizability search may try every subset.
+     */
     static final int SIZE = 8;
 
     private record Sent(int id, Invocation invocation, CompletableFuture<Outcome> response) {}
@@ -44,8 +46,8 @@ final class BurstClient {
     private long written;
 
     /**
-     * @param firstNumber the first of {@link #SIZE} numbers of clients: in a history, a client has
-     *     one operation at a time
+     * @param firstNumber the first of {@link #SIZE} client numbers to use, since a history allows
+     *     each client only one operation at a time
      */
     BurstClient(
             int firstNumber,
@@ -65,12 +67,12 @@ final class BurstClient {
         pipeline(client);
     }
 
-    /** The same as a registered client, which sends its writes again if the stream breaks. */
+    /** Runs a pipeline with exactly-once writes, which are sent again if the stream breaks. */
     void pipelineExactlyOnce() {
         registered().ifPresent(this::pipeline);
     }
 
-    /** Creates keys as a registered client. A write that is done twice finds its own key. */
+    /** Creates keys with exactly-once writes. One that is applied twice fails its own condition. */
     void createExactlyOnce() {
         registered().ifPresent(this::create);
     }
@@ -121,8 +123,8 @@ final class BurstClient {
     }
 
     /**
-     * An overloaded leader has no capacity for a large write, but it has for the small one that
-     * follows.
+     * Whether to pad this write. An overloaded leader refuses a large write but accepts the small
+     * one after it, which tests their order.
      */
     private boolean isLarge() {
         return load == Load.OVERLOAD && written % 2 == 1;

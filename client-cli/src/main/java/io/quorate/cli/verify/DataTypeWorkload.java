@@ -53,7 +53,7 @@ public final class DataTypeWorkload {
     }
 
     /**
-     * Makes one call. All callers share a key, until it has had as many as a counter has amounts.
+     * Makes one call. All callers share a key, and move on once its unique increments are used up.
      *
      * @param replicas the R and the W of the store's calls
      * @throws KvException if it failed
@@ -142,7 +142,7 @@ public final class DataTypeWorkload {
                                         values)));
     }
 
-    /** Judges the history, while no call is under way. */
+    /** Checks the history. No call may be in flight. */
     public Verdict check(int copies) {
         return isCounter
                 ? DataTypeCheck.ofCounters(history, copies)

@@ -28,18 +28,18 @@ public record Finding(String checker, Verdict verdict) {
     /**
      * The findings of all checkers that a model includes.
      *
-     * @throws IllegalArgumentException if a checker cannot judge the history
+     * @throws IllegalArgumentException if a checker cannot check the history
      */
     public static List<Finding> of(History history, Model model) {
         return of(history, model, Linearizability.STEPS_MAX_DEFAULT);
     }
 
-    /** The same with another limit for the search of each key. */
+    /** The findings of a model's checkers, with the given step limit for each key's search. */
     static List<Finding> of(History history, Model model, long stepsMax) {
         List<Finding> findings = new ArrayList<>();
         Verdict byRevisions = RevisionOrder.check(history);
         if (model.includesLinearizability()) {
-            // Only revisions that are right may narrow the search.
+            // Use the revisions to narrow the search only if they passed their own check.
             Verdict verdict =
                     byRevisions.holds()
                             ? Linearizability.check(history, stepsMax, RevisionOrder::places)
@@ -68,7 +68,9 @@ public record Finding(String checker, Verdict verdict) {
         return history.only(each -> each.invocation().onlyKey().orElse("").startsWith(folder));
     }
 
-    /** The same for a history that shows too little: a violation stays, but nothing holds. */
+    /**
+     * This finding for an inconclusive history: a violation stays, but a pass becomes undecided.
+     */
     public Finding weakened(String why) {
         return new Finding(checker, verdict.and(new Verdict.Undecided(why)));
     }

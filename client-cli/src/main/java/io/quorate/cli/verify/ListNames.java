@@ -23,12 +23,12 @@ final class ListNames {
         return appends.length();
     }
 
-    /** The list to read at a place. */
+    /** The name of the list to read in one of the slots that are in use at once. */
     String current(int place) {
         return name(place, appends.get(place) / APPENDS_MAX);
     }
 
-    /** The list to append to at a place. */
+    /** Counts an append in a slot, and returns the name of the list to append to. */
     String appending(int place) {
         return name(place, appends.getAndIncrement(place) / APPENDS_MAX);
     }

@@ -28,8 +28,7 @@ import java.util.function.Function;
 final class ListTransactions {
 
     /**
-     * After this many attempts that another client overtook, the transaction gives up and changes
-     * nothing.
+     * The most attempts. After this many conflicts the transaction gives up and changes nothing.
      */
     private static final int ATTEMPTS_MAX = 50;
 

@@ -5,8 +5,7 @@ public enum Load {
     /** Only the clients' small requests. */
     NORMAL(50),
     /**
-     * A {@link OverloadGenerator} besides, and every other write of the {@link BurstClient} is
-     * large.
+     * Adds an {@link OverloadGenerator}, and makes every other write of {@link BurstClient} large.
      */
     OVERLOAD(2);
 

@@ -9,10 +9,10 @@ import io.quorate.verify.order.FenceOrder;
 import java.time.Duration;
 
 /**
- * Takes the lock of a run and writes behind its fence: while it holds the lock, and once more
- * afterwards, as a holder does that was paused.
+ * Takes a run's lock and writes with its fencing token: while it holds the lock, and once more
+ * afterwards, like a holder that was paused.
  *
- * @param number of the client in the history
+ * @param number the client's number in the history
  */
 record LockClient(
         int number, KvClient client, OperationExecutor executor, WorkloadRecorder recorder) {
@@ -20,15 +20,15 @@ record LockClient(
     /** The name of the lock. */
     static final String LOCK = "lock";
 
-    /** The key that the lock protects is below this. */
+    /** The prefix of the key that the lock protects. */
     static final String FENCED = "fenced/";
 
-    /** Short, so that locks also expire when members fail. */
+    /** The lock's TTL. It is short, so that locks also expire when members fail. */
     private static final Duration TTL = Duration.ofSeconds(2);
 
     private static final Duration LOCK_WAIT = Duration.ofMillis(100);
 
-    /** Does nothing if the lock is not free soon. */
+    /** Takes the lock and writes. Does nothing if the lock is not free soon. */
     void lockAndWrite() {
         try {
             client.locks()
@@ -36,7 +36,7 @@ record LockClient(
                     .tryLock(executor.key(LOCK), LOCK_WAIT)
                     .ifPresent(this::write);
         } catch (KvException noTurn) {
-            // Only the writes have outcomes for the history, and they throw nothing.
+            // Ignore a failure to lock. The history records only the writes, which throw nothing.
         }
     }
 
@@ -46,7 +46,7 @@ record LockClient(
             put(lock, FenceOrder.whileHeld(fence, 1));
             put(lock, FenceOrder.whileHeld(fence, 2));
         }
-        // The release may have failed. The fence is stale only when its key is gone.
+        // The release may have failed. The fencing token is stale only once the lock's key is gone.
         if (client.get(lock.fence().key()).kv().isEmpty()) put(lock, FenceOrder.afterEnd(fence));
     }
 

@@ -15,10 +15,12 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class MemberClients implements AutoCloseable {
 
-    /** A member that is up answers a read much sooner. */
+    /** The timeout of a read. A member that is up answers much sooner. */
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(1);
 
-    /** The last reads are large. A member that is down delays the end by this time. */
+    /**
+     * The timeout of the final reads, which are large. A member that is down delays the end by it.
+     */
     private static final Duration LAST_READ_TIMEOUT = Duration.ofSeconds(10);
 
     private static final long BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -32,7 +34,9 @@ final class MemberClients implements AutoCloseable {
         private final KvClient.Builder opener;
         private final AtomicLong backoffUntil;
 
-        /** Calls may still be under way in those that were replaced. */
+        /**
+         * All clients opened so far. Replaced ones stay open, since calls may still be in flight.
+         */
         private final List<KvClient> opened = new ArrayList<>();
 
         private volatile KvClient client;
@@ -53,8 +57,8 @@ final class MemberClients implements AutoCloseable {
         }
 
         /**
-         * Replaces a client that has gone to another member while this one was down, because it
-         * would stay there. A new client knows no other member until this one has answered it.
+         * Replaces a client that has failed over to another member, because it would never come
+         * back. A new client knows no other member until this one has answered it.
          *
          * @param asked what {@link #client} returned
          */
@@ -109,10 +113,9 @@ final class MemberClients implements AutoCloseable {
     }
 
     /**
-     * Picks a member.
+     * Picks the first member from {@code start} on that has not failed recently.
      *
-     * @param start the first candidate; the next one that is not left out serves, or this one if
-     *     all are
+     * @param start the first candidate, which is also used if all have failed
      */
     Member pick(int start, long nowNanos) {
         for (int i = 0; i < members.size(); i++) {
@@ -122,7 +125,7 @@ final class MemberClients implements AutoCloseable {
         return members.get(start % members.size());
     }
 
-    /** The client for the last reads of a member, by the place of its address. */
+    /** The client for a member's final reads, by the index of its address. */
     KvClient forLastReads(int index) {
         KvClient client = members.get(index).client;
         return client.with(client.options().withTimeout(LAST_READ_TIMEOUT));

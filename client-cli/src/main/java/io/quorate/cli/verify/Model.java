@@ -2,7 +2,7 @@ package io.quorate.cli.verify;
 
 import java.util.Locale;
 
-/** What to check. */
+/** The consistency model that a run checks. */
 public enum Model {
     /** Every operation takes effect at one moment between its call and its response. */
     LINEARIZABLE,
@@ -11,7 +11,7 @@ public enum Model {
      * was never written.
      */
     SESSIONS,
-    /** Both, with the same clients. */
+    /** Both linearizability and session guarantees, with the same clients. */
     ALL,
     /** What a quorum keyspace promises. A {@link QuorumWorkloadRun} checks it. */
     QUORUM,

@@ -15,7 +15,7 @@ public abstract class OneRoundRun {
     volatile boolean isStopped;
 
     /**
-     * Returns a finding for each promise.
+     * Runs the workload, and returns a finding for each guarantee.
      *
      * @throws KvException if the run could not begin
      */

@@ -17,7 +17,7 @@ final class OneRoundVerification {
 
     private OneRoundVerification() {}
 
-    /** Returns the exit code. */
+    /** Runs the workload, prints the verdicts, and returns the exit code. */
     static int run(
             Subcommand command, KvClient client, WorkloadRun.Settings settings, Streams streams)
             throws IOException {

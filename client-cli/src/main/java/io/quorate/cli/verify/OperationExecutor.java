@@ -37,8 +37,8 @@ final class OperationExecutor {
     private final Map<String, LongAdder> readsByNode = new ConcurrentSkipListMap<>();
 
     /**
-     * @param prefix of every key; the history has the rest of the key
-     * @param lease that every key is attached to
+     * @param prefix the prefix of every key, which the history omits
+     * @param lease the lease that every key is attached to
      */
     OperationExecutor(String prefix, long lease) {
         this.prefix = prefix;
@@ -85,7 +85,9 @@ final class OperationExecutor {
         return Bytes.utf8(prefix + name);
     }
 
-    /** What is not UTF-8 was never stored by a run. So the checkers must see it. */
+    /**
+     * Decodes a value. No run stores invalid UTF-8, so that gets a name that the checkers reject.
+     */
     static String text(Bytes bytes) {
         return bytes.text().orElseGet(() -> "bytes-" + bytes.toString().replace(' ', '-'));
     }

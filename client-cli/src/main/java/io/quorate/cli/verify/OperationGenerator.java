@@ -24,7 +24,7 @@ final class OperationGenerator {
 
     private static final int TRANSACTION_STEPS_MAX = 3;
 
-    /** How often this kind comes up, compared with the others. */
+    /** A kind of operation, and its relative frequency. */
     private record Choice(int weight, Supplier<Invocation> draw) {}
 
     private final int client;
@@ -110,7 +110,7 @@ final class OperationGenerator {
         return "r/" + number;
     }
 
-    /** All keys below a name that ends with '/'. The next character is '0'. */
+    /** A read of all keys with a prefix that ends in '/'. The range ends at the next byte, '0'. */
     private static Invocation range(String folder, Level level) {
         return new Invocation.Range(folder, folder.replace('/', '0'), level);
     }

@@ -24,7 +24,7 @@ public record OperationStats(String kind, long ok, long fail, long unknown, Hist
 
     private static final int DIGITS = 3;
 
-    /** The tallies of a history, by kind. They leave out writes that are meant to fail. */
+    /** The stats of a history, by kind of operation. Writes that are meant to fail are left out. */
     public static List<OperationStats> of(History history) {
         Map<String, List<Operation>> kinds = new TreeMap<>();
         for (Operation operation : history.operations()) {

@@ -17,7 +17,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class OverloadGenerator implements AutoCloseable {
 
-    /** 72 MiB at once: over twice what a leader accepts before it has applied some of it. */
+    /** The concurrent writers. They send 72 MiB at once, over twice a leader's unapplied limit. */
     private static final int WRITERS = 96;
 
     private static final Bytes PADDING = Bytes.wrap(new byte[768 << 10]);
@@ -27,7 +27,7 @@ final class OverloadGenerator implements AutoCloseable {
     private final List<KvClient> clients = new ArrayList<>();
     private volatile boolean isOver;
 
-    /** Begins to write, with the security and the options of a client. */
+    /** Starts the writers, with the security settings and the options of the given client. */
     void start(List<String> addresses, KvClient model, OperationExecutor store) {
         var builder =
                 KvClient.builder()

@@ -32,16 +32,15 @@ public final class ParallelRounds {
         return all.stream().mapToLong(WorkloadRounds::soFar).sum();
     }
 
-    /** The members that did not answer some last reads. */
+    /** The members that did not answer some of the final reads. */
     public List<String> unread() {
         return all.stream().flatMap(rounds -> rounds.unread().stream()).distinct().toList();
     }
 
     /**
-     * Runs until all have ended. If a round cannot begin, the others end early.
+     * Runs until all keyspaces are done. If a round cannot begin, the others end early.
      *
-     * @return the last round of each keyspace, or why a round could not begin there; all are
-     *     complete
+     * @return a completed future for each keyspace: its last round, or why a round could not begin
      */
     public List<CompletableFuture<WorkloadRounds.Last>> run() {
         try (var threads = Executors.newCachedThreadPool()) {

@@ -33,7 +33,7 @@ final class QuorumWorkloadClient {
     private long puts;
 
     /**
-     * @param number from 1. Every other client has a session
+     * @param number the client's number, from 1. Odd-numbered clients have a session
      */
     QuorumWorkloadClient(
             int number,

@@ -40,7 +40,7 @@ import java.util.stream.IntStream;
  */
 public final class QuorumWorkloadRun extends OneRoundRun {
 
-    /** After so many operations a key gives way to a new one, which bounds the checker's work. */
+    /** The operations after which a new key replaces an old one, to bound the checker's work. */
     private static final int OPERATIONS_PER_KEY = 100;
 
     /** How long the replicas may take to agree when the clients have ended. */
@@ -49,7 +49,7 @@ public final class QuorumWorkloadRun extends OneRoundRun {
     /** The pause after a failure, and between two comparisons of the replicas. */
     private static final long PAUSE_NANOS = 100_000_000;
 
-    /** One call of so many goes to a counter or a set. */
+    /** One in this many calls goes to a counter or a set. */
     private static final int CALLS_PER_DATA_TYPE_CALL = 3;
 
     /** A keyspace of counters or of sets, and what its check is called. */
@@ -62,7 +62,7 @@ public final class QuorumWorkloadRun extends OneRoundRun {
     private final List<Access> history = Collections.synchronizedList(new ArrayList<>());
 
     /**
-     * @param keyspace a name that is free
+     * @param keyspace an unused name for the keyspace to create
      */
     public QuorumWorkloadRun(KvClient client, String keyspace, WorkloadRun.Settings settings) {
         this.client = client.keyspace(keyspace);
@@ -92,7 +92,9 @@ public final class QuorumWorkloadRun extends OneRoundRun {
         }
     }
 
-    /** A cluster of an older release has none. */
+    /**
+     * Creates a keyspace of counters or sets, unless the cluster's release does not support them.
+     */
     private void addDataType(
             String suffix, String promise, QuorumSettings.Conflict type, int copies) {
         String name = keyspace + "-" + suffix;
@@ -177,7 +179,7 @@ public final class QuorumWorkloadRun extends OneRoundRun {
         boolean hasWritten =
                 history.stream()
                         .anyMatch(each -> each.kind() == Access.Kind.PUT && each.replicas() > 0);
-        // The last read repairs, so the replicas have to agree before it.
+        // Compare the replicas first, since the final read would repair any difference.
         Verdict agreement = agreement(members);
         int answered = readLast(copies);
         if (answered < copies && !agreement.holds()) {
@@ -217,7 +219,10 @@ public final class QuorumWorkloadRun extends OneRoundRun {
         return new Verdict.Violated(List.of(new Anomaly("replicas differ", why, List.of())));
     }
 
-    /** An eventual read has R=1. Unlike others, it does not go to the member that wrote last. */
+    /**
+     * A client that reads only at its member: an eventual read has R=1, and unlike others does not
+     * go to the member that wrote last.
+     */
     private static KvClient atItsEndpoint(KvClient member) {
         return member.with(member.options().withConsistency(Consistency.EVENTUAL));
     }

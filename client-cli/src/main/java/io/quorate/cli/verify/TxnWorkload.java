@@ -54,7 +54,7 @@ public final class TxnWorkload {
         this.lists = new ListNames(keys);
     }
 
-    /** They have to be opened before the work begins. */
+    /** The accounts. The caller must open them before the work begins. */
     public Accounts accounts() {
         return accounts;
     }
@@ -109,7 +109,7 @@ public final class TxnWorkload {
         return random.nextInt(lists.atOnce());
     }
 
-    /** In the history, the name of a list begins with its keyspace. */
+    /** Picks a random keyspace for a list. Returns its name in the history, KEYSPACE:NAME. */
     private String list(RandomGenerator random, String name) {
         return accounts.keyspaces().get(random.nextInt(accounts.keyspaces().size())) + ":" + name;
     }

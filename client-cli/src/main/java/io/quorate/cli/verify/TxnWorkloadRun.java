@@ -29,7 +29,7 @@ final class TxnWorkloadRun extends OneRoundRun {
     private final AtomicLong operations = new AtomicLong();
 
     /**
-     * @param stem the beginning of names that are free
+     * @param stem an unused prefix for the names of the keyspaces to create
      */
     TxnWorkloadRun(KvClient client, String stem, WorkloadRun.Settings settings) {
         this.client = client;
@@ -76,7 +76,7 @@ final class TxnWorkloadRun extends OneRoundRun {
         }
     }
 
-    /** Every other client writes exactly once. */
+    /** Runs the clients. Every second one uses exactly-once writes. */
     private void load(TxnWorkload workload) {
         long end = System.nanoTime() + settings.time().toNanos();
         var seeds = new SplittableRandom(settings.seed());

@@ -21,7 +21,7 @@ record VerdictPrinter(List<Finding> findings, Function<Anomaly, List<Operation>>
     /** How many anomalies of each checker to show, those with the fewest operations first. */
     private static final int ANOMALIES_MAX = 3;
 
-    /** Longer explanations are cut. The operations below them show the rest. */
+    /** The longest line of an explanation. The operations printed below it show what was cut. */
     private static final int LINE_MAX = 240;
 
     int exitCode() {

@@ -90,7 +90,7 @@ public final class VerifyCommand extends KeyspaceScopedCommand {
     private static final int CLIENTS_MAX = 1_000;
     private static final int KEYS_MAX = 10_000;
 
-    /** Programs read the numbers of JSON exactly up to 2^53. */
+    /** The bound on random seeds, since JSON readers keep integers exact only up to 2^53. */
     private static final long SEEDS = 1L << 53;
 
     /** How long the checkers may take after Ctrl-C, on top of the time for outstanding requests. */

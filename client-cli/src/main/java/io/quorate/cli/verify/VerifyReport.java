@@ -27,11 +27,11 @@ record VerifyReport(
     /** The origin of a history. */
     sealed interface Source {
 
-        /** This command has just recorded it. */
+        /** A history that this command has just recorded. */
         record Recorded(WorkloadRun.Settings settings, WorkloadRounds.Last round)
                 implements Source {}
 
-        /** It comes from a file. */
+        /** A history that was read from a file. */
         record Saved(Path file) implements Source {}
     }
 

@@ -10,8 +10,8 @@ import io.quorate.verify.Outcome;
 
 /**
  * One client of a test run. It sends one request after the other and records the responses. Its
- * writes and its session reads form one session, whose next read goes to another member. Owned by
- * one thread.
+ * writes and its session reads form one session, whose reads go to random members. Owned by one
+ * thread.
  */
 final class WorkloadClient {
 

@@ -38,7 +38,7 @@ final class WorkloadRecorder {
         return size.get();
     }
 
-    /** How many of them are ranges. */
+    /** How many of the operations that have begun are range reads. */
     long ranges() {
         return ranges.get();
     }

@@ -16,7 +16,7 @@ import java.util.TreeSet;
  */
 public final class WorkloadRounds {
 
-    /** A shorter round might see too little to decide anything. */
+    /** The shortest round. A shorter one might see too little to decide anything. */
     private static final Duration TIME_MIN = Duration.ofSeconds(2);
 
     /**

@@ -22,8 +22,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lets clients work on a cluster at the same time for a while, and records what they see. Failures
- * are part of the history. A write with an unknown outcome stays open in it.
+ * Runs concurrent clients against a cluster for a while, and records what they see. Failures are
+ * part of the history. A write with an unknown outcome is recorded as never completed.
  */
 public final class WorkloadRun {
 
@@ -31,15 +31,15 @@ public final class WorkloadRun {
     public static final int OPERATIONS_MAX = 400_000;
 
     /**
-     * A run also ends when its ranges cover this many keys for each operation that it may have. A
-     * key takes about 300 bytes in the history and the search, and half of that if it is absent.
+     * A run also ends when its range reads have covered this many keys per allowed operation. A key
+     * takes about 300 bytes in the history and the search, and half of that if it is absent.
      */
     private static final long PAIRS_PER_OPERATION = 4;
 
     /** If a run is killed, the cluster deletes its keys this long after the run's planned end. */
     public static final Duration LEFT_BEHIND = Duration.ofHours(1);
 
-    /** How often a run asks for its lease while the responses get lost. */
+    /** The most attempts to grant the run's lease, if their outcomes are unknown. */
     private static final int GRANTS_MAX = 3;
 
     /**
@@ -79,7 +79,7 @@ public final class WorkloadRun {
             this(addresses, prefix, clients, keys, time, model, seed, Load.NORMAL, OPERATIONS_MAX);
         }
 
-        /** Those of one of several {@link WorkloadRounds}, with keys of its own. */
+        /** The settings for one round of {@link WorkloadRounds}, with its own key prefix. */
         Settings ofRound(int round, Duration left) {
             return new Settings(
                     addresses,
@@ -114,7 +114,7 @@ public final class WorkloadRun {
         this(client, settings, () -> {});
     }
 
-    /** The same with a task that each client runs before each turn, and that may make it wait. */
+    /** Creates a run in which each client calls {@code pace}, which may block, before each step. */
     public WorkloadRun(KvClient client, Settings settings, Runnable pace) {
         this.pace = pace;
         this.client = client.with(client.options().withConsistency(Consistency.LINEARIZABLE));
@@ -151,7 +151,9 @@ public final class WorkloadRun {
         return leftBehind;
     }
 
-    /** A leader may die during the grant. A lease that was granted unnoticed ends by itself. */
+    /**
+     * Grants the run's lease, and retries if a leader dies. A duplicate lease expires by itself.
+     */
     private long grantLease() {
         for (int attempt = 1; ; attempt++) {
             try {
@@ -213,7 +215,7 @@ public final class WorkloadRun {
         }
     }
 
-    /** What a client does in turn between its single requests. Each begins with another one. */
+    /** The scenarios that a client cycles through between requests, from a different start each. */
     private List<Runnable> scenarios(int number, OperationExecutor executor) {
         int firstNumber = settings.clients() + 1 + number * BurstClient.SIZE;
         var bursts = new BurstClient(firstNumber, client, executor, recorder, settings.load());
@@ -266,7 +268,7 @@ public final class WorkloadRun {
         return true;
     }
 
-    /** A member that has lost its disk may lack what the others still have. */
+    /** Reads from each member, since one that lost its disk may lack what the others still have. */
     private void readEachMember(MemberClients members, OperationExecutor executor) {
         for (int i = 0; i < members.size(); i++) {
             boolean isRead = read(members.forLastReads(i), OperationGenerator.ranges(), executor);
@@ -274,10 +276,7 @@ public final class WorkloadRun {
         }
     }
 
-    /**
-     * Why the history proves less than it seems to, although the checkers found nothing wrong in
-     * it; empty if it does not.
-     */
+    /** Why the run is inconclusive even if the checkers found nothing wrong; empty if it is not. */
     public Optional<String> whyInconclusive(History seen) {
         if (crash.isPresent()) return Optional.of("a client ended with " + crash.get());
         Optional<String> ofHistory = whyInconclusiveOf(seen);
@@ -286,7 +285,7 @@ public final class WorkloadRun {
         return Optional.empty();
     }
 
-    /** The same as far as a history alone shows it. */
+    /** Why a history is inconclusive, judged from its operations alone; empty if it is not. */
     public static Optional<String> whyInconclusiveOf(History seen) {
         boolean hasWritten =
                 seen.operations().stream().anyMatch(each -> each.isOk() && each.mayHaveWritten());
@@ -305,7 +304,7 @@ public final class WorkloadRun {
     private void remove(long lease) {
         try {
             client.leases().revoke(lease);
-            // Places in the queue of the lock have leases of their own.
+            // Delete the keys of the lock's waiters too, since they have leases of their own.
             client.delete(Keys.prefix(Bytes.utf8(settings.prefix() + LockClient.LOCK)));
         } catch (KvException why) {
             leftBehind = Optional.of(why);

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The certificates of one cluster, as {@code kvctl cert dev} writes them. Empty at first. */
+/** A temporary directory for a cluster's certificates from {@code kvctl cert dev}. */
 final class Certificates implements AutoCloseable {
 
     static final String USER = "root";
@@ -26,7 +26,7 @@ final class Certificates implements AutoCloseable {
         this.ofClients = ofClients;
     }
 
-    /** The arguments with which {@code kvctl} writes those of some members to a directory. */
+    /** The {@code kvctl} arguments that write the certificates of some members to a directory. */
     static List<String> command(String into, List<String> ids) {
         List<String> words = new ArrayList<>(List.of("cert", "dev", into));
         for (String id : ids) words.add(id + "=127.0.0.1,localhost");
@@ -38,7 +38,7 @@ final class Certificates implements AutoCloseable {
         return List.of("--tls-dir=" + itsDirectory, "--client-certs=" + ofClients);
     }
 
-    /** Has the {@code kvctl} of a distribution write them. */
+    /** Issues the certificates with the {@code kvctl} of a distribution. */
     void issue(Path distribution, List<String> ids) {
         List<String> command = command(directory.path().toString(), ids);
         command.add(0, distribution.resolve("bin/kvctl").toString());
@@ -51,7 +51,7 @@ final class Certificates implements AutoCloseable {
         }
     }
 
-    /** Has the {@code kvctl} in this JVM write them. */
+    /** Issues the certificates with the {@code kvctl} in this JVM. */
     void issue(EmbeddedRuntime jvm, List<String> ids) {
         jvm.kvctl(command(directory.path().toString(), ids));
     }
@@ -60,7 +60,7 @@ final class Certificates implements AutoCloseable {
         return new IllegalStateException("No certificates; TLS needs Quorate 0.3.0:\n" + output);
     }
 
-    /** The directory of a member or of the user. */
+    /** The certificate directory of a member or of the user. */
     Path of(String name) {
         return directory.path().resolve(name);
     }

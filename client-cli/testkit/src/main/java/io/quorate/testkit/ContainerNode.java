@@ -16,9 +16,9 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A container of Quorate's image. Only this class needs Testcontainers, which creates and removes
- * the container. Kills and restarts go to the engine itself, so that the container keeps its
- * volume.
+ * A member in a container of Quorate's image. Only this class needs Testcontainers, which creates
+ * and removes the container. Kills and restarts go directly to Docker, so that the container keeps
+ * its volume.
  *
  * <p>The ports on loopback are fixed. Docker would choose others at each start, and a member must
  * know its client address before it starts.
@@ -64,7 +64,7 @@ final class ContainerNode extends Node {
         tls.ifPresent(its -> ImageCertificates.copy(its.of(id), container));
     }
 
-    /** The cluster waits for all members together, and shows the log of one that ends. */
+    /** Skips the startup check: the cluster waits for all members itself, and shows their logs. */
     private static final class NoCheck extends StartupCheckStrategy {
 
         @Override
@@ -114,7 +114,7 @@ final class ContainerNode extends Node {
         engine.waitContainerCmd(container.getContainerId()).start().awaitStatusCode();
     }
 
-    /** Docker's own pause may fail while the image's health check starts. */
+    /** Pauses with SIGSTOP: Docker's own pause may fail while the image's health check starts. */
     @Override
     void pause() {
         signal("STOP");

@@ -17,13 +17,13 @@ import java.util.List;
 /** Gets certificates from the {@code kvctl} of an image, and puts them into containers. */
 final class ImageCertificates {
 
-    /** Where a member has its files. */
+    /** The directory of a member's TLS files inside its container. */
     static final String INSIDE = "/etc/quorate/tls";
 
     private static final String WRITTEN = "/tmp/certificates";
     private static final Duration DEADLINE = Duration.ofMinutes(2);
 
-    /** The files belong to root, and the image's user reads them. */
+    /** The file mode: world-readable, as root owns the files and the image's user reads them. */
     private static final int READABLE = 0100444;
 
     private ImageCertificates() {}
@@ -54,7 +54,7 @@ final class ImageCertificates {
         }
     }
 
-    /** Before the container is created. */
+    /** Copies a member's TLS files into a container. Call it before the container is created. */
     static void copy(Path directory, GenericContainer<?> container) {
         try {
             for (String file : Certificates.FILES) {

@@ -36,8 +36,8 @@ final class LocalNode extends Node {
     }
 
     /**
-     * The members of a new cluster, in this JVM. Nothing runs yet. Only these are known to have the
-     * flag that makes passwords cheap; a distribution may be older.
+     * The members of a new cluster, in this JVM. Nothing runs yet. They use cheap password hashing;
+     * a distribution may be too old for that flag.
      */
     static List<Node> cluster(List<String> ids, EmbeddedRuntime jvm, Optional<Certificates> tls) {
         tls.ifPresent(its -> its.issue(jvm, ids));

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 /** Waits for members, and shows their logs if the wait fails. */
 final class MemberWaiter {
 
-    /** Far more than a start takes, even on a busy machine. */
+    /** The timeout of a wait: far more than a start takes, even on a busy machine. */
     private static final Duration DEADLINE = Duration.ofMinutes(2);
 
     private static final Duration PAUSE = Duration.ofMillis(10);
@@ -23,16 +23,16 @@ final class MemberWaiter {
 
     private MemberWaiter() {}
 
-    /** Waits until each of these members reports on a page that all is well. */
+    /** Waits until each of these members answers an HTTP path with status 200. */
     static void awaitPage(String path, List<Node> nodes) {
         var all = Optional.of(nodes);
         await(path, nodes, () -> all.filter(its -> its.stream().allMatch(n -> hasPage(n, path))));
     }
 
     /**
-     * Waits for a response while these members live.
+     * Polls until the request yields a value. Fails if a member exits or the time runs out.
      *
-     * @param wanted the name of what is waited for
+     * @param wanted what is waited for, for the error message
      */
     static <T> T await(String wanted, List<Node> nodes, Supplier<Optional<T>> request) {
         long end = System.nanoTime() + DEADLINE.toNanos();

@@ -5,7 +5,7 @@ import io.quorate.testkit.process.FreePorts;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One member. Its data and its addresses stay the same, whatever happens to what runs on them. */
+/** One member of a test cluster. Its data and its addresses survive kills and restarts. */
 abstract class Node implements AutoCloseable {
 
     private final String id;
@@ -17,50 +17,50 @@ abstract class Node implements AutoCloseable {
         this.id = id;
     }
 
-    /** An address that is its own until it is closed. */
+    /** Reserves a free loopback address until this node is closed. */
     final String freeAddress() {
         int port = FreePorts.take();
         ports.add(port);
         return "127.0.0.1:" + port;
     }
 
-    /** Its id in the cluster. */
+    /** The member's id in the cluster. */
     final String id() {
         return id;
     }
 
-    /** Where clients reach it: host:port. */
+    /** The host:port where clients reach the member. */
     final String clientAddress() {
         return clientAddress;
     }
 
-    /** Where its pages are: host:port. */
+    /** The host:port of the member's HTTP listener. */
     final String httpAddress() {
         return httpAddress;
     }
 
-    /** Starts it, with the data that it has. It must not run. */
+    /** Starts the member with its existing data. It must not be running. */
     abstract void start();
 
-    /** Ends it as SIGKILL does. Returns when it has ended; does nothing if it does not run. */
+    /** Kills the member as SIGKILL does, if it is running, and waits for its exit. */
     abstract void kill();
 
-    /** Shuts it down gracefully. Returns when it has ended. It must run, and not be paused. */
+    /** Stops the member gracefully, and waits for its exit. It must be running and not paused. */
     abstract void stop();
 
-    /** Freezes it. Its connections stay open. */
+    /** Freezes the member. Its connections stay open. */
     abstract void pause();
 
-    /** Continues it. */
+    /** Resumes a paused member. */
     abstract void resume();
 
-    /** Whether it has not ended; true while it is paused. */
+    /** Whether the member is running or paused. */
     abstract boolean isAlive();
 
-    /** What it has logged since it was made. */
+    /** Everything that the member has logged, across restarts. */
     abstract String log();
 
-    /** Kills it, and removes all that it has left. */
+    /** Kills the member, and deletes its data. */
     abstract void remove();
 
     @Override

@@ -20,7 +20,7 @@ final class NodeFactory {
 
     private NodeFactory() {}
 
-    /** The members of a new cluster, whose certificates it issues. Nothing runs yet. */
+    /** Creates the members of a new cluster, and issues their certificates. Nothing runs yet. */
     static List<Node> cluster(int size, Optional<Certificates> tls) {
         List<String> ids = IntStream.rangeClosed(1, size).mapToObj(i -> "n" + i).toList();
         return setting("quorate.image", "QUORATE_IMAGE")

@@ -35,7 +35,7 @@ import java.util.stream.Stream;
  */
 public final class QuorateCluster implements AutoCloseable {
 
-    /** Longer than an election on a busy machine. */
+    /** The timeout of the client's calls: longer than an election on a busy machine. */
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
 
     private final List<Node> nodes;
@@ -72,9 +72,9 @@ public final class QuorateCluster implements AutoCloseable {
     }
 
     /**
-     * As {@link #ofOne}, with TLS and users on. The user {@code anonymous} has no rights, and
-     * {@link #client} is {@code root}. Add users with it, and make their clients with {@link
-     * #clientBuilder}.
+     * As {@link #ofOne}, with TLS and authentication. The user {@code anonymous} has no
+     * permissions, and {@link #client} is {@code root}. Add users with that client, and make their
+     * clients with {@link #clientBuilder}.
      */
     public static QuorateCluster ofOneWithUsers() {
         return startedWithUsers(1);
@@ -97,7 +97,7 @@ public final class QuorateCluster implements AutoCloseable {
         }
     }
 
-    /** Empty while the new cluster has not reached the version that has users. */
+    /** Enables authentication. Empty until the new cluster reaches the version that supports it. */
     private Optional<AccountsResult> enableUsers() {
         try {
             return Optional.of(client.auth().enable(""));
@@ -172,7 +172,7 @@ public final class QuorateCluster implements AutoCloseable {
         return MemberWaiter.await("leader", running, () -> leading(running));
     }
 
-    /** A leader that was paused may not know of the next one yet, whose term is later. */
+    /** The leader with the highest term, as a once-paused leader may not know of its successor. */
     private Optional<Integer> leading(List<Node> running) {
         return running.stream()
                 .map(node -> client.statusAsync(node.clientAddress()))

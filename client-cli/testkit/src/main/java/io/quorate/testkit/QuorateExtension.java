@@ -40,14 +40,14 @@ public final class QuorateExtension
         this.start = start;
     }
 
-    /** That of this test or class or of one around it. If there is none, one starts for this. */
+    /** The cluster of this test or class, or of an enclosing one. Starts one if there is none. */
     private QuorateCluster cluster(ExtensionContext context) {
         Store store = context.getStore(CLUSTERS);
         if (store.get(this) == null) store.put(this, start.get());
         return store.get(this, QuorateCluster.class);
     }
 
-    /** Closes what was started for this test or class, not for one around it. */
+    /** Closes the cluster started for this test or class, but not that of an enclosing one. */
     private void end(ExtensionContext context) {
         Optional.ofNullable(context.getStore(CLUSTERS).remove(this, QuorateCluster.class))
                 .ifPresent(QuorateCluster::close);

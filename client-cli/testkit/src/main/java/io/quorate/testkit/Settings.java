@@ -9,7 +9,7 @@ final class Settings {
     private Settings() {}
 
     /**
-     * The long timeouts suit a machine that is busy with tests.
+     * A member's flags. The long timeouts suit a machine that is busy with tests.
      *
      * @param cluster id=host:port of each member, with commas between them
      * @param tls its flags for TLS, if it has any

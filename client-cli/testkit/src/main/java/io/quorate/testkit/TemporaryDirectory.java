@@ -10,7 +10,7 @@ import java.nio.file.Path;
 /** A directory that is deleted when it is closed, or when this JVM ends, even if it is killed. */
 final class TemporaryDirectory implements AutoCloseable {
 
-    /** A process that is being killed may still make a file during the first attempt. */
+    /** Deletes the directory, with one retry: a dying process may still create a file. */
     private static final String DELETE = "rm -rf -- \"$1\" || { sleep 1; rm -rf -- \"$1\"; }";
 
     private final Path path;

@@ -35,7 +35,7 @@ public final class EmbeddedNode implements AutoCloseable {
 
     private static final Duration READY_POLL = Duration.ofMillis(10);
 
-    /** A node that halts, or restarts for a promotion, does not respond to its last probes. */
+    /** Timeout of one readiness probe: a halting or restarting node may never respond. */
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
 
     private final NodeRun run;
@@ -49,11 +49,11 @@ public final class EmbeddedNode implements AutoCloseable {
     /**
      * Starts a node, and returns when it listens. It does not wait for other members.
      *
-     * @param flags those of {@code kvd --help}. {@code --log-level} has no effect, and neither have
-     *     the variables {@code KVD_*}
-     * @throws IllegalArgumentException if the flags are wrong; it then writes no file
+     * @param flags the flags of {@code kvd --help}. {@code --log-level} and the environment
+     *     variables {@code KVD_*} have no effect
+     * @throws IllegalArgumentException if the flags are invalid; no file is then written
      * @throws IllegalStateException if the data directory, a certificate or an address is not
-     *     available; nothing is then open
+     *     available; nothing is left open
      */
     public static EmbeddedNode start(String... flags) {
         var run = NodeRun.begin(configOf(List.of(flags)));
@@ -76,16 +76,16 @@ public final class EmbeddedNode implements AutoCloseable {
         };
     }
 
-    /** Where clients reach it: host:port, as in {@code --advertise-client}. */
+    /** The node's address for clients: host:port, as in {@code --advertise-client}. */
     public String endpoint() {
         return run.config().addresses().advertiseClient().toString();
     }
 
     /**
-     * Waits until it serves linearizable reads, as {@code /readyz} reports. It asks at least once,
-     * so it may take a second longer than the timeout.
+     * Waits until the node serves linearizable reads, as {@code /readyz} reports. It probes at
+     * least once, so it may take a second longer than the timeout.
      *
-     * @return false if the time has passed, or the node has stopped
+     * @return false if the timeout has passed, or the node has stopped
      */
     public boolean awaitReady(Duration timeout) throws InterruptedException {
         long end = System.nanoTime() + TimeUnit.NANOSECONDS.convert(timeout);

@@ -1,5 +1,6 @@
 /**
- * A node inside the JVM of a program. It must not know how a node is built.
+ * The API for running a node inside an application's JVM. It must not depend on how a node is
+ * assembled.
  *
  * <p>Start reading at {@link io.quorate.embedded.EmbeddedNode}.
  */

@@ -14,10 +14,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Detects a nearly full disk, so that free space is left for more than the journal. The store
- * sometimes has to write its memory to new files and merge files. If it finds no space then, it
- * cannot take committed entries, and no read can be served. So the node refuses writes while some
- * space is still left. For one thread.
+ * Detects a nearly full disk, so that the node refuses writes while some space is left. The store
+ * needs that space to flush and compact; without it, it could neither apply committed entries nor
+ * serve reads. Not thread-safe.
  */
 public final class DiskReserve {
 
@@ -27,10 +26,7 @@ public final class DiskReserve {
      */
     public static final long BYTES = 128L << 20;
 
-    /**
-     * How much more has to be free before the node takes writes again, so that it does not switch
-     * back and forth.
-     */
+    /** Extra free space needed before writes resume, so that the node does not flap. */
     private static final long MARGIN_BYTES = 32L << 20;
 
     private static final int PIECE_BYTES = 1 << 20;
@@ -43,18 +39,18 @@ public final class DiskReserve {
     }
 
     /**
-     * The reserve on the file system of a directory.
+     * The reserve on a directory's file system.
      *
-     * @param isOverQuota whether a quota is used up that the file system's statistics do not show
+     * @param isOverQuota reports an exhausted quota that the file system's statistics do not show
      */
     public static DiskReserve of(Path directory, BooleanSupplier isOverQuota) {
         return new DiskReserve(() -> isOverQuota.getAsBoolean() ? 0 : freeBytes(directory));
     }
 
     /**
-     * Whether a directory has enough space to take writes again, under every kind of quota. This is
-     * slow: it writes a file of that size, which loses its name at once. The bytes are random,
-     * because a file system may compress them.
+     * Whether a directory has enough space to resume writes, under any kind of quota. This is slow:
+     * it writes a temporary file the size of the reserve plus the margin. The bytes are random, so
+     * that the file system cannot compress them.
      */
     public static boolean probeFreeSpace(Path directory) {
         var piece = new byte[PIECE_BYTES];
@@ -76,8 +72,8 @@ public final class DiskReserve {
     }
 
     /**
-     * {@code Files.getFileStore} would read the table of all mounts each time. A file system that
-     * gives no statistics has a size of 0, and counts as having space.
+     * The usable space; unlimited if the file system reports no statistics (a size of 0). Avoids
+     * {@code Files.getFileStore}, which reads the mount table on each call.
      */
     private static long freeBytes(Path directory) {
         File place = directory.toFile();
@@ -85,7 +81,7 @@ public final class DiskReserve {
         return free == 0 && place.getTotalSpace() == 0 ? Long.MAX_VALUE : free;
     }
 
-    /** Checks whether the reserve is there now. */
+    /** Checks whether the reserved space is still free. */
     boolean isAvailable() {
         isAvailable = freeBytes.getAsLong() >= (isAvailable ? BYTES : BYTES + MARGIN_BYTES);
         return isAvailable;

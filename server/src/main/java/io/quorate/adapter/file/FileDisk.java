@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 public final class FileDisk implements Disk {
 
     /**
-     * How much of a new file is written and synced at once, in bytes. A larger fsync would delay
-     * those of the journal.
+     * The chunk size for zero-filling a new file, in bytes. Each chunk is fsynced; a larger one
+     * would delay the journal's fsyncs.
      */
     private static final int ZEROS_BYTES = 1 << 20;
 

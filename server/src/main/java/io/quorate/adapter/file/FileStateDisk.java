@@ -13,7 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A directory of the file system that has one directory for each state. For one thread. */
+/** A directory with one subdirectory for each copy of the state. Not thread-safe. */
 public final class FileStateDisk implements StateDisk {
 
     private final Path path;

@@ -2,7 +2,7 @@ package io.quorate.adapter.file;
 
 import io.quorate.replica.journal.JournalResponses;
 
-/** Receives the results of a journal's thread. Called on that thread, so it must only post them. */
+/** Receives the journal thread's results. Runs on that thread, so it must only enqueue. */
 public interface JournalListener extends JournalResponses {
 
     /**

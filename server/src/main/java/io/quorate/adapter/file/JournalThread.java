@@ -15,12 +15,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The journal's thread. Everything that waits when an fsync ends becomes the next batch, so batches
- * grow with the load (group commit). Any thread may call it. The engines' windows limit how much
- * can wait.
+ * The thread that writes the journal (write-ahead log). All requests that are queued when an fsync
+ * ends form the next batch, so batches grow with the load (group commit). Thread-safe. The
+ * consensus engines' flow control bounds the queue.
  *
- * <p>Between two batches it serves one fetch and releases old entries. While there is no space for
- * a batch, it does only that, until a segment could be prepared.
+ * <p>Between batches it serves one fetch and releases old entries. While there is no space for a
+ * batch, it does only those two things, until a new segment is preallocated.
  */
 public final class JournalThread implements AutoCloseable {
 
@@ -36,15 +36,16 @@ public final class JournalThread implements AutoCloseable {
     private volatile boolean hasFailed;
     private volatile boolean isHalted;
 
-    /** Takes over the journal, on a disk without a reserve. */
+    /** Takes ownership of the journal, without reserving any free disk space. */
     JournalThread(Journal journal, JournalListener listener) {
         this(journal, DiskReserve.unlimited(), listener);
     }
 
     /**
-     * Takes over the journal. Nothing happens before {@link #start}.
+     * Takes ownership of the journal. Nothing happens before {@link #start}.
      *
-     * @param reserve if it is gone, there is no space, even if the journal itself would find some
+     * @param reserve once it is used up, the disk counts as full, even if the journal could still
+     *     write
      */
     public JournalThread(Journal journal, DiskReserve reserve, JournalListener listener) {
         this.journal = journal;
@@ -61,12 +62,12 @@ public final class JournalThread implements AutoCloseable {
         return this;
     }
 
-    /** Drops all records of a group that has ended and has had its last turn. */
+    /** Drops all records of a group that has stopped and will post no more requests. */
     public void removeGroup(GroupId group) {
         post(List.of(new Request.RemoveGroup(group)));
     }
 
-    /** Takes requests. One fsync serves those of one call, if they fit into a batch. */
+    /** Queues requests. Those of one call share an fsync, if they fit into one batch. */
     public void post(List<Request> posts) {
         if (hasFailed) return;
         queue.addAll(posts);
@@ -93,9 +94,9 @@ public final class JournalThread implements AutoCloseable {
     }
 
     /**
-     * Waits unless there is new work. A thread that posts work after the flag is set sees the flag
-     * and wakes this thread. Work that was posted before is seen here. The thread that prepares
-     * segments always wakes this one.
+     * Parks unless there is new work. No wake-up is lost: work posted before {@code isParked} is
+     * set is seen here, and a later poster sees the flag and unparks this thread. The preallocator
+     * always unparks it.
      */
     private void park() {
         isParked = true;
@@ -107,7 +108,7 @@ public final class JournalThread implements AutoCloseable {
         for (Request next = queue.poll(); next != null; next = queue.poll()) work.take(next);
     }
 
-    /** Does what can be done now. Returns whether there was anything. */
+    /** Writes at most one batch and serves at most one fetch. Returns false if idle. */
     private boolean turn() throws IOException, JournalCorruptException {
         preallocator.fault().ifPresent(JournalThread::fail);
         work.pollPreallocator();
@@ -134,7 +135,7 @@ public final class JournalThread implements AutoCloseable {
         return true;
     }
 
-    /** Begins no more batches, as if the process had been killed. {@link #close} must follow. */
+    /** Stops writing batches, as if the process had been killed. {@link #close} must follow. */
     public void halt() {
         isHalted = true;
     }

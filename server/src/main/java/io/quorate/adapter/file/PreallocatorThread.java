@@ -13,18 +13,18 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Preallocates the journal's next segment on its own thread, and tries again while the disk has no
- * space. It also checks from time to time whether the store would find space. The journal's thread
- * gives it work, and is woken when there is a result.
+ * Preallocates the journal's next segment in the background, and retries while the disk is full. It
+ * also checks the store's disk reserve periodically. The journal thread requests segments, and is
+ * woken when there is a result.
  */
 final class PreallocatorThread implements SegmentPreallocator, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(PreallocatorThread.class);
 
-    /** How long it waits between two attempts or checks. */
+    /** The interval between preallocation retries, and between free space checks. */
     static final long RETRY_NANOS = 500_000_000L;
 
-    /** It also checks after so many bytes, because fast writers would use the reserve up. */
+    /** Bytes written that trigger an extra free space check, to keep up with fast writers. */
     private static final long CHECK_BYTES = 2 << 20;
 
     private final SegmentAllocator allocator;
@@ -68,7 +68,7 @@ final class PreallocatorThread implements SegmentPreallocator, AutoCloseable {
         return isFailing;
     }
 
-    /** The journal has written a batch. Called on its thread. */
+    /** Counts a written batch toward the next free space check. For the journal thread. */
     void wrote(long bytes) {
         uncheckedBytes += bytes;
         if (uncheckedBytes < CHECK_BYTES) return;
@@ -104,8 +104,7 @@ final class PreallocatorThread implements SegmentPreallocator, AutoCloseable {
                 ready.set(spare);
                 wake.run();
             } catch (IOException e) {
-                // Clients are told that the disk is full whatever the cause, so the log has to name
-                // it.
+                // Log the real cause, because clients are told "disk full" for any I/O error.
                 if (!isFailing)
                     LOG.warn("cannot prepare the journal's next file: {}", e.toString());
                 setFailing(true);

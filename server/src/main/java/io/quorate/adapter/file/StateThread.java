@@ -18,9 +18,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The thread for a group's states on the disk. It runs the tasks that would block the loop, such as
- * flushes and snapshots, one after the other. Any thread may call it. The replica's windows limit
- * how much can wait.
+ * The background thread for a group's on-disk state. It runs tasks that would block the event loop,
+ * such as flushes and snapshots, one at a time. Thread-safe. The replica's flow control bounds the
+ * queue.
  */
 public final class StateThread implements StateWorker.TaskRunner {
 
@@ -41,7 +41,7 @@ public final class StateThread implements StateWorker.TaskRunner {
     /** Whether a store writes what it has in memory before it is closed. */
     public enum Flush {
         FIRST,
-        /** After a failure the memory is not trusted. The journal has all of it. */
+        /** Do not flush: after a failure, memory is not trusted. The journal has the data. */
         NEVER
     }
 
@@ -59,9 +59,9 @@ public final class StateThread implements StateWorker.TaskRunner {
                     Thread.ofPlatform().name("state").factory());
 
     /**
-     * Takes over the state directories.
+     * Takes ownership of the state directories.
      *
-     * @param fatal learns of failures that the node does not survive; it must end the node
+     * @param fatal called with unrecoverable failures; it must stop the node
      */
     public StateThread(
             StateDirectories directories,
@@ -72,7 +72,7 @@ public final class StateThread implements StateWorker.TaskRunner {
         this.fatal = fatal;
     }
 
-    /** The replica's work on its states, which runs on this thread. */
+    /** The worker that runs the replica's storage tasks on this thread. */
     public StateWorker work() {
         return work;
     }
@@ -86,7 +86,8 @@ public final class StateThread implements StateWorker.TaskRunner {
                     try {
                         piece.run();
                     } catch (RejectedExecutionException rejected) {
-                        // If this node is stopping, the receiver of the result may be gone.
+                        // A rejection is expected during shutdown: the result's receiver may be
+                        // gone.
                         if (!isStopping) fatal.accept(rejected);
                     } catch (IOException | RuntimeException | Error broken) {
                         fatal.accept(broken);
@@ -126,18 +127,18 @@ public final class StateThread implements StateWorker.TaskRunner {
     }
 
     /**
-     * Begins no more work. A restart does not need the rest, as after a loss of power. Call this
-     * before the receivers of results end.
+     * Drops all tasks that have not started. That is safe: a restart recovers as after a power
+     * loss. Call this before stopping the receivers of results.
      */
     public void stop() {
         isStopping = true;
     }
 
     /**
-     * Waits for the current work, which may read a whole snapshot.
+     * Stops the thread and waits for its current task, which may read a whole snapshot.
      *
-     * @return whether the thread has ended; the state directories are then still open, and belong
-     *     to the caller
+     * @return whether the thread has ended; if so, the caller owns the state directories, which are
+     *     still open
      */
     public boolean hasEndedWithin(Duration timeout) {
         stop();

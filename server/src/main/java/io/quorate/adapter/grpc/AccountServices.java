@@ -31,10 +31,10 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** The services for users and roles, which only group 1 has. On the loop. */
+/** The services for users and roles, which only group 1 has. Runs on the event loop. */
 final class AccountServices {
 
-    /** How often a member tries again to publish the key of its tokens. */
+    /** The interval at which a member retries publishing the key that verifies its tokens. */
     private static final long PUBLISH_SECONDS = 1;
 
     private final ServedGroup first;
@@ -103,7 +103,10 @@ final class AccountServices {
         return services;
     }
 
-    /** Whoever reaches a peer port in plain text can pose as a member, and so as any user. */
+    /**
+     * Runs {@code then} only if no member accepts plain-text peers from other machines. Anyone who
+     * reaches such a peer port can impersonate a member, and so any user.
+     */
     private void requireClosedPeerPorts(StreamObserver<?> call, Runnable then) {
         if (!first.engineView().leads())
             throw failures.of(new Failure.NotLeader(first.engineView().leader()));

@@ -180,7 +180,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
                 () -> new MembershipChange.Readdress(addresses(request.getMembersList())));
     }
 
-    /** Unlike the members, the write quorum is each group's own. */
+    /** Sets this group's write quorum. Unlike the membership, it is configured per group. */
     @Override
     public void setWriteQuorum(
             SetWriteQuorumRequest request, StreamObserver<ChangeResponse> responses) {
@@ -209,7 +209,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
                 .build();
     }
 
-    /** Decodes a request. Throws the call's status if the request is malformed. */
+    /** Decodes a membership change. Throws a gRPC error if the request is malformed. */
     private interface ChangeDecoder {
         MembershipChange change();
     }

@@ -25,8 +25,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * What the nodes have reported about their groups and rings. A busy group never has all members at
- * one index. So a member has caught up once it has applied what was committed in the first round.
+ * What the nodes have reported about their groups and rings, in rounds of polling. A busy group
+ * never has all members at one index, so a member counts as caught up once it has applied what was
+ * committed at the first round.
  */
 final class ClusterSurvey {
 
@@ -46,7 +47,7 @@ final class ClusterSurvey {
         }
     }
 
-    /** Takes a later round. A node that was asked and has not responded counts as down. */
+    /** Records a later round of polling. A queried node that did not respond counts as down. */
     void update(Set<NodeId> queried, Map<NodeId, ListGroupsResponse> round) {
         responses.keySet().removeAll(queried);
         responses.putAll(round);
@@ -65,7 +66,7 @@ final class ClusterSurvey {
                                 .anyMatch(group -> participates(group) && !isCaughtUp(group)));
     }
 
-    /** For a node that has responded. */
+    /** Whether the node accepts plain-text peer connections. The node must have responded. */
     boolean takesPlainPeers(NodeId node) {
         return responses.get(node).getTakesPlainPeers();
     }
@@ -74,7 +75,7 @@ final class ClusterSurvey {
         return where(id, this::isCaughtUp).contains(node);
     }
 
-    /** Empty if no node of this release knows the group's voters. */
+    /** A group's availability, or empty if no node of this release knows the group's voters. */
     Optional<GroupAvailability> of(GroupId id) {
         SortedSet<NodeId> up = up();
         SortedSet<NodeId> caughtUp = where(id, group -> participates(group) && isCaughtUp(group));
@@ -97,10 +98,11 @@ final class ClusterSurvey {
     }
 
     /**
-     * An older release does not tell the survey whether it serves a ring. Its full replica is
-     * assumed to, unless it has reported otherwise to this node's replica.
+     * A ring's availability. Nodes of an older release do not report which rings they serve, so
+     * their full replicas count as serving unless they told this node's replica otherwise.
      *
-     * @param peers the other holders as this node's replica knows them; none if it has no replica
+     * @param peers the other replicas as this node's replica knows them; empty if this node has
+     *     none
      */
     RingAvailability of(GroupId id, Ring ring, List<RingStatus.Peer> peers) {
         Set<NodeId> assumed = new TreeSet<>(ring.at(Ring.Stage.FULL));

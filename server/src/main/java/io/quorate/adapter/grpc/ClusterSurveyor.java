@@ -26,12 +26,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Takes a {@link ClusterSurvey} of this node and its peers, at their peer ports. So a client needs
- * to reach only one member. On the loop.
+ * Takes a {@link ClusterSurvey} by polling this node and its peers at their peer ports, so that a
+ * client needs to reach only one member. Runs on the event loop.
  */
 final class ClusterSurveyor {
 
-    /** A peer that takes longer counts as down. */
+    /** The timeout for a peer's response. A peer that takes longer counts as down. */
     private static final long RESPONSE_MILLIS_MAX = 2_000;
 
     /** How long a member may take to apply what was committed when the survey began. */
@@ -39,7 +39,7 @@ final class ClusterSurveyor {
 
     private static final long ROUND_MILLIS = 100;
 
-    /** Each survey makes a call to every peer, and only operators need one. */
+    /** The limit on concurrent surveys. Each calls every peer, and only operators need one. */
     private static final int OPEN_MAX = 8;
 
     private final ServiceContext node;
@@ -60,10 +60,10 @@ final class ClusterSurveyor {
     }
 
     /**
-     * Passes a survey on, unless the caller has given up by then. Throws the call's status if too
-     * many are in progress.
+     * Takes a survey and passes it to {@code then}, unless the call was canceled. Throws a gRPC
+     * error if too many surveys are in progress.
      *
-     * @param then may throw the call's status
+     * @param then may throw a gRPC error, which fails the call
      */
     void survey(StreamObserver<?> call, Consumer<ClusterSurvey> then) {
         if (open >= OPEN_MAX) throw failures.of(new Failure.Overloaded("checks of the members"));
@@ -123,7 +123,7 @@ final class ClusterSurveyor {
                                 (_, _) -> node.loop().execute(() -> then.accept(responses(calls))));
     }
 
-    /** Another node may listen at a peer's address by now. */
+    /** The successful responses, except those from another node that took over a peer's address. */
     private static Map<NodeId, ListGroupsResponse> responses(
             Map<NodeId, CompletableFuture<ListGroupsResponse>> calls) {
         Map<NodeId, ListGroupsResponse> responses = new TreeMap<>();
@@ -162,7 +162,7 @@ final class ClusterSurveyor {
                 GroupsGrpc.newStub(channels.channelTo(peer, address).orElseThrow())
                         .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
                         .withDeadlineAfter(RESPONSE_MILLIS_MAX, TimeUnit.MILLISECONDS);
-        // With the caller's deadline, a peer could seem down only because that is short.
+        // Do not inherit the caller's deadline: a short one would make the peer seem down.
         Context.ROOT.run(() -> stub.list(ListGroupsRequest.getDefaultInstance(), observer));
         return result;
     }

@@ -20,7 +20,7 @@ import io.quorate.v1.MemberDigest;
 
 /**
  * Serves the state digests that the members have reported, which reveal corruption and divergence.
- * On the loop.
+ * Runs on the event loop.
  */
 final class DigestsService extends DigestsGrpc.DigestsImplBase {
 

@@ -169,7 +169,7 @@ final class GroupServices implements GroupCalls {
                 peers::isRemoved);
     }
 
-    /** Only group 1 has it. */
+    /** The root user's account. Empty unless this is group 1. */
     Optional<RootAccount> root() {
         return accounts.map(AccountServices::root);
     }

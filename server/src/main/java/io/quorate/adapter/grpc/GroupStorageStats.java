@@ -1,6 +1,6 @@
 package io.quorate.adapter.grpc;
 
-/** Disk statistics of one group. Any thread may read them, and that is quick. */
+/** Disk statistics of one group. Reading them is cheap, and safe from any thread. */
 public interface GroupStorageStats {
 
     /** The first index that the journal holds. */

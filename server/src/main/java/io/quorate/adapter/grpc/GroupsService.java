@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 
-/** Describes the groups of this node. On the loop. */
+/** The gRPC service that lists this node's groups. Runs on the event loop. */
 final class GroupsService extends GroupsGrpc.GroupsImplBase {
 
     private final ResponseHeaders headers;

@@ -73,7 +73,7 @@ import java.util.stream.Stream;
 /** This node's two gRPC servers, for clients and for peers, on the node's one event loop. */
 public final class GrpcServers {
 
-    /** The heap for encoded events, which the watches of all groups share. */
+    /** The size limit of the cache of encoded events, which all groups' watches share. */
     public static final int WIRE_EVENT_BYTES_MAX = 2 << 20;
 
     /** The largest client message, in bytes, as in etcd. The largest command fits. */
@@ -97,9 +97,8 @@ public final class GrpcServers {
     private static final int WINDOW_BYTES = 512 << 10;
 
     /**
-     * The limit on open calls on one connection of a client. HTTP/2 makes a client wait that wants
-     * more. The connections between members have no such limit, because all clients of a follower
-     * share one of them.
+     * The limit on open calls on one client connection. HTTP/2 makes further calls wait.
+     * Connections between members have no limit, because all clients of a follower share one.
      */
     private static final int CALLS_PER_CONNECTION_MAX = 10_000;
 
@@ -108,7 +107,7 @@ public final class GrpcServers {
 
     private static final long HANDSHAKE_SECONDS_MAX = 10;
 
-    /** Many tools still ask only for the version before the final one. */
+    /** Both versions of gRPC reflection, because many tools still ask only for v1alpha. */
     @SuppressWarnings("deprecation")
     private static final List<ServerServiceDefinition> REFLECTION =
             List.of(
@@ -116,7 +115,8 @@ public final class GrpcServers {
                     ProtoReflectionService.newInstance().bindService());
 
     /**
-     * The policies of all that either port serves. Each call of etcd's API becomes some of these.
+     * The access policies of all methods on both ports. A call of etcd's API is translated into
+     * calls of these methods.
      */
     public static final Policies POLICIES =
             new Policies(
@@ -310,7 +310,7 @@ public final class GrpcServers {
         return Stream.concat(Stream.of(first), then.stream()).toList();
     }
 
-    /** Each call passes the interceptors in their order. */
+    /** Wraps each service in the interceptors, which see a call in the order given. */
     private static List<ServerServiceDefinition> intercept(
             List<ServerServiceDefinition> services,
             List<ServerInterceptor> first,
@@ -322,8 +322,8 @@ public final class GrpcServers {
     }
 
     /**
-     * Adds what the connections of both ports need. With a gateway, gRPC waits until the protocol
-     * is known.
+     * Adds the Netty handlers that connections on both ports need. If there is an HTTP gateway,
+     * gRPC starts only once the connection's protocol is detected.
      */
     private ChannelPipeline addHandlers(
             ChannelPipeline connection, TlsPort tls, Optional<HttpGateway> gateway) {
@@ -340,7 +340,7 @@ public final class GrpcServers {
         var _ = loop.scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS);
     }
 
-    /** If the loop has ended, the node is stopping, and the task does not matter. */
+    /** Schedules the task after a short delay, or drops it if the node is stopping. */
     private void runSoon(Runnable task) {
         try {
             var _ = loop.schedule(task, BUDGET_RETRY_MILLIS, TimeUnit.MILLISECONDS);
@@ -372,7 +372,7 @@ public final class GrpcServers {
         clients.start();
     }
 
-    /** Serves a consensus group from now on. On the loop. */
+    /** Starts serving a consensus group. Call on the event loop. */
     public void serve(ServedGroup group) {
         context.access().add(group.id(), group.state());
         if (group.id().isFirst()) context.access().follow(group.engineView());
@@ -382,12 +382,12 @@ public final class GrpcServers {
         if (group.id().isFirst()) etcd.serve(services.forEtcd(group));
     }
 
-    /** Serves a ring from now on. On the loop. */
+    /** Starts serving a ring. Call on the event loop. */
     public void serve(ServedRing ring, SnapshotSource snapshots) {
         groups.add(ring.id(), new RingServices(context, ring, snapshots));
     }
 
-    /** Stops serving a group that has ended. On the loop. */
+    /** Stops serving a group that was deleted. Call on the event loop. */
     public void drop(GroupId group) {
         groups.remove(group);
         context.access().remove(group);
@@ -417,7 +417,7 @@ public final class GrpcServers {
         clientConnections.limit(max);
     }
 
-    /** Keeps each user within limits. To be called before {@link #start}. */
+    /** Sets the per-user limits. Call before {@link #start}. */
     public void limitUsers(UserLimits limits) {
         if (limits.equals(UserLimits.NONE)) return;
         context.access()
@@ -451,7 +451,10 @@ public final class GrpcServers {
         updateHealth();
     }
 
-    /** A node that serves only eventual reads is not healthy, with or without a leader. */
+    /**
+     * Sets whether this node is fenced. A fenced node serves only eventual reads, so it reports
+     * itself unhealthy even if it has a leader.
+     */
     public void setFenced(boolean isFenced) {
         this.isFenced = isFenced;
         updateHealth();
@@ -463,7 +466,7 @@ public final class GrpcServers {
                 hasLeader && !isFenced ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
     }
 
-    /** Refuses new calls, and ends the streams of writes after their responses. */
+    /** Refuses new calls, and ends the write pipelines once their responses are sent. */
     public void stop() {
         health.enterTerminalState();
         clients.shutdown();
@@ -472,8 +475,8 @@ public final class GrpcServers {
     }
 
     /**
-     * Ends all open calls. It waits a short time until clients have their responses, and as long
-     * for the members that have forwarded calls.
+     * Ends all open calls. First waits up to {@code waitMillis} for clients to get their responses,
+     * and as long again for members that have forwarded calls.
      */
     public void stopNow(long waitMillis) {
         end(clients, waitMillis);
@@ -483,7 +486,7 @@ public final class GrpcServers {
         context.access().stop();
     }
 
-    /** Drops all connections without a word, as the end of a process does, and ends all calls. */
+    /** Drops all connections abruptly, as a killed process does, and ends all calls. */
     public void abort() {
         loop.execute(
                 () ->
@@ -494,7 +497,10 @@ public final class GrpcServers {
         stopNow(0);
     }
 
-    /** Leaves the buffers to the next node of this process, after the loop has ended. */
+    /**
+     * Frees the buffers for reuse by the next node in this process. Call after the event loop has
+     * ended.
+     */
     public void recycleBuffers() {
         memory.recycleBuffers();
     }

@@ -20,7 +20,7 @@ import io.quorate.v1.SkipRevisionsResponse;
 
 import java.util.function.IntSupplier;
 
-/** Serves the compaction of old revisions, and skips of new ones. */
+/** Serves requests to compact old revisions and to advance the current revision. */
 final class HistoryService extends HistoryGrpc.HistoryImplBase {
 
     private final WriteSubmitter writes;

@@ -31,8 +31,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Places and describes the keyspaces that live outside group 1, in a group or ring of their own. On
- * the loop.
+ * Places and describes the keyspaces that live outside group 1, in a group or ring of their own.
+ * Runs on the event loop.
  */
 final class KeyspacePlacement {
 
@@ -46,7 +46,7 @@ final class KeyspacePlacement {
     private final PeerDirectory peers;
     private final CompletableFuture<Void> end = new CompletableFuture<>();
 
-    /** The creations that are proposed and not answered. */
+    /** The number of keyspace creations that are proposed but not yet answered. */
     private int pendingCreations;
 
     KeyspacePlacement(
@@ -63,8 +63,8 @@ final class KeyspacePlacement {
     }
 
     /**
-     * The members on which a new group or ring is placed. Throws the call's status if none can be
-     * placed now.
+     * The members on which to place a new group or ring. Throws a gRPC error if none can be placed
+     * now.
      */
     Members placementMembers() {
         requireVersion("this", ClusterVersion.WITH_GROUPS);
@@ -79,8 +79,8 @@ final class KeyspacePlacement {
     }
 
     /**
-     * Reserves capacity for a new group or ring until its call is answered. Throws the call's
-     * status if the limits of a member leave none, because each member holds every group and ring.
+     * Reserves capacity for a new group or ring until the call is answered. Throws a gRPC error if
+     * any member is at its limit, because each member holds every group and ring.
      */
     <T> StreamObserver<T> reserveCapacity(String name, StreamObserver<T> call) {
         if (group.state().keyspaces().named(name).isPresent()) return call;
@@ -109,7 +109,7 @@ final class KeyspacePlacement {
         };
     }
 
-    /** Throws the call's status unless all members know {@link ClusterVersion#WITH_RING_TYPES}. */
+    /** Throws a gRPC error unless all members support {@link ClusterVersion#WITH_RING_TYPES}. */
     void requireRingTypes(String feature) {
         requireVersion(feature, ClusterVersion.WITH_RING_TYPES);
     }
@@ -119,7 +119,7 @@ final class KeyspacePlacement {
             throw GrpcErrors.unsupported(ClusterVersion.neededFor(feature, version) + "; not done");
     }
 
-    /** The ring of a keyspace, if this is group 1, and that is a quorum keyspace. */
+    /** The ring of a quorum keyspace. Empty for other keyspaces, and outside group 1. */
     Optional<Ring> ringOf(int keyspace) {
         return group.state().directory().locations().stream()
                 .filter(home -> home.keyspace().id() == keyspace)
@@ -132,7 +132,8 @@ final class KeyspacePlacement {
     }
 
     /**
-     * The engine with this name, or that of this group. Throws the call's status if it is unknown.
+     * The named engine, or this group's if the name is empty. Throws a gRPC error if the name is
+     * unknown.
      */
     EngineKind engine(String word) {
         if (word.isEmpty()) return group.engine();
@@ -144,7 +145,10 @@ final class KeyspacePlacement {
                                         "the engine is none of " + String.join(", ", all)));
     }
 
-    /** The quorum keyspace with this name, if this is group 1, which alters and deletes those. */
+    /**
+     * The quorum keyspace with this name. Empty outside group 1, since only group 1 alters and
+     * deletes quorum keyspaces.
+     */
     Optional<Keyspace> quorumKeyspace(String name) {
         return localGroups
                 .directory()
@@ -174,7 +178,7 @@ final class KeyspacePlacement {
                 .orElse(group.id());
     }
 
-    /** All keyspaces of group 1's state, each as this node's replica of its own group knows it. */
+    /** All keyspaces listed in group 1, each as described by the local replica of its group. */
     List<Keyspace> keyspaces() {
         Map<GroupId, ServedGroup> held =
                 localGroups.groups().stream()
@@ -218,7 +222,7 @@ final class KeyspacePlacement {
         };
     }
 
-    /** This node no longer serves the group. */
+    /** Signals that this node no longer serves the group, which releases delayed responses. */
     void ended() {
         end.complete(null);
     }

@@ -100,7 +100,8 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
     }
 
     /**
-     * Reads first, because a member that has just started may not know the cluster's version yet.
+     * Creates a keyspace in its own group or ring. Does a linearizable read first, because a member
+     * that has just started may not know the cluster's version yet.
      */
     private void createOutsideFirstGroup(
             CreateKeyspaceRequest request,
@@ -181,7 +182,10 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
         return GrpcErrors.invalid("copies, R and W are only for quorum keyspaces");
     }
 
-    /** Reads first, because the target builds on the ring as it is now. */
+    /**
+     * Alters a quorum keyspace. Does a linearizable read first, because the new configuration is
+     * computed from the current ring.
+     */
     private void alterRing(
             Permit permit,
             Command.AlterKeyspace limits,

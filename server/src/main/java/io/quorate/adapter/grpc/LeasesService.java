@@ -100,8 +100,9 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
     }
 
     /**
-     * Takes the next request only when the last one is answered, and serves it only when that
-     * response was sent. So a client that does not read has at most one response waiting here.
+     * Serves a stream of lease renewals. Reads the next request only after answering the last, and
+     * serves it only once that response is sent. So a client that does not read has at most one
+     * response buffered here.
      */
     @Override
     public StreamObserver<KeepLeaseRequest> keepAlive(StreamObserver<LeaseResponse> responses) {
@@ -112,7 +113,7 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
         return new KeepAliveStream(call);
     }
 
-    /** Ends the streams of renewals. An idle one would keep an ended group's state in memory. */
+    /** Ends all keep-alive streams. An idle one would keep a deleted group's state in memory. */
     void stop() {
         List.copyOf(streams).forEach(stream -> stream.refuse(new Failure.ShuttingDown()));
     }
@@ -136,7 +137,7 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
             streams.add(this);
         }
 
-        /** Ends the stream, but only after the response to a renewal that may be done. */
+        /** Fails the stream, but first waits for the response to a renewal already proposed. */
         private void refuse(Failure why) {
             isRefused = true;
             refusal = why;
@@ -159,7 +160,7 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
             command(permit, keep, responseObserver(), LeasesService.this::leased);
         }
 
-        /** Passes one command's response on, and takes the next request. */
+        /** An observer that forwards one renewal's response, then asks for the next request. */
         private StreamObserver<LeaseResponse> responseObserver() {
             return new StreamObserver<>() {
                 @Override

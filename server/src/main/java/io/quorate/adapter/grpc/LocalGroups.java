@@ -10,16 +10,16 @@ import io.quorate.replica.txn.TxnDriver;
 
 import java.util.List;
 
-/** What services know about all groups of this node. Called on the loop. */
+/** What the services need to know about all groups of this node. Call on the event loop. */
 public interface LocalGroups {
 
-    /** The newest directory that this node has seen. */
+    /** The newest keyspace directory (the routing table) that this node has seen. */
     Directory directory();
 
     /** The members' zones, as far as this node knows them. */
     Zones zones();
 
-    /** What is wrong with this node, each as the words that follow its name in a sentence. */
+    /** This node's problems, each worded to follow the node's name in a sentence. */
     List<String> problems();
 
     /** The consensus groups that this node holds, ascending. */

@@ -35,8 +35,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Serves snapshots to clients that save backups, with a rate limit. On the loop; another thread
- * reads the disk.
+ * Serves snapshots to clients that save backups, with a rate limit. Runs on the event loop; another
+ * thread reads the disk.
  */
 final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
 
@@ -52,7 +52,9 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     /** The limit on one read, which is less than the largest message that a client accepts. */
     private static final int READ_BYTES_MAX = 1 << 20;
 
-    /** How many reads may wait for the rate: several times what one client asks for at once. */
+    /**
+     * How many reads may wait for the rate limiter: several times what one client sends at once.
+     */
     private static final int WAITING_MAX = 32;
 
     private static final String NO_WHOLE_BACKUP =
@@ -85,7 +87,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     private final ArrayDeque<PendingRead> waiting = new ArrayDeque<>();
     private final Map<Bytes, HeldSnapshot> held = new LinkedHashMap<>();
 
-    /** The calls that wait for the disk, which starts no more work once the group has stopped. */
+    /** Calls that wait for the disk thread, which starts no more work once the group stops. */
     private final Set<StreamObserver<?>> awaitingDisk = new LinkedHashSet<>();
 
     private Optional<Future<?>> expiryTimer = Optional.empty();
@@ -94,7 +96,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     private boolean isStopped;
 
     /**
-     * @param rate for all clients together
+     * @param rate the rate limit, shared by all clients
      * @param clock monotonic, in nanoseconds
      */
     MaintenanceService(
@@ -113,7 +115,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         rate.begin(clock.getAsLong());
     }
 
-    /** Releases unused snapshots, now and regularly. */
+    /** Starts the timer that releases idle snapshots. */
     void start() {
         long period = IDLE_NANOS_MAX / 4;
         expiryTimer =

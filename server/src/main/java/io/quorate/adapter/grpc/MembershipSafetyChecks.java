@@ -33,8 +33,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Checks that a membership change, or stopping some members, leaves every group and ring its
- * quorum. Its methods throw the call's status if the request is invalid. On the loop.
+ * Checks that every group and ring keeps its quorum after a membership change, or after some
+ * members stop. Methods throw a gRPC error for an invalid request. Runs on the event loop.
  */
 final class MembershipSafetyChecks {
 
@@ -60,8 +60,8 @@ final class MembershipSafetyChecks {
     }
 
     /**
-     * Proposes a change unless it would stop a keyspace outside group 1. Group 1's engine itself
-     * decides about its own quorum, and whether the change is valid.
+     * Proposes a change unless it would make a keyspace outside group 1 unavailable. Group 1's
+     * consensus engine checks its own quorum, and whether the change is valid.
      */
     void guard(MembershipChange change, StreamObserver<?> call, Runnable propose) {
         if (!first.engineView().leads()
@@ -132,7 +132,7 @@ final class MembershipSafetyChecks {
         surveyor.survey(
                 call,
                 survey -> {
-                    // Otherwise this node may not know all keyspaces and members.
+                    // A node that lags in group 1 may not know all keyspaces and members.
                     boolean isCurrent =
                             survey.hasCaughtUp(self, GroupId.FIRST) && !members().isEmpty();
                     if (!isCurrent) throw behind();
@@ -170,7 +170,7 @@ final class MembershipSafetyChecks {
         return first.engineView().members();
     }
 
-    /** Group 1 comes first. */
+    /** The impact on each group and ring, starting with group 1. */
     private List<KeyspaceImpact> impacts(
             ClusterSurvey survey,
             Function<GroupAvailability, AvailabilityImpact> onGroup,

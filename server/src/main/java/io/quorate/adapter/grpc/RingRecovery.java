@@ -30,7 +30,7 @@ import java.util.Set;
 
 /**
  * Recovers a ring at an operator's request, by abandoning its leaving replicas that do not respond.
- * No replica may decide that by itself. On the loop.
+ * No replica may decide that by itself. Runs on the event loop.
  */
 final class RingRecovery {
 
@@ -48,7 +48,10 @@ final class RingRecovery {
         this.failures = context.failures();
     }
 
-    /** Reads first, so that the directory is current. Throws the call's status. */
+    /**
+     * Recovers the named keyspace's ring, after a linearizable read that brings the directory up to
+     * date. Throws a gRPC error if the request is invalid or this node does not lead.
+     */
     void recover(RecoverKeyspaceRequest request, StreamObserver<RecoverKeyspaceResponse> call) {
         failures.requireFirstGroup();
         Requests.check(Keyspaces.whyInvalidName(request.getName()));

@@ -11,7 +11,7 @@ import io.quorate.replica.watch.WatchHub;
 
 import java.util.Optional;
 
-/** The parts of one consensus group that its services use. Only the loop may read them. */
+/** The parts of one consensus group that its services use. Read only on the event loop. */
 public record ServedGroup(
         GroupId id,
         EngineKind engine,

@@ -16,11 +16,11 @@ import java.util.function.Supplier;
 /**
  * What the services of all groups share.
  *
- * @param pool reads ranges; must not be the loop
- * @param backups the rate for all clients that save snapshots
+ * @param pool runs range reads; must not be the event loop
+ * @param backups the rate limit shared by all clients that save snapshots
  * @param calls is notified of the calls that clients make
- * @param pausedNanos how long the input that the loop reads now may have waited, because the loop
- *     was paused
+ * @param pausedNanos how long the input now being read may have waited while the event loop was
+ *     paused
  * @param refusal why this node refuses every request, if it does
  */
 public record ServiceContext(

@@ -33,7 +33,7 @@ final class StandbyKinds {
     private StandbyKinds() {}
 
     /**
-     * @param inner knows the messages that may be relayed
+     * @param inner the codec of the messages that may be relayed
      */
     static MessageKind<Relayed> relayed(PeerCodec inner) {
         return new MessageKind<>(

@@ -34,7 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** Describes the sites, and begins a switchover or a promotion. On the loop. */
+/** Describes the sites, and starts a switchover or a promotion. Runs on the event loop. */
 final class StandbyService extends StandbyGrpc.StandbyImplBase {
 
     private final ServedGroup first;

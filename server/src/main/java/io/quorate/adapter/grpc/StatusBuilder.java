@@ -84,8 +84,8 @@ final class StatusBuilder {
     }
 
     /**
-     * For a user who may not observe. With the digest, one could test guesses of a value. Problems
-     * name keyspaces.
+     * The status for a user without the observe right. It omits the digest, which would let one
+     * test guesses of a value, and the problems, which name keyspaces.
      */
     static StatusResponse withoutDetails(StatusResponse status) {
         StatusResponse.Builder plain = status.toBuilder().clearDigest().clearProblems();
@@ -177,7 +177,7 @@ final class StatusBuilder {
         };
     }
 
-    /** A membership change of the cluster is complete only when it is complete in all groups. */
+    /** The phase of the membership change. It counts as settled only once all groups finish. */
     private MembershipPhase phase(Members members) {
         return switch (members.phase()) {
             case SETTLED ->

@@ -22,10 +22,10 @@ import io.quorate.v1.TransactionsGrpc;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Lists and pauses transactions across groups. On the loop. */
+/** Lists and pauses cross-group transactions. Runs on the event loop. */
 final class TransactionsService extends TransactionsGrpc.TransactionsImplBase {
 
-    /** A backup that dies must not stop transactions for long. */
+    /** The longest pause, so that a crashed backup cannot block transactions for long. */
     private static final long PAUSE_MILLIS_MAX = 30_000;
 
     private final ServedGroup group;

@@ -14,7 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Lets visitors through to pages while users are on. On the server's one thread. */
+/** Authorizes HTTP requests while authentication is on. Runs on the server's thread. */
 final class AccessCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(AccessCheck.class);
@@ -23,7 +23,7 @@ final class AccessCheck {
     private final Executor thread;
 
     /**
-     * @param thread the server's, on which the stages of this class complete
+     * @param thread the server's thread, on which the returned stages complete
      */
     AccessCheck(Authority authority, Executor thread) {
         this.authority = authority;
@@ -34,34 +34,37 @@ final class AccessCheck {
         return authority.areUsersOn();
     }
 
-    /** For whom the console acts; empty while users are off. */
+    /** The caller on whose behalf the console acts; empty while authentication is off. */
     Optional<Visitor> actingFor(Visitor visitor) {
         return areUsersOn() ? Optional.of(visitor) : Optional.empty();
     }
 
     /**
-     * Makes a reply with the console's data, if the visitor may have it.
+     * Responds with console data, if the caller is authorized.
      *
-     * @param page gets the user's name, and the visitor unless users are off
+     * @param page gets the user's name and the caller; both are empty while authentication is off
      */
     CompletionStage<HttpReply> console(Visitor visitor, Demand demand, String path, Page page) {
         if (!areUsersOn()) return page.reply("", Optional.empty());
         return reply(admit(visitor, demand, path), user -> page.reply(user, Optional.of(visitor)));
     }
 
-    /** A part of the console's data. */
+    /** Produces the response of one console route for an authorized caller. */
     interface Page {
         CompletionStage<HttpReply> reply(String user, Optional<Visitor> visitor);
     }
 
-    /** The console is for people who have signed in, whatever anonymous may do. */
+    /** Authorizes a console request. Sign-in is required, whatever anonymous users may do. */
     CompletionStage<String> admit(Visitor visitor, Demand demand, String path) {
         if (visitor.isOverheard()) return overheard();
         if (visitor.secret().isEmpty()) return refused(Kind.UNAUTHENTICATED, "sign in first");
         return onThread(authority.admit(visitor, demand, path));
     }
 
-    /** A scraper without a secret is anonymous, and so goes on when users are turned on. */
+    /**
+     * Authorizes a metrics scrape. One without credentials runs as the user anonymous, so that it
+     * can keep working when authentication is turned on.
+     */
     CompletionStage<HttpReply> metrics(Visitor visitor, Supplier<HttpReply> page) {
         if (!areUsersOn()) return CompletableFuture.completedStage(page.get());
         return reply(

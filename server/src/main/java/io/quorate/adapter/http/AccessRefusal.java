@@ -5,17 +5,17 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 
-/** A visitor was not let in, and nothing was done. The message is for people. */
+/** A request was refused by access control and had no effect. The message is for people. */
 public final class AccessRefusal extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
-    /** Why not. */
+    /** The reason for the refusal. */
     public enum Kind {
         UNAUTHENTICATED,
         DENIED,
         THROTTLED,
-        /** The node cannot decide now. */
+        /** The node cannot check credentials or permissions right now. */
         UNAVAILABLE
     }
 
@@ -26,7 +26,7 @@ public final class AccessRefusal extends RuntimeException {
         this.kind = kind;
     }
 
-    /** The refusal with which a stage has failed, if that was one. */
+    /** The refusal that caused a stage's failure; empty if it had another cause. */
     static Optional<AccessRefusal> in(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         return cause instanceof AccessRefusal refusal ? Optional.of(refusal) : Optional.empty();

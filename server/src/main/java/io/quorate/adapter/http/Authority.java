@@ -3,12 +3,13 @@ package io.quorate.adapter.http;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Knows the users and their rights. It is called on the thread that serves all pages, so it must
- * not block. Results may come on any thread. A stage fails with an {@link AccessRefusal}.
+ * Authenticates and authorizes HTTP callers. It is called on the HTTP server's only thread, so it
+ * must not block. Results may come on any thread. A refused stage fails with an {@link
+ * AccessRefusal}.
  */
 public interface Authority {
 
-    /** What a page demands. */
+    /** The permission that a page requires. */
     enum Demand {
         SIGNED_IN,
         OBSERVE
@@ -17,13 +18,13 @@ public interface Authority {
     boolean areUsersOn();
 
     /**
-     * The name of the visitor's user, if that has what is demanded. A visitor without a secret is
+     * Checks the caller's permission, and returns its user name. A caller without credentials is
      * the user anonymous.
      *
      * @param path the page, for the audit log
      */
     CompletionStage<String> admit(Visitor visitor, Demand demand, String path);
 
-    /** A token for a password. Wrong ones slow the visitor's address. */
+    /** Exchanges a password for a token. Wrong passwords throttle the caller's address. */
     CompletionStage<String> signIn(Visitor visitor, String user, String password);
 }

@@ -17,14 +17,14 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
     private volatile long refused;
 
     /**
-     * @param evict closes a connection for a newer one, and returns whether it has found one
+     * @param evict closes an old connection to make room; returns false if it found none
      */
     ConnectionLimit(int connectionsMax, BooleanSupplier evict) {
         this.evict = evict;
         this.connectionsMax = connectionsMax;
     }
 
-    /** The number of connections that were closed. Any thread may ask. */
+    /** The number of connections refused because of the limit. Thread-safe. */
     long refused() {
         return refused;
     }

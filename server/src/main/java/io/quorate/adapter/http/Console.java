@@ -4,16 +4,15 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The content of the console's page. It is called on the thread that serves all pages, so it must
- * not block. The results are JSON, and may come on any thread. The messages of failures are for
- * people.
+ * The web console's backend. It is called on the HTTP server's only thread, so it must not block.
+ * The results are JSON, and may come on any thread. Failure messages are for people.
  *
- * <p>While users are on, each method acts for a visitor, and with its rights alone. If they do not
- * suffice, a query or a change fails with an {@link AccessRefusal}.
+ * <p>While authentication is on, each method runs with the caller's permissions only. If they do
+ * not suffice, a query or a change fails with an {@link AccessRefusal}.
  */
 public interface Console {
 
-    /** The current state of the cluster. Called once a second for all open pages of a visitor. */
+    /** The cluster's current state. Polled once a second per caller, not per open page. */
     CompletionStage<String> clusterState(Optional<Visitor> visitor);
 
     /** Queries keys and keyspaces. */
@@ -22,13 +21,13 @@ public interface Console {
     /** Whether the page may change keys. */
     boolean allowsChanges();
 
-    /** Changes a key. The outcome is the result, so the stage fails only with a refusal. */
+    /** Changes a key. A failed write is an outcome; the stage fails only if access is refused. */
     CompletionStage<Outcome> change(Optional<Visitor> visitor, Change change);
 
-    /** How current a response must be. */
+    /** The consistency level of a read. */
     enum Freshness {
         LINEARIZABLE,
-        /** The state of this node, even without a leader. */
+        /** Reads this node's local state, which works even without a leader. */
         EVENTUAL
     }
 
@@ -57,7 +56,7 @@ public interface Console {
         record Delete(String keyspace, byte[] key) implements Change {}
     }
 
-    /** The outcome of a change. There is no fourth case. */
+    /** The outcome of a change: done, definitely not done, or unknown. */
     sealed interface Outcome {
 
         /** The change was done. */

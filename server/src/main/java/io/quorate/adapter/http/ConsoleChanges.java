@@ -23,8 +23,8 @@ final class ConsoleChanges {
     private static final Set<String> PATHS = Set.of(PUT, DELETE);
 
     /**
-     * HTML forms cannot send this type. So a page of another site has to ask this server first,
-     * which refuses.
+     * The required content type, against CSRF: HTML forms cannot send it, so another site needs a
+     * CORS preflight, which this server refuses.
      */
     private static final String CONTENT_TYPE = "application/octet-stream";
 

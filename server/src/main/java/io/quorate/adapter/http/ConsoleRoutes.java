@@ -80,7 +80,7 @@ final class ConsoleRoutes {
         return path.equals(STREAM) && hosts.mayRead(request.caller());
     }
 
-    /** The stream shows this node's own figures and events. */
+    /** The error response, unless the caller may observe this node's metrics and events. */
     CompletionStage<Optional<HttpReply>> refusalOfStream(HttpRouter.Request request) {
         if (!access.areUsersOn()) return CompletableFuture.completedStage(Optional.empty());
         return access.admit(request.visitor(), Demand.OBSERVE, STREAM)
@@ -110,7 +110,7 @@ final class ConsoleRoutes {
                 (user, visitor) -> data(request, path, user, visitor));
     }
 
-    /** The body is that of a form, with the fields user and password. */
+    /** Handles a sign-in. The body is a URL-encoded form with the fields user and password. */
     private CompletionStage<HttpReply> signIn(HttpRouter.Request request) {
         if (!request.method().equals(HttpMethod.POST)) {
             return completed(HttpReply.methodNotAllowed("POST", "this route takes only POST"));

@@ -22,14 +22,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends server-sent events to all open consoles, once a second. While users are on, each visitor's
- * right is checked each time, and the data is collected with its secret. While no console is open,
- * nothing is collected. On the server's one thread.
+ * Sends server-sent events to all open consoles, once a second. While authentication is on, each
+ * caller is authorized again for every event, and the data is collected with its credentials. While
+ * no console is open, nothing is collected. Runs on the server's thread.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write ends in channelInactive.
 final class EventStreams {
 
-    /** The most consoles at once. They are for people, and there are not many. */
+    /** The maximum number of open console streams. Only people use them, so few suffice. */
     static final int STREAMS_MAX = 32;
 
     private static final long PERIOD_MILLIS = 1_000;
@@ -113,7 +113,7 @@ final class EventStreams {
                 .toList();
     }
 
-    /** Closes connections that have not read the last events, because their clients are gone. */
+    /** Sends an event. Closes connections that have stopped reading, as their clients are gone. */
     private static void send(String json, List<Channel> channels) {
         byte[] event = ("data: " + json + "\n\n").getBytes(StandardCharsets.UTF_8);
         for (Channel channel : channels) {

@@ -14,11 +14,11 @@ public interface HealthProbe {
     /** The result of a check. */
     sealed interface Result {
 
-        /** Yes. */
+        /** The check passed. */
         record Yes() implements Result {}
 
         /**
-         * No.
+         * The check failed.
          *
          * @param why the reason, as one line for an operator
          */

@@ -23,10 +23,9 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 
 /**
- * One connection: a request, its response, the next request. It reads nothing while it waits for a
- * response, so the memory of a connection is bounded. One timer runs at a time. It limits either
- * the client, which has to send a request and take the response, or the probe, which has to give
- * one.
+ * One HTTP connection, which handles one request at a time. It stops reading while a response is
+ * pending, which bounds its memory. Its single timer limits either the client (to send a request
+ * and read the response) or the handler (to produce the response).
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write ends in channelInactive.
 final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
@@ -87,7 +86,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         }
     }
 
-    /** A stream lasts until its client ends it. Its connection carries nothing else. */
+    /** Turns the connection into an event stream, until the client closes it. */
     private void stream(ChannelHandlerContext context, long number, Request request) {
         if (number != exchange || !context.channel().isActive()) return;
         if (!streams.hasCapacity()) {
@@ -141,10 +140,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                         });
     }
 
-    /**
-     * Continues after the client has taken a response, so that a client that takes none gets no
-     * more.
-     */
+    /** Starts the next request. Runs only once the last response is sent, for backpressure. */
     private void proceed(ChannelHandlerContext context) {
         Request next = waiting.poll();
         if (next != null) {

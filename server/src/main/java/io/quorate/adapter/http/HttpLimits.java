@@ -5,10 +5,10 @@ import java.time.Duration;
 /**
  * Limits for HTTP clients.
  *
- * @param connectionsMax the most open connections; further ones are closed at once
- * @param probeWait how long to wait for a probe's result
- * @param clientWait how long a client may take to send a request or to take a response, or stay
- *     idle in between
+ * @param connectionsMax the maximum number of open connections; further ones are closed at once
+ * @param probeWait the timeout for a health probe's result
+ * @param clientWait how long a client may take to send a request or read a response, or stay idle
+ *     in between
  */
 public record HttpLimits(int connectionsMax, Duration probeWait, Duration clientWait) {
 
@@ -21,10 +21,10 @@ public record HttpLimits(int connectionsMax, Duration probeWait, Duration client
     /** How many requests a connection may send before the response to an earlier one. */
     static final int PIPELINED_MAX = 16;
 
-    /** The largest body, in bytes: a value that a person has typed. */
+    /** The largest request body, in bytes: enough for a value typed into the console. */
     static final int BODY_BYTES_MAX = 64 * 1024;
 
-    /** Longer than the console may take to ask the cluster for one response. */
+    /** The timeout of a console request; longer than the console's own calls to the cluster. */
     static final Duration CONSOLE_WAIT = Duration.ofSeconds(10);
 
     /** The limits for this many connections. Orchestrators wait one second for probes. */

@@ -10,18 +10,18 @@ import io.netty.handler.codec.http.HttpVersion;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A response before it is encoded.
+ * An HTTP response before it is encoded.
  *
- * @param status its code
- * @param contentType of the text
+ * @param status the status code
+ * @param contentType the type of the body
  * @param text the body
- * @param allowed the methods that the route takes; empty unless the request had another
+ * @param allowed the Allow header; empty unless the request's method was refused
  */
 record HttpReply(HttpResponseStatus status, String contentType, String text, String allowed) {
 
     private static final String PLAIN = "text/plain; charset=utf-8";
 
-    /** Pages may load nothing from other sites, and run no inline scripts. */
+    /** The Content-Security-Policy: nothing from other sites, and no inline scripts. */
     private static final String POLICY =
             "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self';"
                     + " img-src data:; base-uri 'none'; form-action 'none';"

@@ -100,7 +100,10 @@ final class HttpRouter {
         return tls == TlsMode.ONLY && !request.visitor().isEncrypted();
     }
 
-    /** Probes often know no TLS. They learn the verdict, but not the reason, which has names. */
+    /**
+     * Handles plain HTTP on a TLS-only port. Only probes are served, as they often lack TLS. They
+     * get the status but not the reason, which may contain names.
+     */
     private CompletionStage<HttpReply> withoutTls(Request request, String path) {
         if (!PROBES.contains(path)) {
             String why = "this port takes only https, except for /livez and /readyz";
@@ -143,19 +146,19 @@ final class HttpRouter {
         return HttpReply.methodNotAllowed("GET, HEAD", "this route takes only GET and HEAD");
     }
 
-    /** The reply if no response came in time. A change may still be done. */
+    /** The response after a timeout. For a change, it reports an unknown outcome. */
     static HttpReply timeoutReply(Request request) {
         return ConsoleChanges.isChange(path(request.uri()))
                 ? ConsoleChanges.reply(new Console.Outcome.Unknown("no answer in time"))
                 : unavailable("no answer in time");
     }
 
-    /** Why a request for the event stream is not let in; empty if it is. */
+    /** The error response to a request for the event stream; empty if it is authorized. */
     CompletionStage<Optional<HttpReply>> refusalOfStream(Request request) {
         return console.refusalOfStream(request);
     }
 
-    /** Whether a request asks for the event stream, from where it may. */
+    /** Whether this is a valid request for the event stream, from an allowed origin. */
     boolean isStream(Request request) {
         return request.decoded().isSuccess()
                 && !lacksTls(request)
@@ -200,7 +203,10 @@ final class HttpRouter {
         return CompletableFuture.completedStage(reply);
     }
 
-    /** Everybody may ask, so while users are on there is no reason, which may have names. */
+    /**
+     * Runs a probe. Anyone may call it, so while authentication is on, the response omits the
+     * reason, which may contain names.
+     */
     private CompletionStage<HttpReply> probe(HealthProbe probe) {
         return probe.check()
                 .exceptionally(failure -> new Result.No("failed: " + failure.getMessage()))

@@ -45,12 +45,12 @@ public final class HttpServer implements AutoCloseable {
      *
      * @param live whether the process should be left running; needs no quorum
      * @param ready whether clients should use this node
-     * @param readyForAny the same, for clients of whatever keyspace it can serve
+     * @param readyForAny whether this node can serve at least one keyspace
      * @param metrics in the Prometheus text format, version 0.0.4
-     * @param console the data of the console's page
-     * @param names the names of this node, in lower case; any address is accepted too
-     * @param authority decides who gets the console's data and the metrics
-     * @param areMetricsOpen whether everybody gets the metrics, also while users are on
+     * @param console the web console's backend
+     * @param names the host names of this node, in lower case; any IP address is accepted too
+     * @param authority authorizes access to the console's data and the metrics
+     * @param areMetricsOpen whether the metrics are public even while authentication is on
      */
     public record Pages(
             HealthProbe live,
@@ -112,7 +112,7 @@ public final class HttpServer implements AutoCloseable {
                 .addLast(new HttpConnection(router, streams, limits));
     }
 
-    /** The address of the server, with the port that the system chose if it had to. */
+    /** The bound address, with the actual port if port 0 was requested. */
     public InetSocketAddress address() {
         return (InetSocketAddress) listener.localAddress();
     }

@@ -13,7 +13,7 @@ import java.util.Arrays;
 import java.util.Locale;
 
 /**
- * Writes one JSON value, field by field. A call that does not fit what is open throws {@link
+ * Writes one JSON value, field by field. A call that would produce invalid nesting throws {@link
  * IllegalStateException}.
  */
 public final class JsonText {
@@ -50,7 +50,7 @@ public final class JsonText {
         return write(() -> generator.writeArrayFieldStart(name));
     }
 
-    /** Ends the innermost object. The end of the whole frees the buffer for the next one. */
+    /** Ends the innermost object. Ending the root object releases the generator's buffer. */
     public JsonText end() {
         write(generator::writeEndObject);
         return generator.getOutputContext().inRoot() ? write(generator::close) : this;
@@ -61,7 +61,7 @@ public final class JsonText {
         return write(generator::writeEndArray);
     }
 
-    /** A text that is an element of a list. */
+    /** Writes a string as an element of a list. */
     public JsonText element(String value) {
         return write(() -> generator.writeString(value));
     }

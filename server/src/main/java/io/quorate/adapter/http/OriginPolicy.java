@@ -7,20 +7,17 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * Checks the Host and Origin headers of console requests against the names of this server. A
- * foreign page could have its own name resolved to this address (DNS rebinding) and then read the
- * console's data, but its requests carry that name. Addresses cannot be misused in this way, so
- * they are accepted. So is any name over TLS, because the browser has found it in the certificate.
+ * Checks the Host and Origin headers of console requests against this server's names. This stops
+ * DNS rebinding, where another site resolves its own name to this address: its requests still carry
+ * that name. IP addresses cannot be rebound, so they are accepted. So is any name over TLS, because
+ * the browser has checked it against the certificate.
  */
 public final class OriginPolicy {
 
     private static final Pattern ADDRESS = Pattern.compile("[0-9.]+|\\[[0-9a-f:.]+]");
     private static final Pattern HOST = Pattern.compile("(.+?)(:[0-9]{1,5})?");
 
-    /**
-     * The values that a browser sends for requests of this server's own page, and for those that a
-     * person makes.
-     */
+    /** The allowed Sec-Fetch-Site values: absent, the console's own page, or user-initiated. */
     private static final Set<String> OWN_SITES = Set.of("", "same-origin", "none");
 
     private final Set<String> names = new TreeSet<>(Set.of("localhost"));
@@ -48,7 +45,7 @@ public final class OriginPolicy {
                 && (caller.origin().isEmpty() || isOwnOrigin(caller));
     }
 
-    /** Whether no foreign page can have this Host header. */
+    /** Whether a Host header names this server, and cannot stem from DNS rebinding. */
     public boolean isOwnHost(String host, boolean isEncrypted) {
         var matcher = HOST.matcher(host.toLowerCase(Locale.ROOT));
         if (!matcher.matches()) return false;
@@ -56,10 +53,7 @@ public final class OriginPolicy {
         return isEncrypted || names.contains(name) || ADDRESS.matcher(name).matches();
     }
 
-    /**
-     * Whether the cluster's data may be shown: only to this server's own page, or to a client
-     * without a page.
-     */
+    /** Whether the caller may read cluster data: only the console or a non-browser client. */
     boolean mayRead(Caller caller) {
         return mayOpen(caller) && OWN_SITES.contains(caller.site());
     }

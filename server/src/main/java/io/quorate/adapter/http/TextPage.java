@@ -1,6 +1,6 @@
 package io.quorate.adapter.http;
 
-/** A text that is made for each request, on the thread that serves them all. */
+/** A text page that is rendered for each request, on the HTTP server's thread. */
 public interface TextPage {
 
     /** The whole text. */

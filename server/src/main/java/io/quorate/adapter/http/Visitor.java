@@ -4,18 +4,18 @@ import java.net.InetAddress;
 import java.util.Optional;
 
 /**
- * Who sends a request while users are on.
+ * The sender of an HTTP request, as access control sees it.
  *
  * @param secret a token or an API key
  */
 public record Visitor(InetAddress address, boolean isEncrypted, Optional<String> secret) {
 
-    /** Whether others on the network could read what it sends. */
+    /** Whether the request could be eavesdropped on: neither encrypted nor over loopback. */
     boolean isOverheard() {
         return !isEncrypted && !address.isLoopbackAddress();
     }
 
-    /** Names no secret, because it may reach a log. */
+    /** Omits the secret, because the result may be logged. */
     @Override
     public String toString() {
         return address.getHostAddress();

@@ -24,7 +24,7 @@ public final class BootTimeClock implements LongSupplier {
     /** A struct timespec: seconds and nanoseconds, eight bytes each. */
     private final MemorySegment timespec = Arena.ofAuto().allocate(16, 8);
 
-    /** Linked at its first use. The compiler calls the handle directly only if it is a constant. */
+    /** Links clock_gettime lazily. The handle is a constant so that the JIT can inline it. */
     private static final class Libc {
         private static final Linker LINKER = Linker.nativeLinker();
 
@@ -39,7 +39,7 @@ public final class BootTimeClock implements LongSupplier {
 
     private BootTimeClock() {}
 
-    /** The clock of this machine, or {@link System#nanoTime} if it has none. */
+    /** The boot-time clock, or {@link System#nanoTime} on a system that lacks it. */
     public static LongSupplier ofThisMachine() {
         boolean isKnown =
                 System.getProperty("os.name").toLowerCase(Locale.ROOT).equals("linux")

@@ -6,8 +6,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 
 /**
- * Gives any thread a value that only the loop may read. The loop does nothing until somebody asks.
- * If it is too busy to respond soon, the caller gets the last value.
+ * Lets any thread read a value that is confined to the event loop. The value is computed on demand.
+ * If the loop is too busy to respond soon, the caller gets the previous value.
  *
  * @param <T> an immutable value
  */

@@ -17,21 +17,19 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * The event loop that drives all replicas of a node. Any thread may post. On the loop itself that
- * only adds to a queue. The mailboxes hold client requests up to a limit, and the node's own
- * messages, which the engines' windows limit.
+ * The event loop that drives all replicas of a node, in passes: each pass runs the replicas that
+ * have work. Any thread may post; on the loop itself, posting only enqueues. Queued client requests
+ * have a limit, and the engines' flow control bounds the internal messages.
  */
 public final class NodeLoop implements Mailboxes {
 
     /** How often a stop checks whether all requests are complete. */
     private static final long DRAIN_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    /**
-     * The longest time between two passes. The loop's timers stand still in a suspended machine.
-     */
+    /** The longest time between two passes, since timers stop while the machine is suspended. */
     private static final long IDLE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
 
-    /** After a longer pass, the sockets are served before the next one, whatever waits. */
+    /** After a pass this long, the loop serves its sockets before it runs the next pass. */
     private static final long LONG_PASS_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final EventLoop loop;
@@ -47,7 +45,7 @@ public final class NodeLoop implements Mailboxes {
     /** When the next pass should begin at the latest. */
     private long dueNanos = Long.MAX_VALUE;
 
-    /** From the beginning, because the first pass is that of {@link #start}. */
+    /** Initially true, so that no pass runs before {@link #start} runs the first. */
     private boolean isPassScheduled = true;
 
     private volatile boolean isDead;
@@ -55,11 +53,11 @@ public final class NodeLoop implements Mailboxes {
     private volatile long refused;
 
     /**
-     * Creates a loop that uses the time since the machine was booted.
+     * Creates a loop whose clock is the time since the machine booted.
      *
-     * @param requestsMax how many client requests may wait in the mailboxes or be in flight
-     * @param turnTook learns how long each turn took, in nanoseconds
-     * @param fatal learns of everything that a turn throws; it must end the node
+     * @param requestsMax how many client requests may be queued or in flight
+     * @param turnTook called with the duration of each turn, in nanoseconds
+     * @param fatal called with anything that a turn throws; it must stop the node
      */
     public NodeLoop(
             EventLoop loop, int requestsMax, LongConsumer turnTook, Consumer<Throwable> fatal) {
@@ -89,8 +87,8 @@ public final class NodeLoop implements Mailboxes {
     }
 
     /**
-     * How long what is read from a socket now may have waited there, because the loop stood still.
-     * On the loop.
+     * How long the data being read now may have waited in its socket because the loop was paused.
+     * Call only on the loop.
      */
     public long pausedNanos() {
         return pauses.pausedNanos();
@@ -102,9 +100,9 @@ public final class NodeLoop implements Mailboxes {
     }
 
     /**
-     * Starts the passes.
+     * Starts running the replicas.
      *
-     * @param afterEach gets the time after each pass
+     * @param afterEach called with the current time after each pass
      */
     public void start(LongConsumer afterEach) {
         run(
@@ -126,7 +124,7 @@ public final class NodeLoop implements Mailboxes {
         postAll(new ReplicaInput.Stop());
     }
 
-    /** Begins no more passes and tasks, so the replicas promise nothing more. Any thread. */
+    /** Runs no more passes or tasks, so the replicas acknowledge nothing more. Thread-safe. */
     public void halt() {
         isDead = true;
     }
@@ -155,7 +153,7 @@ public final class NodeLoop implements Mailboxes {
         }
     }
 
-    /** Runs a task between two passes. If the loop has ended, the task does not matter. */
+    /** Runs a task between two passes. If the loop has ended, the task is dropped. */
     public void run(Runnable task) {
         try {
             loop.execute(
@@ -180,7 +178,7 @@ public final class NodeLoop implements Mailboxes {
         return refused;
     }
 
-    /** Lets a pass follow, unless one is under way. On the loop. */
+    /** Schedules a pass, unless one is already scheduled or running. Call only on the loop. */
     public void schedulePass() {
         if (isPassScheduled || loop.isShuttingDown()) return;
         isPassScheduled = true;
@@ -197,7 +195,8 @@ public final class NodeLoop implements Mailboxes {
         pauses.running(now);
         afterPass.accept(now);
         if (now - begun >= LONG_PASS_NANOS && !loop.isShuttingDown()) {
-            // Netty runs its tasks until none is left, and a response may bring the next request.
+            // Use a timer: Netty drains its task queue before I/O, and responses can keep refilling
+            // it.
             dueNanos = now;
             var _ = loop.schedule(() -> guard(this::pass), 0, TimeUnit.NANOSECONDS);
             return;
@@ -207,7 +206,7 @@ public final class NodeLoop implements Mailboxes {
         wakeAt(dueNanos, now);
     }
 
-    /** Even a pass that is due at once takes a timer, so that the loop serves its sockets first. */
+    /** Schedules the next pass by timer, even if due now, so that sockets are served first. */
     private void wakeAt(long nanos, long now) {
         if (nanos >= alarmNanos || loop.isShuttingDown()) return;
         alarm.ifPresent(later -> later.cancel(false));
@@ -221,7 +220,7 @@ public final class NodeLoop implements Mailboxes {
         schedulePass();
     }
 
-    /** Runs a task at once. Everything that it throws ends the node. On the loop. */
+    /** Runs a task at once; anything that it throws stops the node. Call only on the loop. */
     public void guard(Runnable task) {
         if (isDead) return;
         try {

@@ -6,19 +6,19 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
 /**
- * Detects pauses of the loop, such as those of garbage collection or a suspended process. What it
- * reads from its sockets afterwards may have waited there all that time, and nothing in a call says
- * so: its timeout begins when it is read. On the loop.
+ * Detects pauses of the event loop, such as garbage collection or a suspended process. A request
+ * read afterwards may have waited in its socket for the whole pause, which its timeout does not
+ * reflect: that starts only when the request is read. Use only on the loop.
  */
 final class PauseDetector {
 
-    /** A loop that has not run for this long has paused. An idle one runs every 250 ms. */
+    /** The shortest gap that counts as a pause. An idle loop runs every 250 ms. */
     static final long PAUSE_NANOS_MIN = 350_000_000;
 
     /** The time between two ticks. The loop reads its sockets at least once in it. */
     static final long TICK_NANOS = 30_000_000;
 
-    /** After so many ticks, what waited through a pause has been read. */
+    /** The number of ticks after a pause by which the sockets' backlog has been read. */
     static final int BACKLOG_TICKS = 16;
 
     private record Pause(long nanos, long overAtTick) {}
@@ -39,7 +39,7 @@ final class PauseDetector {
         this.afterATick = afterATick;
     }
 
-    /** The loop runs now. */
+    /** Records that the loop is running; a long gap since the last call counts as a pause. */
     void running(long nowNanos) {
         long gap = nowNanos - ranNanos;
         boolean isPause = hasRun && gap >= PAUSE_NANOS_MIN;
@@ -51,7 +51,7 @@ final class PauseDetector {
         pausedNanos += gap;
     }
 
-    /** The length of the pauses through which what is read now may have waited. */
+    /** The total length of the recent pauses, which may have delayed the data being read now. */
     long pausedNanos() {
         running(clock.getAsLong());
         return pausedNanos;

@@ -9,7 +9,7 @@ import io.quorate.replica.watch.WatchSignal;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** Reads old changes for watches on a pool. Called on the loop. */
+/** Reads past changes for watches on a thread pool. Called on the event loop. */
 public final class WatchReadPool implements WatchPorts {
 
     private final Executor pool;
@@ -17,8 +17,8 @@ public final class WatchReadPool implements WatchPorts {
     private final Consumer<Throwable> fatal;
 
     /**
-     * @param pool reads the pages; must not be the loop
-     * @param fatal learns of what a read throws; it must end the node
+     * @param pool runs the reads; must not be the event loop
+     * @param fatal called with anything that a read throws; it must stop the node
      */
     public WatchReadPool(Executor pool, ReplicaMailbox mailbox, Consumer<Throwable> fatal) {
         this.pool = pool;

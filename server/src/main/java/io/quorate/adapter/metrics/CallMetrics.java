@@ -9,9 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The metrics of clients' calls, with the names that gRPC servers usually have. A method gets its
- * metrics when it is first called, so there are never more than methods. Safe to share between
- * threads.
+ * The metrics of client calls, under the usual gRPC server names. A method's metrics are registered
+ * on its first call, so their number is bounded. Safe to share between threads.
  */
 public final class CallMetrics {
 
@@ -59,7 +58,7 @@ public final class CallMetrics {
                         Tags.of("kind", kind)));
     }
 
-    /** The number of reads and writes since the start, and how long they took. */
+    /** The number of reads since the node started, and how long they took. */
     LoadStats.Kind reads() {
         return reads.kind().plus(single("Get"));
     }
@@ -117,12 +116,12 @@ public final class CallMetrics {
         return Tags.of("grpc_service", service, "grpc_method", method);
     }
 
-    /** Reads of a pipeline were answered together. The time is that of the first one. */
+    /** Records pipelined reads that were answered together, with the latency of the oldest. */
     public void pipelinedReads(int count, long nanos) {
         reads.record(count, nanos);
     }
 
-    /** Writes of a pipeline were answered together. The time is that of the first one. */
+    /** Records pipelined writes that were answered together, with the latency of the oldest. */
     public void pipelinedWrites(int count, long nanos) {
         writes.record(count, nanos);
     }

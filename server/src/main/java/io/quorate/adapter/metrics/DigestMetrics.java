@@ -5,13 +5,13 @@ import io.micrometer.core.instrument.Counter;
 import java.util.function.Supplier;
 
 /**
- * The metrics of corruption checks, recorded once for each comparison or scrub. Safe to share
- * between threads. The gauges show the worst group. The two alarms are 1 as long as an operator has
- * to investigate.
+ * The metrics of corruption checks, recorded once for each digest comparison or scrub. Safe to
+ * share between threads. The gauges show the worst group. The gauges for a corrupt state and for
+ * diverged states stay 1 while an operator has to investigate.
  */
 public final class DigestMetrics {
 
-    /** There was no comparison or scrub yet. */
+    /** The timestamp that means that no comparison or scrub has run yet. */
     private static final long NEVER = Long.MIN_VALUE;
 
     private final RepairMetrics repairs;
@@ -50,14 +50,14 @@ public final class DigestMetrics {
     }
 
     /**
-     * Begins the record of a group. It shows in the gauges as long as the node's statistics include
-     * the group.
+     * Creates the corruption status of a new group. The gauges cover it as long as the node's
+     * statistics include the group.
      */
     public OfGroup ofNewGroup() {
         return new OfGroup();
     }
 
-    /** What is known of one group's state. */
+    /** The results of one group's corruption checks. */
     public final class OfGroup {
 
         private volatile boolean isCorrupt;
@@ -105,7 +105,7 @@ public final class DigestMetrics {
             repairs.replaced();
         }
 
-        /** This node's state was only suspected, and is healthy. */
+        /** This node's state was suspected of corruption, but has proved healthy. */
         public void cleared() {
             isCorrupt = false;
         }

@@ -89,7 +89,7 @@ public final class DiskMetrics {
         isFull = false;
     }
 
-    /** The store has taken a batch. */
+    /** Records how long the store took to apply a batch in memory. */
     public void committed(long nanos) {
         commit.record(nanos, TimeUnit.NANOSECONDS);
     }

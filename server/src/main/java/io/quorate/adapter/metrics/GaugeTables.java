@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
-/** The gauges whose labelled series come and go. Only the thread that scrapes uses them. */
+/** Gauges whose label sets change over time, such as one per peer. For the scrape thread. */
 final class GaugeTables {
 
     private final Meters meters;
@@ -24,11 +24,11 @@ final class GaugeTables {
     }
 
     /**
-     * Begins a table.
+     * Creates a table of gauges.
      *
-     * @param prefix of the names of its metrics
-     * @param rows those of the current scrape; their number must be bounded
-     * @param labels tell the rows apart
+     * @param prefix the prefix of its metric names
+     * @param rows supplies the rows at each scrape; their number must be bounded
+     * @param labels gives each row its unique labels
      */
     <R> Table<R> of(String prefix, Supplier<Collection<R>> rows, Function<R, Tags> labels) {
         var table = new Table<>(prefix, rows, labels);
@@ -36,12 +36,12 @@ final class GaugeTables {
         return table;
     }
 
-    /** Gives each row its series, and removes those of rows that have gone. */
+    /** Registers the series of new rows, and removes the series of rows that are gone. */
     void refresh() {
         tables.forEach(Table::refresh);
     }
 
-    /** Each column is a metric, with one series for each row. */
+    /** A table of gauges: each column is a metric, with one series for each row. */
     final class Table<R> {
 
         private final String prefix;

@@ -5,7 +5,10 @@ import io.micrometer.core.instrument.Tags;
 
 import java.util.function.Supplier;
 
-/** Sums over all consensus groups, and the groups that stand out. Safe to share between threads. */
+/**
+ * Totals over all consensus groups, and gauges for the least healthy and the largest ones. Safe to
+ * share between threads.
+ */
 public final class GroupMetrics {
 
     private final Counter leaderChanges;
@@ -49,7 +52,7 @@ public final class GroupMetrics {
         return Tags.of("group", Integer.toString(group.id().value()), "keyspace", group.keyspace());
     }
 
-    /** This node knows another leader of some group. */
+    /** Counts a leader change that this node has seen in any group. */
     void leaderChanged() {
         leaderChanges.increment();
     }

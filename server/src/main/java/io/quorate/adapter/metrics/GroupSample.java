@@ -17,10 +17,10 @@ public record GroupSample(
         long storeBytes,
         DigestMetrics.OfGroup digests) {
 
-    /** A busy group has about this many entries in flight when all is well. */
+    /** The lag above which a group counts as lagging. A busy, healthy one has about this much. */
     private static final long LAG_ENTRIES_MAX = 1_000;
 
-    /** From the worst to the best. */
+    /** The health of a group, ordered from worst to best. */
     public enum Health {
         DIVIDED,
         UNSOUND,
@@ -51,7 +51,7 @@ public record GroupSample(
         return replica.engine().role() == EngineStatus.Role.MENDING;
     }
 
-    /** The committed entries that this node has not applied, or that a follower of it lacks. */
+    /** How many committed entries this node has not applied or, on a leader, a follower lacks. */
     public long lagEntries() {
         EngineStatus engine = replica.engine();
         long least =

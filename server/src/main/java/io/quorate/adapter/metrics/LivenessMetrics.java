@@ -50,7 +50,7 @@ public final class LivenessMetrics {
                         peer -> status.get().byDatagram().contains(peer));
     }
 
-    /** The verdict on a peer has changed. */
+    /** Counts a peer becoming suspect or dead. */
     public void verdictChanged(MemberLiveness verdict) {
         switch (verdict) {
             case SUSPECT -> suspicions.increment();
@@ -59,7 +59,7 @@ public final class LivenessMetrics {
         }
     }
 
-    /** Bytes have arrived that are no message of this cluster. */
+    /** Counts a dropped datagram that was not a valid message of this cluster. */
     public void dropped() {
         dropped.increment();
     }

@@ -1,9 +1,9 @@
 package io.quorate.adapter.metrics;
 
 /**
- * Samples the length of the log over time, to measure replication lag. So the number of entries
- * that a member lacks can be shown as a time and as bytes. It keeps a limited number of samples:
- * many recent ones, and fewer of the older ones. Safe to share between threads.
+ * Samples the log's length over time, so that a replica's lag in entries can also be shown in
+ * seconds and in bytes. It keeps a bounded number of samples: many recent ones, and fewer older
+ * ones. Safe to share between threads.
  */
 final class LogGrowthTracker {
 
@@ -44,7 +44,7 @@ final class LogGrowthTracker {
         count++;
     }
 
-    /** Drops the sample that matters least: the one whose neighbours are closest for their age. */
+    /** Drops the least useful sample: the one whose neighbors are closest, relative to its age. */
     private void thinOut(long nowNanos) {
         int least = 1;
         double leastMissed = Double.MAX_VALUE;

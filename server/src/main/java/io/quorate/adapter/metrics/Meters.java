@@ -20,7 +20,7 @@ record Meters(MeterRegistry registry) {
                     .mapToObj(doublings -> Duration.ofNanos(100_000L << doublings))
                     .toArray(Duration[]::new);
 
-    /** A value that is read at each scrape. */
+    /** Registers a gauge whose value is read at each scrape. */
     void gauge(String name, String help, DoubleSupplier value) {
         gauge(name, help, Tags.empty(), value);
     }
@@ -49,7 +49,7 @@ record Meters(MeterRegistry registry) {
         return Counter.builder(name).description(help).tags(tags).register(registry);
     }
 
-    /** Durations in buckets. */
+    /** Registers a histogram of durations. */
     Timer histogram(String name, String help) {
         return histogram(name, help, Tags.empty());
     }

@@ -91,10 +91,10 @@ public final class NodeMetrics implements AutoCloseable {
     }
 
     /**
-     * Connects the counts of lost log lines.
+     * Registers the counters of dropped log lines.
      *
-     * @param unread those that standard error did not take in time
-     * @param suppressed those whose kind came too often
+     * @param unread lines dropped because standard error was too slow
+     * @param suppressed lines dropped by the rate limit
      */
     public void watchLog(LongSupplier unread, LongSupplier suppressed) {
         droppedLines("unread", unread);
@@ -102,9 +102,10 @@ public final class NodeMetrics implements AutoCloseable {
     }
 
     /**
-     * Connects the faults that keep a responsive node from working.
+     * Registers the gauges for faults that keep a responsive node from working.
      *
-     * @param isRefused whether the other members know it by a data directory that it has lost
+     * @param isRefused whether the other members reject this node because it lost its data
+     *     directory
      */
     public void watchFaults(BooleanSupplier isDiskStalled, BooleanSupplier isRefused) {
         meters.gauge(
@@ -118,9 +119,9 @@ public final class NodeMetrics implements AutoCloseable {
     }
 
     /**
-     * Connects certificates and handshakes.
+     * Registers the metrics of certificates and handshakes.
      *
-     * @param exposed the ports that take plain text beyond loopback
+     * @param exposed the ports that accept plain text on a non-loopback address
      */
     public void watchTls(NodeTls tls, Collection<Port> exposed) {
         TlsMetrics.bindTo(meters, tls, exposed);
@@ -131,7 +132,7 @@ public final class NodeMetrics implements AutoCloseable {
         ClockMetrics.bindTo(meters, offset);
     }
 
-    /** Connects the warning that history fills the disk. */
+    /** Registers the gauge that warns when old revisions are filling the disk. */
     public void watchHistory(BooleanSupplier isHigh) {
         meters.gauge(
                 "quorate.disk.history.high",
@@ -154,9 +155,9 @@ public final class NodeMetrics implements AutoCloseable {
      * Connects the metrics to the running node. From then on they can be scraped.
      *
      * @param members the members of the cluster
-     * @param status the replica's status. The thread that runs the turns asks several times a
-     *     second, so this must be quick
-     * @param now the node's sample; called once for each scrape, by the thread that scrapes
+     * @param status the replica's status. The event loop reads it several times a second, so it
+     *     must be fast
+     * @param now the node's sample; called once for each scrape, on the scrape thread
      */
     public void watch(
             Collection<NodeId> members, Supplier<ReplicaStatus> status, Supplier<NodeSample> now) {
@@ -196,7 +197,7 @@ public final class NodeMetrics implements AutoCloseable {
             logGrowth.record(now, status.get().engine().lastIndex(), disk.walBytesWritten());
     }
 
-    /** This node knows another leader of a group. */
+    /** Counts a leader change that this node has seen in a group. */
     public void leaderChanged(GroupId group) {
         groups.leaderChanged();
         if (group.isFirst()) leaderChanges.increment();
@@ -228,7 +229,7 @@ public final class NodeMetrics implements AutoCloseable {
         sessionWaitsFailed.increment(count);
     }
 
-    /** The store takes no batches for now. */
+    /** Counts a write stall of the store. */
     public void storeStalled() {
         storeStalls.increment();
     }

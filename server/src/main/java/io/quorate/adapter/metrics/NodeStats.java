@@ -23,10 +23,10 @@ public record NodeStats(
         TxnStats txns,
         StandbyStatus standby) {
 
-    /** As many groups as a person looks through. It also bounds the number of series. */
+    /** The most groups that get their own series; few enough for a person to read. */
     private static final int TOP_GROUPS_MAX = 10;
 
-    /** The groups in the worst trouble, and then the largest. */
+    /** The groups that get their own series: the least healthy first, then the largest. */
     public List<GroupSample> topGroups() {
         return groups.stream()
                 .sorted(
@@ -36,7 +36,7 @@ public record NodeStats(
                 .toList();
     }
 
-    /** The number of groups of which something is true. */
+    /** The number of groups that satisfy the condition. */
     public long count(Predicate<GroupSample> condition) {
         return groups.stream().filter(condition).count();
     }

@@ -65,7 +65,7 @@ public final class PeerMetrics {
         this.status = status;
     }
 
-    /** The members changed. */
+    /** Registers the metrics of new members, and removes the metrics of former ones. */
     public synchronized void members(Collection<NodeId> members) {
         for (NodeId gone : List.copyOf(peers.keySet())) {
             if (members.contains(gone)) continue;

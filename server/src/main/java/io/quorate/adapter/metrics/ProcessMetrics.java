@@ -36,7 +36,7 @@ final class ProcessMetrics {
                 .register(registry);
     }
 
-    /** NaN if there is no /proc. */
+    /** The resident set size of this process; NaN if there is no /proc. */
     private static double residentBytes() {
         try (var lines = Files.lines(STATUS)) {
             return lines.filter(line -> line.startsWith("VmRSS:"))

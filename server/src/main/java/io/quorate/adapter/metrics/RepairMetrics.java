@@ -35,7 +35,7 @@ public final class RepairMetrics {
         holes.increment();
     }
 
-    /** The other members have completed the log again. */
+    /** Counts a journal whose lost records were restored from the other members. */
     public void repaired() {
         repaired.increment();
     }
@@ -50,7 +50,7 @@ public final class RepairMetrics {
         replaced.increment();
     }
 
-    /** A file arrived corrupt. */
+    /** Counts a snapshot file that arrived corrupt. */
     public void fileCorrupt() {
         corruptFiles.increment();
     }

@@ -11,7 +11,7 @@ import java.util.Set;
 /** One quorum keyspace, as this node sees it. */
 public record RingSample(GroupId id, String keyspace, RingStatus status) {
 
-    /** How many replicas both a read and a write reach if the client does not name R or W. */
+    /** How many replicas must be up for reads and writes: the larger of the default R and W. */
     public int replicasNeeded() {
         return status.ring().replicasNeeded();
     }
@@ -29,7 +29,10 @@ public record RingSample(GroupId id, String keyspace, RingStatus status) {
                 .count();
     }
 
-    /** A holder's peers are all holders but itself. Other nodes get no reports. */
+    /**
+     * A replica's last reported condition, or this node's own. A replica without a report counts as
+     * serving, since nodes outside the replica set get no reports.
+     */
     private ReplicaCondition conditionOf(NodeId replica) {
         for (RingStatus.Peer peer : status.peers()) {
             if (peer.node().equals(replica))

@@ -11,8 +11,8 @@ import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
 /**
- * The metrics that are read from a node's replicas at each scrape. Roles and log positions are
- * those of group 1, and work is that of all groups.
+ * The metrics that are read from a node's replicas at each scrape. Roles and log positions describe
+ * group 1; load figures are summed over all groups.
  */
 final class ServerMetrics {
 

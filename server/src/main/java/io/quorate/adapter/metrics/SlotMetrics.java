@@ -4,7 +4,7 @@ import io.quorate.core.engine.OpenSlots;
 
 import java.util.function.Supplier;
 
-/** The open slots of all groups under Paxos together. */
+/** The metrics of undecided Paxos slots, summed over all groups. */
 final class SlotMetrics {
 
     private SlotMetrics() {}

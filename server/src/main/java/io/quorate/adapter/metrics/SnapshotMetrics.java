@@ -36,7 +36,7 @@ public final class SnapshotMetrics {
         taken.increment();
     }
 
-    /** A member has the content of a snapshot. */
+    /** Records a snapshot that was sent to a member in full. */
     public void sent(long bytes, long nanos) {
         sent.record(nanos, TimeUnit.NANOSECONDS);
         bytesSent.increment(bytes);
@@ -53,7 +53,7 @@ public final class SnapshotMetrics {
         bytesReceived.increment(bytes);
     }
 
-    /** This node has given up a snapshot. */
+    /** Counts an incoming snapshot that this node abandoned. */
     public void notInstalled() {
         notInstalled.increment();
     }

@@ -53,7 +53,7 @@ public record StoreSample(
             long memtableBytes,
             long compactionPendingBytes) {
 
-        /** New files do not add up: each database stops writes by its own number. */
+        /** Adds two samples. New files take the maximum, as write stalls are per database. */
         private Family plus(Family other) {
             return new Family(
                     name,

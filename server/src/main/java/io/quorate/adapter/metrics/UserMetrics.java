@@ -8,8 +8,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * The metrics of users, their limits and the audit log. None names a user. Safe to share between
- * threads.
+ * The metrics of authentication, user limits and the audit log. No label holds a user name. Safe to
+ * share between threads.
  */
 public final class UserMetrics {
 
@@ -24,7 +24,7 @@ public final class UserMetrics {
                         "Requests without a credential that were let in while users are on");
     }
 
-    /** Connects the node's users. */
+    /** Registers the metrics of authentication. */
     public void watch(
             BooleanSupplier areOn, BooleanSupplier areRightsTooStale, LongSupplier passwordHashes) {
         meters.gauge(
@@ -40,7 +40,7 @@ public final class UserMetrics {
                 () -> (double) passwordHashes.getAsLong());
     }
 
-    /** Connects the audit log. */
+    /** Registers the metrics of the audit log. */
     public void watchAudit(BooleanSupplier isFailing, LongSupplier lostLines) {
         meters.gauge(
                 "quorate.audit.failing",
@@ -58,7 +58,7 @@ public final class UserMetrics {
         anonymous.increment();
     }
 
-    /** Exports the count of the refusals for a reason, and returns what counts one. */
+    /** Registers the counter of refusals for one reason; the result increments it. */
     public Runnable refusals(Enum<?> reason) {
         return meters.counter(
                         "quorate.auth.refusals",
@@ -67,7 +67,7 @@ public final class UserMetrics {
                 ::increment;
     }
 
-    /** Exports the count of the sign-ins with an outcome, and returns what counts one. */
+    /** Registers the counter of sign-ins with one outcome; the result increments it. */
     public Runnable signIns(Enum<?> outcome) {
         return meters.counter(
                         "quorate.auth.sign.ins",

@@ -4,9 +4,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Keeps RocksDB open during calls, because the process crashes if RocksDB is freed under a call.
- * All threads share it. A call acquires the guard and releases it. Closing refuses new calls, and
- * waits until the active ones have ended.
+ * Keeps RocksDB open during calls, because freeing it in mid-call crashes the process. Each call
+ * acquires and releases the guard. Closing refuses new calls, and waits for the active ones.
+ * Thread-safe.
  */
 final class CloseGuard {
 

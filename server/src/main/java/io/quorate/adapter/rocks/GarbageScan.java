@@ -14,42 +14,43 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Measures how much of a family's space holds no live row, by comparing the rows with their files.
- * So it finds what deletes, overwrites and removed ranges have left, also before the last start.
+ * Estimates the garbage in a column family, by comparing the size of its live rows with the size of
+ * its files. This finds the space left by deletes, overwrites and range deletes, even from before a
+ * restart.
  */
 final class GarbageScan {
 
-    /** Less is not worth a flush and a compaction. */
+    /** The least garbage that is worth a flush and a compaction. */
     static final long GARBAGE_BYTES_MIN = 8 << 20;
 
-    /** Live rows are written anew only to free this part of their range. */
+    /** A range is compacted only if at least one part in this many is garbage. */
     private static final int GARBAGE_PART = 4;
 
-    /** On a disk that is nearly full, garbage counts so many times. */
+    /** The factor by which garbage is weighted when the disk is nearly full. */
     private static final int SHORT_WEIGHT = 4;
 
-    /** One step reads so many live rows: half of a file that a compaction makes. */
+    /** The most live bytes that one step scans: half the size of a compaction output file. */
     private static final long STEP_BYTES_MAX = 32 << 20;
 
-    /** In a file, a row has a sequence number and three lengths. */
+    /** The overhead of a row in an SST file: a sequence number and three lengths. */
     private static final int ROW_OVERHEAD_BYTES = 12;
 
-    /** One of so many keys is stored whole. The others leave out what the one before has. */
+    /** RocksDB's restart interval: every 16th key is stored whole, the rest prefix-compressed. */
     private static final int RESTART_INTERVAL = 16;
 
-    /** The index has up to one key for so many bytes of rows. */
+    /** The smallest SST block size in use. The index holds at most one key for each block. */
     private static final int BLOCK_BYTES = 4 << 10;
 
     static final byte[] FIRST = {};
 
-    /** Above every key, because none begins with sixteen such bytes. */
+    /** An upper bound for all keys: no key begins with sixteen 0xff bytes. */
     static final byte[] END = new byte[16];
 
     static {
         Arrays.fill(END, (byte) 0xff);
     }
 
-    /** A range of keys without its end, and about how many bytes it takes and would need. */
+    /** A key range (end exclusive), with estimates of its stored and its live bytes. */
     final class Usage {
         final byte[] from;
         final byte[] to;
@@ -83,7 +84,7 @@ final class GarbageScan {
         this.family = family;
     }
 
-    /** Measures the next range. If enough garbage lies before the first row, it ends there. */
+    /** Measures the next range. Enough garbage before the first live row is a range by itself. */
     Usage next(byte[] from) throws RocksDBException {
         long rest = storedBytes(from, END);
         if (weighted(rest) < GARBAGE_BYTES_MIN) return new Usage(from, END, rest, rest);
@@ -117,7 +118,7 @@ final class GarbageScan {
         int shared = Math.max(0, Arrays.mismatch(keyBefore, key));
         long row = (long) ROW_OVERHEAD_BYTES + key.length - shared + valueBytes;
         row += shared / RESTART_INTERVAL;
-        // A large row has a block of its own, which has the whole key, as the index may.
+        // Add the row's share of a block's overhead: one uncompressed key and one index key.
         return row + (shared + key.length) * Math.min(row, BLOCK_BYTES) / BLOCK_BYTES;
     }
 

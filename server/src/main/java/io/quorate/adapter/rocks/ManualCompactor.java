@@ -17,38 +17,38 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /**
- * Reclaims disk space with manual compactions, which RocksDB does not begin by itself. RocksDB
- * compacts only while it is written to, so an idle store would keep the space of removed rows. And
- * it never merges the files of CHANGES, which do not overlap, so each flush would leave one more.
+ * Reclaims disk space with manual compactions. RocksDB compacts only while it is written to, so an
+ * idle store would keep the space of deleted rows. It also never merges the files of CHANGES, which
+ * do not overlap, so each flush would add one more.
  *
- * <p>A family that may have garbage gets a pass: a {@link GarbageScan} in steps, with a compaction
- * of each range that is worth it. One thread at a time compacts, and any thread may report a
- * reason.
+ * <p>A column family that may have garbage gets a pass: a stepwise {@link GarbageScan} that
+ * compacts each range with enough garbage. One thread at a time compacts; any thread may request a
+ * pass.
  */
 final class ManualCompactor implements AutoCloseable {
 
-    /** What is left after a step. */
+    /** Whether work remains after a compaction step. */
     enum Progress {
         /** Another step can follow at once. */
         MORE,
-        /** A pass waits for its time, for a view, or for free space. */
+        /** A pass is waiting for the throttle, for an old view to close, or for free space. */
         LATER,
         DONE
     }
 
-    /** With less free space, passes after deletes neither pause nor rest. */
+    /** Below this much free space, compaction after deletes is no longer throttled. */
     private static final long LOW_SPACE_BYTES = 256 << 20;
 
-    /** Half of the size of the files that a compaction makes. */
+    /** The largest file that counts as small: half the size of a compaction output file. */
     private static final long SMALL_FILE_BYTES_MAX = 32 << 20;
 
     static final int SMALL_FILES_MAX = 128;
     private static final int MERGED_FILES = 64;
 
-    /** More than RocksDB writes in one step of a compaction, before it deletes the old files. */
+    /** An upper bound on what a compaction writes before RocksDB deletes its input files. */
     private static final long STEP_BYTES_MAX = 2L << 30;
 
-    /** What manual compaction leaves free for flushes and the journal. */
+    /** The disk space that manual compaction leaves free for flushes and the journal. */
     private static final long FREE_BYTES_MIN = 8 << 20;
 
     private final RocksDB db;
@@ -66,7 +66,7 @@ final class ManualCompactor implements AutoCloseable {
     ManualCompactor(RocksDB db, Function<ColumnFamily, ColumnFamilyHandle> handles) {
         this.db = db;
         this.directory = new File(db.getName());
-        // History first, because its compaction needs next to no space.
+        // The history families come first, because compacting them needs almost no free space.
         this.families =
                 Stream.of(
                                 ColumnFamily.CHANGES,
@@ -76,11 +76,11 @@ final class ManualCompactor implements AutoCloseable {
                         .map(family -> new FamilyPasses(family, handles.apply(family)))
                         .toList();
         this.changes = families.getFirst();
-        // RocksDB makes the flag at its first use, and must have it before a compaction begins.
+        // RocksDB allocates the cancel flag lazily, and needs it before a compaction starts.
         options.setCanceled(false);
     }
 
-    /** Notes what a written batch may have left behind. Returns whether there is a new reason. */
+    /** Notes where a written batch may have left garbage. Returns true if a pass is newly due. */
     boolean isDueAfter(RocksBatch batch) {
         boolean isNew = false;
         for (FamilyPasses of : families) {
@@ -95,7 +95,7 @@ final class ManualCompactor implements AutoCloseable {
         return isNew;
     }
 
-    /** The store may have been flushed many times. */
+    /** Requests a check for too many small files, which flushes may have left. */
     void checkFiles() {
         mayHaveSmallFiles = true;
     }
@@ -105,13 +105,13 @@ final class ManualCompactor implements AutoCloseable {
         return freeBytes() < LOW_SPACE_BYTES;
     }
 
-    /** A file system that gives no statistics counts as having free space. */
+    /** The usable disk space; unlimited if the file system reports no statistics. */
     long freeBytes() {
         long free = directory.getUsableSpace();
         return free == 0 && directory.getTotalSpace() == 0 ? Long.MAX_VALUE : free;
     }
 
-    /** Does one bounded piece of what is due. Waits for the disk. */
+    /** Runs one bounded step of the compaction work that is due. Blocks on the disk. */
     Progress step() throws RocksDBException {
         for (FamilyPasses of : families) {
             if (of.isDue() && of.step()) return Progress.MORE;
@@ -124,7 +124,7 @@ final class ManualCompactor implements AutoCloseable {
         return families.stream().anyMatch(of -> of.isRequested) ? Progress.LATER : Progress.DONE;
     }
 
-    /** Does all that is possible now, without pauses. */
+    /** Runs all compaction that is possible now, without throttling. */
     void compactNow() throws RocksDBException {
         for (FamilyPasses of : families) {
             while (of.step() && of.isRunning) {}
@@ -132,14 +132,16 @@ final class ManualCompactor implements AutoCloseable {
         while (mergeSmallFiles()) {}
     }
 
-    /** The passes over one family. */
+    /** The state of the scan-and-compact passes over one column family. */
     private final class FamilyPasses {
         private final ColumnFamily family;
         private final ColumnFamilyHandle handle;
         private final GarbageScan scan;
         private final ScanThrottle throttle = new ScanThrottle(System.nanoTime());
 
-        /** Nobody knows what was removed before the store was opened. */
+        /**
+         * Whether a pass is wanted. Initially true: deletes before the last restart are unknown.
+         */
         private volatile boolean isRequested = true;
 
         private volatile boolean hasDeletes;
@@ -152,7 +154,9 @@ final class ManualCompactor implements AutoCloseable {
         /** Whether the last pass has left garbage that is worth a compaction. */
         private boolean hasGarbage;
 
-        /** The next pass waits for the views before this sequence number; 0 if it is not set. */
+        /**
+         * The next pass waits until all views older than this sequence number close; 0 if unset.
+         */
         private long awaitedSequence;
 
         private byte[] next = GarbageScan.FIRST;
@@ -174,18 +178,20 @@ final class ManualCompactor implements AutoCloseable {
                     : throttle.allowsPassForOverwrites(now);
         }
 
-        /** Returns false if it waits for a view. */
+        /**
+         * Scans one range, and compacts it if worthwhile. False while an old view delays the pass.
+         */
         boolean step() throws RocksDBException {
             if (!isRunning && !begin()) return false;
             long begun = System.nanoTime();
-            // A step that fails ends its pass.
+            // Cleared first, so that a step that throws ends the pass.
             isRunning = false;
             try {
                 GarbageScan.Usage range = scan.next(next);
                 if (range.isWorthCompacting()) compact(range);
                 next = range.to;
-                // History is removed from its front, so a long run of live rows ends the
-                // search.
+                // CHANGES is trimmed from the front, so the scan can stop at the first mostly live
+                // range.
                 boolean isRestLive = this == changes && !range.isWorthCompacting();
                 isRunning = !range.isLast() && !isRestLive;
                 return true;
@@ -194,7 +200,10 @@ final class ManualCompactor implements AutoCloseable {
             }
         }
 
-        /** A compaction would write the removed rows anew for an older view, and free nothing. */
+        /**
+         * Starts a pass, unless an older view is open: compaction would keep the deleted rows for
+         * that view, and free nothing.
+         */
         private boolean begin() throws RocksDBException {
             if (awaitedSequence == 0) awaitedSequence = db.getLatestSequenceNumber();
             if (oldestView() < awaitedSequence) return false;
@@ -221,7 +230,7 @@ final class ManualCompactor implements AutoCloseable {
             }
         }
 
-        /** The size of all that lies between the ends of the files that reach into a range. */
+        /** The stored size of a range, widened to the bounds of the files that overlap it. */
         private long bytesOfFilesAround(GarbageScan.Usage range) {
             byte[] from = range.from;
             byte[] to = range.to;
@@ -250,7 +259,10 @@ final class ManualCompactor implements AutoCloseable {
         return oldest > 0 ? oldest : Long.MAX_VALUE;
     }
 
-    /** A view's cursor keeps all old files until it is closed, so then no step frees any. */
+    /**
+     * Whether the disk has room to rewrite this many bytes. With an open view, all of them must fit
+     * at once, because its cursor pins the old files.
+     */
     private boolean hasSpaceFor(long bytes) throws RocksDBException {
         boolean hasViews = db.getLongProperty("rocksdb.num-snapshots") > 0;
         long needed = hasViews ? bytes : Math.min(bytes, STEP_BYTES_MAX);
@@ -258,8 +270,8 @@ final class ManualCompactor implements AutoCloseable {
     }
 
     /**
-     * Merges some small files if there are too many. That writes all between them anew too, so it
-     * takes those that lie closest together. Returns whether that left fewer.
+     * Merges some small files if there are too many. It picks the ones closest together, because
+     * all data between them is rewritten too. Returns whether their number fell.
      */
     private boolean mergeSmallFiles() throws RocksDBException {
         List<SstFileMetaData> small = smallFiles();

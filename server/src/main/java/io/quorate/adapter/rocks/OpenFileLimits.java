@@ -8,12 +8,13 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Divides the file descriptors among the stores, by how many files each has. RocksDB has a limit
- * only for one database. One thread counts and divides; any thread may do the rest.
+ * Divides the node's file descriptors among the stores, in proportion to their file counts, because
+ * RocksDB's limit is per database. One thread counts and rebalances; any thread may call the other
+ * methods.
  */
 final class OpenFileLimits {
 
-    /** A limit stays while it is off by less than this part, because a change writes a file. */
+    /** A limit within 1/4 of its target is left alone, because each change writes a file. */
     private static final int SLACK_DIVISOR = 4;
 
     private static final class Use {
@@ -44,7 +45,7 @@ final class OpenFileLimits {
         max = all;
     }
 
-    /** The limit for the next store. RocksDB opens none with less than the usual. */
+    /** The open-file limit for the next store; never below the minimum that RocksDB opens with. */
     int left() {
         return Math.max(RocksLimits.STORE_FILES_USUAL, max - files());
     }
@@ -70,8 +71,8 @@ final class OpenFileLimits {
     }
 
     /**
-     * While there are descriptors for all files, no limit is lowered. The smallest stores come
-     * first, because what they get beyond their part is taken from the others.
+     * Recomputes each store's limit, lowering none while there are enough descriptors. The smallest
+     * stores go first, because rounding their shares up reduces the others'.
      */
     void rebalance() {
         record Counted(RocksStore store, Use use, int files) {}

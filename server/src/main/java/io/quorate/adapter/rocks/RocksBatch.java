@@ -27,12 +27,12 @@ final class RocksBatch implements StoreBatch {
     private static final byte FAMILY_VALUE = 0x5;
     private static final byte FAMILY_RANGE_DELETION = 0xE;
 
-    /** A tag, a family and two lengths. */
+    /** The largest overhead of a record: a tag, a column family id and two varint lengths. */
     private static final int RECORD_BYTES_MAX = 1 + 3 * 5;
 
     private static final int INITIAL_BYTES = 64 << 10;
 
-    /** A buffer that has grown beyond this is replaced. */
+    /** The largest buffer that is kept for reuse. */
     private static final int REUSED_BYTES_MAX = 8 << 20;
 
     private static final byte[] NO_BUFFER = new byte[0];
@@ -46,9 +46,10 @@ final class RocksBatch implements StoreBatch {
     private final Set<ColumnFamily> deleteFamilies = EnumSet.noneOf(ColumnFamily.class);
 
     /**
-     * A batch for families with these ids, by {@link ColumnFamily#ordinal}.
+     * Creates an empty batch.
      *
-     * @param spare where empty batches leave their buffer, so that idle groups keep none
+     * @param familyIds RocksDB's column family ids, indexed by {@link ColumnFamily#ordinal}
+     * @param spare a shared slot for the buffer of a cleared batch, so that idle groups hold none
      */
     RocksBatch(int[] familyIds, AtomicReference<byte[]> spare) {
         this.spare = spare;

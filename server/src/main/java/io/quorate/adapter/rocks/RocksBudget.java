@@ -17,22 +17,21 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Holds all stores of a node to one set of {@link RocksLimits}. They share one cache, the memory
- * for memtables, and the open files. RocksDB's threads belong to the process anyway. Any thread may
- * use it.
+ * Keeps all stores of a node within one set of {@link RocksLimits}. They share one block cache, the
+ * memtable memory and the open-file limit; RocksDB's threads are process-wide anyway. Thread-safe.
  *
- * <p>At its limit for memtables, RocksDB flushes whichever database writes next, however little
- * that has. So a thread flushes the fullest one before the limit is reached.
+ * <p>At the memtable limit, RocksDB would flush whichever database writes next, however small its
+ * memtables. So a background thread flushes the fullest one before that.
  */
 public final class RocksBudget {
 
-    /** The stores are checked whenever this part of the memtables' memory was written. */
+    /** How many times memtable usage is checked while writes fill the memtable budget once. */
     private static final int CHECKS_PER_FILL = 64;
 
-    /** The part of that memory that may be filling. RocksDB steps in at seven eighths. */
+    /** The share of the budget that active memtables may use. RocksDB itself flushes at 7/8. */
     private static final double FILLING_PART = 0.75;
 
-    /** After a step of manual compaction, its thread rests so many times as long. */
+    /** After a manual compaction step, the thread sleeps this multiple of the step's duration. */
     private static final int REST_FACTOR = 9;
 
     private static final long REST_NANOS_MAX = 10_000_000_000L;
@@ -50,7 +49,7 @@ public final class RocksBudget {
     private final ScheduledThreadPoolExecutor compactionThread;
     private int checks;
 
-    /** Exists while a store uses it. */
+    /** The shared native memory; allocated only while a store is open. */
     private Optional<RocksMemory> memory = Optional.empty();
 
     private int users;
@@ -69,7 +68,8 @@ public final class RocksBudget {
     }
 
     /**
-     * @param thread does one check at a time, and may drop one while another waits
+     * @param thread runs the memtable and file checks one at a time; it may drop a check if one is
+     *     queued
      */
     RocksBudget(RocksLimits limits, Executor thread) {
         this(
@@ -99,12 +99,12 @@ public final class RocksBudget {
         return limits;
     }
 
-    /** How many files a store may keep open that is opened now. */
+    /** The open-file limit for a store that is opened now. */
     int filesLeft() {
         return files.left();
     }
 
-    /** The large buffer that batches pass on to each other, while none has it. */
+    /** The slot through which batches share one reusable buffer. */
     AtomicReference<byte[]> spareBuffer() {
         return spareBuffer;
     }
@@ -115,7 +115,7 @@ public final class RocksBudget {
         return memory.orElseThrow();
     }
 
-    /** A database is closed, or could not be opened. */
+    /** Releases the shared memory for a database that was closed or failed to open. */
     synchronized void releaseMemory() {
         if (--users > 0) return;
         memory.orElseThrow().close();
@@ -133,7 +133,7 @@ public final class RocksBudget {
         files.limit(max);
     }
 
-    /** A store has new files, however little was written. */
+    /** Recounts a store's files after a flush, and rebalances the open-file limits. */
     void flushed(RocksStore store) {
         files.count(store);
         thread.execute(files::rebalance);
@@ -144,7 +144,7 @@ public final class RocksBudget {
         files.closed(store);
     }
 
-    /** A store has taken a batch. Never waits. */
+    /** Counts written bytes, and periodically triggers a memtable check. Never blocks. */
     void wrote(int bytes) {
         if (writtenBytes.addAndGet(bytes) < limits.memtableBytes() / CHECKS_PER_FILL) return;
         writtenBytes.set(0);
@@ -161,7 +161,7 @@ public final class RocksBudget {
         var _ = compactionThread.schedule(() -> compact(store), nanos, TimeUnit.NANOSECONDS);
     }
 
-    /** The stores take turns step by step, so that a large one holds no other up. */
+    /** Runs one compaction step and requeues the store, so that a large one starves no other. */
     private void compact(RocksStore store) {
         awaitingCompaction.remove(store);
         long begun = System.nanoTime();
@@ -177,7 +177,7 @@ public final class RocksBudget {
         }
     }
 
-    /** What all stores have yet to write to their files. */
+    /** The total size of all stores' memtables. */
     long unflushedBytes() {
         return stores.stream().mapToLong(RocksStore::unflushedBytes).sum();
     }

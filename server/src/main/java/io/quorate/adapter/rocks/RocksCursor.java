@@ -42,8 +42,8 @@ final class RocksCursor implements StoreCursor {
     }
 
     /**
-     * If the store was closed under the reader, this throws, because the cursor is not at the end
-     * of its rows.
+     * Throws if the store was closed meanwhile: returning false would look like the end of the
+     * rows.
      */
     @Override
     public boolean isValid() {

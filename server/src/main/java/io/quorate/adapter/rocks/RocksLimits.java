@@ -4,11 +4,11 @@ package io.quorate.adapter.rocks;
  * The resources that the stores of one {@link RocksBudget} may use, however many keys they hold.
  *
  * @param blockCacheBytes memory for blocks, indexes and filters
- * @param memtableBytes memory for data of all families that is not in files yet; flushes begin well
- *     before this limit
- * @param backgroundJobs flushes and compactions of one store at the same time
- * @param openFilesMax open files, which take a few hundred bytes each; opening one costs as much as
- *     ten gets
+ * @param memtableBytes memory for the memtables of all column families; flushes begin well before
+ *     this limit
+ * @param backgroundJobs concurrent flushes and compactions for each store
+ * @param openFilesMax the limit on open files, which take a few hundred bytes each; opening one
+ *     costs as much as ten gets
  */
 public record RocksLimits(
         long blockCacheBytes, long memtableBytes, int backgroundJobs, int openFilesMax) {
@@ -19,15 +19,16 @@ public record RocksLimits(
      */
     public static final int COMPACTION_THREADS = 2;
 
-    /** The descriptors of a store that can keep ten tables open. */
+    /** The usual minimum of file descriptors for a store: enough for ten open SST files. */
     public static final int STORE_FILES_USUAL = 20;
 
     /**
-     * The descriptors of a store that keeps two. Nine are its directory, lock, logs and manifest.
+     * The absolute minimum of descriptors for a store: enough for two open SST files. Nine go to
+     * its directory, lock, logs and manifest.
      */
     public static final int STORE_FILES_MIN = 12;
 
-    /** For a node on two shared cores. */
+    /** The default limits, sized for a node on two shared cores. */
     public static final RocksLimits DEFAULT = new RocksLimits(32L << 20, 40L << 20, 2, 2048);
 
     /** The memory for blocks and memtables, in bytes. */

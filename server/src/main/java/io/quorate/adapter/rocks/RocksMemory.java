@@ -4,7 +4,7 @@ import org.rocksdb.Cache;
 import org.rocksdb.LRUCache;
 import org.rocksdb.WriteBufferManager;
 
-/** The native memory that databases share. Memtables take theirs from the cache. */
+/** The native memory that all databases share. Memtables are charged to the block cache. */
 record RocksMemory(Cache cache, WriteBufferManager memtables) {
 
     /**
@@ -14,9 +14,8 @@ record RocksMemory(Cache cache, WriteBufferManager memtables) {
     private static final double INDEX_RATIO = 0.5;
 
     /**
-     * The cache has two to the power of this many shards, by hash. By default RocksDB would make so
-     * many that the filter of a large file fits into none, and every get would read it from the
-     * file.
+     * Log2 of the number of cache shards. RocksDB's default makes shards too small for the filter
+     * of a large file, so every get would read that filter from disk.
      */
     private static final int CACHE_SHARD_BITS = 2;
 

@@ -47,7 +47,7 @@ public record RocksStats(
             long memtableBytes,
             long compactionPendingBytes) {}
 
-    /** The size of the files that hold the history of a consensus group. */
+    /** The size of the files that hold a consensus group's MVCC history. */
     public long historyBytes() {
         return families.stream()
                 .filter(family -> List.of("changes", "history").contains(family.name()))

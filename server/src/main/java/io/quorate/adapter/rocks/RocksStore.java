@@ -31,20 +31,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 /**
- * A store in a directory, on RocksDB without its write-ahead log. A crash loses what was not
- * flushed, in all families alike, and the journal has it.
+ * A store on RocksDB, with RocksDB's own write-ahead log turned off. A crash loses the unflushed
+ * writes, up to the same point in all column families; they are replayed from the journal.
  *
- * <p>Threads may share it as {@link Store} says. Writes never wait. A disk error in a read, a write
- * or a flush is an {@link InvariantViolation}, except for a full disk, which only makes the store
- * refuse writes.
+ * <p>Threads may share it as {@link Store} says. Writes never block. A disk error in a read, a
+ * write or a flush is an {@link InvariantViolation}, except for a full disk, which only makes the
+ * store refuse writes.
  */
 public final class RocksStore implements Store {
 
     /**
-     * One of this many gets leaves its block in the cache. Keys that are read again are cached
-     * above this store. If clients read keys evenly at random, no block is needed again soon, and
-     * evicting another for it costs as much as reading it. If a client reads keys in order, it
-     * still finds most blocks.
+     * Only one in this many gets fills the block cache. Hot keys are cached above this store. Under
+     * uniformly random reads no block is needed again soon, and an eviction costs as much as a
+     * read. Sequential reads still find most blocks cached.
      */
     private static final int GETS_PER_CACHE_FILL = 8;
 
@@ -202,8 +201,8 @@ public final class RocksStore implements Store {
     }
 
     /**
-     * Copies all families, as they are at one moment of the call, into a new directory by links to
-     * their files. First it flushes the memory of all families at once.
+     * Flushes all column families atomically, then hard-links a point-in-time copy of them into a
+     * new directory.
      *
      * @return false if there is no free space
      */
@@ -224,7 +223,7 @@ public final class RocksStore implements Store {
         }
     }
 
-    /** What is wrong with the files, by the checksums of all their blocks; empty if nothing is. */
+    /** Verifies the checksums of all blocks. Returns the error, or empty if all are intact. */
     Optional<String> whyCorrupt() {
         guard.acquire();
         try {
@@ -244,7 +243,7 @@ public final class RocksStore implements Store {
             long bytes = 0;
             for (ColumnFamilyHandle handle : handles) {
                 bytes += db.getLongProperty(handle, "rocksdb.live-sst-files-size");
-                // An empty memtable has a size too.
+                // Skip empty memtables, which report a nonzero size.
                 if (db.getLongProperty(handle, "rocksdb.num-entries-active-mem-table") > 0
                         || db.getLongProperty(handle, "rocksdb.num-immutable-mem-table") > 0)
                     bytes += db.getLongProperty(handle, "rocksdb.cur-size-all-mem-tables");
@@ -258,16 +257,16 @@ public final class RocksStore implements Store {
     }
 
     /**
-     * Whether a flush or a compaction has met a used-up quota. RocksDB then serves reads, but takes
-     * no write until it is opened again. It names the cause only to a writer.
+     * Whether a flush or a compaction has exceeded a disk quota. RocksDB then serves reads, but
+     * refuses writes until it is reopened. Only a write reveals the cause, so this tries one.
      */
     boolean isStoppedByQuota() {
         return isStoppedBy(RocksStore::isOverQuota);
     }
 
     /**
-     * Such a store must not be asked to flush. Each request that fails holds the flush thread of
-     * all stores for a second, and RocksDB resumes a store only when none is left.
+     * Whether RocksDB has stopped writes for lack of space. Do not flush it then: each failed flush
+     * blocks the shared flush thread for a second, and RocksDB resumes only when none is pending.
      */
     private boolean isStoppedForSpace() {
         return isStoppedBy(RocksStore::isNoSpace);
@@ -293,7 +292,7 @@ public final class RocksStore implements Store {
                 .orElse(0L);
     }
 
-    /** Hands those memtables to RocksDB's threads. Returns whether that worked. */
+    /** Starts a background flush of the active memtables. Returns false if it could not. */
     boolean beginFlush() {
         if (isStoppedForSpace()) return false;
         try (var options = new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
@@ -301,7 +300,7 @@ public final class RocksStore implements Store {
         }
     }
 
-    /** Has the small files merged if there are too many. Never waits. */
+    /** Schedules a merge of small files, if there are too many. Never blocks. */
     void checkFiles() {
         compactor.checkFiles();
         tuning.budget().scheduleCompaction(this);
@@ -312,7 +311,7 @@ public final class RocksStore implements Store {
         if (!isStoppedForSpace()) attempt(compactor::compactNow);
     }
 
-    /** Does one step of it. If the disk has failed, the next write or flush says so. */
+    /** Runs one manual compaction step. A disk error is left to the next write or flush. */
     ManualCompactor.Progress compactionStep() {
         if (!guard.tryAcquire()) return ManualCompactor.Progress.DONE;
         try {
@@ -328,7 +327,7 @@ public final class RocksStore implements Store {
         return compactor.isShortOfSpace();
     }
 
-    /** Returns whether that worked. */
+    /** Sets this store's open-file limit. Returns false if it could not. */
     boolean limitOpenFiles(int max) {
         return attempt(
                 () -> db.setDBOptions(MutableDBOptions.builder().setMaxOpenFiles(max).build()));
@@ -338,7 +337,7 @@ public final class RocksStore implements Store {
         void run() throws RocksDBException;
     }
 
-    /** For work that may be left out. If the disk has failed, the next write or flush says so. */
+    /** Runs optional work; false if it fails. The next write or flush reports a disk error. */
     private boolean attempt(Attempt work) {
         if (!guard.tryAcquire()) return false;
         try {
@@ -367,7 +366,7 @@ public final class RocksStore implements Store {
         }
     }
 
-    /** Reads properties. */
+    /** Reads RocksDB properties from an open database. */
     interface PropertyReader<T> {
         T read(RocksDB db, ColumnFamilyHandle[] handles) throws RocksDBException;
     }

@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 /** RocksDB databases, in the subdirectories of one directory. */
 public final class RocksStores implements StoreFactory {
 
-    /** For a copy from which only one row is read. */
+    /** Minimal limits, for opening a read-only copy to read a single row. */
     private static final RocksLimits SMALL = new RocksLimits(1L << 20, 1L << 20, 1, 16);
 
     private final Path root;
@@ -64,7 +64,7 @@ public final class RocksStores implements StoreFactory {
         return ((RocksStore) store).checkpoint(root.resolve(directory));
     }
 
-    /** All rows are in table files, which are written only once. */
+    /** Only SST files are immutable. They hold all the rows. */
     @Override
     public boolean isImmutable(String file) {
         return file.endsWith(".sst");

@@ -23,35 +23,33 @@ final class RocksTuning implements AutoCloseable {
     private static final int BLOOM_BITS_PER_KEY = 10;
     private static final long BLOCK_BYTES = 8 << 10;
 
-    /** Small blocks, because a get reads and checks a whole block for one row. */
+    /** The block size for point lookups. Small, because a get reads and checks a whole block. */
     private static final long BLOCK_OF_GETS_BYTES = 4 << 10;
 
     private static final int FORMAT_VERSION = 6;
 
     /**
-     * LATEST and CHANGES fill equally fast. Each has one memtable that fills, and up to two that
-     * are being flushed.
+     * The number of memtables that share the memory budget. LATEST and CHANGES fill equally fast;
+     * each has one active memtable, and up to two that are being flushed.
      */
     private static final int MEMTABLES_AT_ONCE = 5;
 
     private static final int MEMTABLES_PER_FAMILY_MAX = 4;
 
-    /** Files with one flush each. With more of them, reads get slower and writes cheaper. */
+    /** The level-0 file count that triggers compaction. More means slower reads, cheaper writes. */
     private static final int FILES_TO_COMPACT = 8;
 
     private static final int FILES_TO_SLOW_DOWN = 40;
     private static final int FILES_TO_STOP = 60;
     private static final long LEVEL_BASE_BYTES = 128 << 20;
 
-    /** A memtable grows in such steps. RocksDB's 1 MiB would cost a quiet group 4 MiB. */
+    /** The memtable arena block size. RocksDB's default of 1 MiB would cost an idle group 4 MiB. */
     private static final long MEMTABLE_STEP_BYTES = 32 << 10;
 
-    /** The manifest takes disk space in such steps. */
+    /** The increment in which disk space is preallocated for the manifest. */
     private static final long MANIFEST_STEP_BYTES = 256 << 10;
 
-    /**
-     * The limit on open files is rounded up for each shard of the table cache, so it has only one.
-     */
+    /** One table cache shard only, because RocksDB rounds the open-file limit up for each shard. */
     private static final int TABLE_CACHE_SHARD_BITS = 0;
 
     private final List<RocksObject> owned = new ArrayList<>();
@@ -114,9 +112,9 @@ final class RocksTuning implements AutoCloseable {
     }
 
     /**
-     * HISTORY only grows, in random order, and is seldom read. Levels would rewrite most of it at
-     * each compaction. With universal compaction, runs of equal size, merged six at a time, are
-     * rewritten seldom.
+     * Selects universal compaction for HISTORY, which only grows, in random key order, and is
+     * seldom read. Leveled compaction would rewrite most of it each time; merging six runs of equal
+     * size rewrites far less.
      */
     private void useUniversalCompaction(ColumnFamilyOptions options) {
         options.setCompactionStyle(CompactionStyle.UNIVERSAL)

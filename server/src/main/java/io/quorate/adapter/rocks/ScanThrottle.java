@@ -6,18 +6,16 @@ package io.quorate.adapter.rocks;
  */
 final class ScanThrottle {
 
-    /** The least time from a pass to the next. */
+    /** The minimum pause between two passes. */
     private static final long PAUSE_NANOS_MIN = 5_000_000_000L;
 
-    /** That pause is also so many times as long as the pass has worked. */
+    /** The pause after a pass is at least this multiple of the pass's working time. */
     private static final int PAUSE_FACTOR = 30;
 
-    /**
-     * The same while overwrites go on and nothing else, because RocksDB then compacts by itself.
-     */
+    /** The pause factor during steady overwrites without deletes, when RocksDB compacts anyway. */
     private static final int PAUSE_FACTOR_OF_OVERWRITES = 300;
 
-    /** Overwrites go on through a shorter lull than this. */
+    /** Overwrites count as ongoing until none has been seen for this long. */
     private static final long LULL_NANOS_MAX = 5_000_000_000L;
 
     private long workedNanos;
@@ -39,7 +37,7 @@ final class ScanThrottle {
         workedNanos += nowNanos - begunNanos;
     }
 
-    /** Rows were put a moment ago. */
+    /** Records recent puts, which may have overwritten rows. */
     void overwritten(long nowNanos) {
         overwrittenNanos = nowNanos;
     }
@@ -49,7 +47,7 @@ final class ScanThrottle {
         return hasPaused(nowNanos, PAUSE_FACTOR);
     }
 
-    /** Whether a pass may begin that has no other reason than overwrites. */
+    /** Whether a pass may begin if overwrites are its only reason. */
     boolean allowsPassForOverwrites(long nowNanos) {
         boolean goOn = nowNanos - overwrittenNanos < LULL_NANOS_MAX;
         return hasPaused(nowNanos, goOn ? PAUSE_FACTOR_OF_OVERWRITES : PAUSE_FACTOR);

@@ -1,6 +1,6 @@
 package io.quorate.adapter.rocks;
 
-/** Learns how long a store takes. Called on the thread that did the work. */
+/** Receives a store's write and flush latencies. Called on the thread that did the work. */
 public interface StoreListener {
 
     /** A listener that ignores everything. */
@@ -13,7 +13,7 @@ public interface StoreListener {
                 public void flushed(long nanos) {}
             };
 
-    /** The store has taken a batch. */
+    /** Reports how long a batch took to write to the memtables. */
     void wrote(long nanos);
 
     /** The store has written its memory to the disk. */

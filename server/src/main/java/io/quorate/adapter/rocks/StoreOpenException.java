@@ -8,13 +8,13 @@ public final class StoreOpenException extends IOException {
 
     private static final long serialVersionUID = 1L;
 
-    /** The reasons. */
+    /** Why the store could not be opened. */
     public enum Reason {
-        /** Another process, or another store of this one, has it open. */
+        /** The directory is already open, in this process or another. */
         LOCKED,
         /** Files are corrupt or missing. The node has to get the state from the other members. */
         CORRUPT,
-        /** A newer release wrote it. */
+        /** The store was written by a newer release. */
         NEWER,
         /** The directory cannot be read or written. */
         NOT_ACCESSIBLE

@@ -3,13 +3,13 @@ package io.quorate.adapter.rocks;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps writes within the rate that RocksDB allows while its compactions are behind. RocksDB
- * charges each write for the one before it, even if it has refused that (db/write_controller.cc).
- * So a writer that tries again too early never gets through. For the thread that writes.
+ * Keeps writes within RocksDB's delayed write rate while compactions are behind. RocksDB delays
+ * each write by the size of the previous one, even a refused one (db/write_controller.cc), so a
+ * writer that retries too early never succeeds. For the writing thread only.
  */
 final class WriteThrottle {
 
-    /** A writer that comes late may make up for this much time. */
+    /** The most unused time that a late writer may spend as a burst. */
     private static final long CATCH_UP_NANOS_MAX = 10_000_000;
 
     private final LongSupplier bytesPerSecond;
@@ -44,7 +44,7 @@ final class WriteThrottle {
         lastBytes = bytes;
     }
 
-    /** The write before was not paid for, and the next try will be charged for this one. */
+    /** Records a refused write. The retry must wait for both its bytes and the previous write's. */
     void refused(int bytes) {
         isActive = true;
         owedBytes = (double) lastBytes + bytes;

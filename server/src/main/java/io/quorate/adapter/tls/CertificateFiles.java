@@ -9,18 +9,18 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The files of a directory of certificates, as they were at one moment.
+ * The contents of a certificate directory at one moment.
  *
- * @param ca empty for a port that verifies nobody
- * @param clientCa empty if {@code ca} signs the users too
+ * @param ca empty for a port that does not verify clients
+ * @param clientCa empty if {@code ca} also signs user certificates
  */
 record CertificateFiles(
         PemFile certificate, PemFile key, Optional<PemFile> ca, Optional<PemFile> clientCa) {
 
-    /** How often to begin again if the directory is replaced while it is read. */
+    /** The most attempts to read the files, if the directory is replaced during the read. */
     private static final int ATTEMPTS_MAX = 10;
 
-    /** Reads files. */
+    /** Reads the current certificate files. */
     interface Source {
         CertificateFiles read() throws CertificateFileException;
     }
@@ -71,8 +71,8 @@ record CertificateFiles(
     }
 
     /**
-     * Kubernetes writes new files to a new directory, points the link {@code ..data} to it, and
-     * deletes the old one. Others do the same with a link to the whole directory.
+     * Resolves the directory's symlink once, so that all files come from one version. Kubernetes
+     * rotates files by repointing {@code ..data}; other tools repoint the whole directory.
      */
     private static Path resolve(Path directory) {
         Path data = directory.resolve("..data");

@@ -18,7 +18,8 @@ import javax.naming.ldap.Rdn;
 
 /**
  * The names in the certificates of one cluster: the URIs {@code quorate://CLUSTER/node/ID} and
- * {@code quorate://CLUSTER/user/NAME}. A certificate with several names of a kind names nobody.
+ * {@code quorate://CLUSTER/user/NAME}. A certificate with several node names, or several user
+ * names, identifies no one.
  */
 record CertificateNames(String cluster, TlsSettings.CertNames users) {
 
@@ -43,7 +44,7 @@ record CertificateNames(String cluster, TlsSettings.CertNames users) {
         return new Identity(node(certificate), user, Fingerprints.ofAllForms(certificate));
     }
 
-    /** Whether it claims to be a node's, of whatever cluster. */
+    /** Whether the certificate has a node URI, of any cluster. */
     static boolean isOfNode(X509Certificate certificate) {
         return uris(certificate).stream().anyMatch(ANY_NODE.asMatchPredicate());
     }

@@ -8,14 +8,14 @@ import org.slf4j.LoggerFactory;
 import java.util.Optional;
 
 /**
- * The current content of one directory of certificates. Files that cannot be used leave the old
- * ones in use. Safe to share between threads.
+ * The certificates loaded from one directory. If new files are invalid, the old ones stay in use.
+ * Safe to share between threads.
  */
 final class CertificateStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(CertificateStore.class);
 
-    /** What the owner demands of a certificate, beyond that it is valid. */
+    /** An extra check that a valid certificate must pass before it is used. */
     interface Check {
         void require(TlsContext next, Optional<TlsContext> before) throws CertificateFileException;
     }
@@ -44,12 +44,15 @@ final class CertificateStore {
         return failures;
     }
 
-    /** Whether the files on the disk are refused. */
+    /** Whether the last reload rejected the files on disk. */
     boolean isFailing() {
         return failure.isPresent();
     }
 
-    /** Takes the files if they have changed. Refused ones are tried again: time may cure them. */
+    /**
+     * Reloads the files if they have changed. Rejected files are retried, as they may become valid
+     * with time.
+     */
     synchronized void reload() {
         Optional<CertificateFiles> read = Optional.empty();
         try {

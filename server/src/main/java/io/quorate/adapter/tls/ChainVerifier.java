@@ -6,7 +6,9 @@ import java.util.List;
 
 import javax.net.ssl.X509TrustManager;
 
-/** Verifies the other end of a connection. The CAs of users cannot make a node, nor the reverse. */
+/**
+ * Verifies the peer's certificate chain. A user CA cannot issue node certificates, nor the reverse.
+ */
 record ChainVerifier(TrustedCas nodes, TrustedCas users) implements X509TrustManager {
 
     void verify(List<X509Certificate> chain, TrustedCas.Usage usage) throws CertificateException {
@@ -20,7 +22,10 @@ record ChainVerifier(TrustedCas nodes, TrustedCas users) implements X509TrustMan
         }
     }
 
-    /** It may be an intermediate CA under the root of the nodes, also a renewed one. */
+    /**
+     * Whether a CA is trusted only for users. Compared by key, because it may be an intermediate
+     * under the nodes' root, and may have been renewed.
+     */
     private boolean signsOnlyUsers(X509Certificate ca) {
         return users.hasKeyOf(ca) && !nodes.hasKeyOf(ca);
     }
@@ -38,8 +43,8 @@ record ChainVerifier(TrustedCas nodes, TrustedCas users) implements X509TrustMan
     }
 
     /**
-     * A client that is told the CAs withholds a certificate of another one, and would pass for a
-     * client without any. This way it learns that its certificate is refused.
+     * Advertises no CAs. Otherwise a client with a certificate from another CA would withhold it
+     * and look anonymous, instead of learning that it is rejected.
      */
     @Override
     public X509Certificate[] getAcceptedIssuers() {

@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The fingerprints of certificates: their SHA-256, in lower-case hex. A CA signs only the body of a
- * certificate. Anybody can encode the rest in another way, or turn an ECDSA signature (r, s) into
- * the equally valid (r, n - s). So a revocation has to know a certificate in all these forms.
+ * Certificate fingerprints: SHA-256, in lower-case hex. A CA signs only a certificate's body, so
+ * anyone can re-encode the rest, or turn an ECDSA signature (r, s) into the equally valid (r, n -
+ * s). A revocation must therefore match all these forms.
  */
 final class Fingerprints {
 
@@ -28,10 +28,10 @@ final class Fingerprints {
     private static final int SEQUENCE = 0x30;
     private static final byte VERSION = (byte) 0xA0;
 
-    /** Those of ECDSA with any hash begin so. */
+    /** The common prefix of the OIDs of all ECDSA signature algorithms. */
     private static final String ECDSA_OIDS = "1.2.840.10045.4.";
 
-    /** The orders n of the curves that the JDK verifies. A certificate does not name its CA's. */
+    /** The orders n of the JDK's curves. All are tried: a certificate omits its CA's curve. */
     private static final List<BigInteger> ORDERS =
             Stream.of("secp256r1", "secp384r1", "secp521r1").map(Fingerprints::order).toList();
 
@@ -47,7 +47,7 @@ final class Fingerprints {
         }
     }
 
-    /** That of the certificate as it is encoded. */
+    /** The fingerprint of the certificate exactly as it is encoded. */
     static String of(X509Certificate certificate) {
         try {
             return sha256(certificate.getEncoded());
@@ -56,9 +56,7 @@ final class Fingerprints {
         }
     }
 
-    /**
-     * That of a verified certificate, and those of the forms in which its CA may have issued it.
-     */
+    /** The fingerprints of a verified certificate, in every form its CA may have issued it in. */
     static List<String> ofAllForms(X509Certificate certificate) {
         try {
             byte[] body = certificate.getTBSCertificate();
@@ -79,7 +77,7 @@ final class Fingerprints {
         }
     }
 
-    /** The signed copy of it, which follows the version, if any, and the serial number. */
+    /** The signature algorithm in the signed body, after the optional version and the serial. */
     private static byte[] signatureAlgorithm(byte[] body) {
         ByteBuffer fields = content(ByteBuffer.wrap(body));
         if (fields.get(0) == VERSION) content(fields);
@@ -104,7 +102,7 @@ final class Fingerprints {
                 .toList();
     }
 
-    /** Takes the next element, and returns what follows its tag and length. */
+    /** Consumes the next DER element, and returns its content without tag and length. */
     private static ByteBuffer content(ByteBuffer from) {
         from.get();
         int length = Byte.toUnsignedInt(from.get());

@@ -1,6 +1,6 @@
 package io.quorate.adapter.tls;
 
-/** Why a port has closed a connection before it carried anything. */
+/** Why a port closed a connection before its handshake completed. */
 public enum HandshakeFailure {
     /** The other end speaks plain text, and the port takes only TLS. */
     PLAIN_TEXT,
@@ -10,6 +10,6 @@ public enum HandshakeFailure {
     REFUSED,
     /** The handshake has not ended in time. */
     TIMEOUT,
-    /** The port needed the place or the memory. */
+    /** The connection was evicted to free a slot or memory for others. */
     EVICTED
 }

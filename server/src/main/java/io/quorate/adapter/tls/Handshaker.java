@@ -19,8 +19,8 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLHandshakeException;
 
 /**
- * Runs the handshakes of one port, or those that this node begins. Their signatures take
- * milliseconds, so they have a thread of their own, and a flood at one port delays no other.
+ * Runs the TLS handshakes of one port, or of outgoing connections. Signing takes milliseconds, so
+ * each instance has its own thread, and a flood at one port delays no other.
  */
 final class Handshaker implements AutoCloseable {
 
@@ -35,11 +35,11 @@ final class Handshaker implements AutoCloseable {
     }
 
     /**
-     * Adds TLS after a handler. On the connection's loop.
+     * Adds TLS to the pipeline after a handler. Call on the connection's event loop.
      *
-     * @param prepare sets the engine up
-     * @return who is at the other end, before the first byte from there is passed on. If it fails,
-     *     the connection is closed
+     * @param prepare configures the SSL engine
+     * @return the peer's identity, which completes before any of its data is passed on. If it
+     *     fails, the connection is closed
      */
     Future<Optional<Identity>> begin(
             ChannelHandlerContext after,
@@ -55,7 +55,8 @@ final class Handshaker implements AutoCloseable {
                 new SslHandler(
                         engine,
                         task -> {
-                            // A client of TLS 1.2 could demand one handshake after the other.
+                            // Refuse renegotiation: a TLS 1.2 client could request handshakes
+                            // endlessly.
                             if (result.isDone() && !engine.getUseClientMode()) close(connection);
                             else execute(connection, task);
                         });
@@ -83,7 +84,7 @@ final class Handshaker implements AutoCloseable {
         }
     }
 
-    /** A connection has one task at a time. Those of closed connections cost nothing. */
+    /** Runs a handshake task, unless its connection has closed. Each has one task at a time. */
     private void execute(Channel connection, Runnable task) {
         try {
             thread.execute(

@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Whom a verified certificate names. It names a node, a user, or nobody.
+ * The identity in a verified certificate: a node, a user, or neither.
  *
  * @param node the id of a node of this cluster, which need not be a member
- * @param user has no control characters
- * @param fingerprints those of all forms in which its CA may have issued the certificate
+ * @param user the user name, without control characters
+ * @param fingerprints the fingerprints of all forms in which its CA may have issued the certificate
  */
 public record Identity(Optional<String> node, Optional<String> user, List<String> fingerprints) {}

@@ -3,10 +3,11 @@ package io.quorate.adapter.tls;
 import java.util.Optional;
 
 /**
- * The event that tells the later handlers of a pipeline what the connection is. It comes once,
- * before the first byte. Until then they must write nothing, unless the port's mode is {@code OFF}.
+ * The Netty event that tells later handlers a connection's protocol, encryption and peer. It fires
+ * once, before the first byte. Until then they must write nothing, unless the port's mode is {@code
+ * OFF}.
  *
- * @param identity empty if the other end has shown no certificate
+ * @param identity empty if the peer presented no certificate
  */
 public record Negotiated(Protocol protocol, boolean isEncrypted, Optional<Identity> identity) {
 

@@ -18,15 +18,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * The TLS of one node: its certificates, its three ports, and its ways to dial. Without a directory
- * it starts no thread. Safe to share between threads.
+ * The TLS setup of one node: its certificates, its three ports, and its outgoing connections.
+ * Without a certificate directory it starts no thread. Safe to share between threads.
  */
 public final class NodeTls implements AutoCloseable {
 
     private static final long RELOAD_SECONDS = 10;
 
     /**
-     * Whom the certificate must name.
+     * The names that this node's certificate must contain.
      *
      * @param cluster the cluster's name
      * @param clientHost the host that clients are told to dial
@@ -56,7 +56,7 @@ public final class NodeTls implements AutoCloseable {
     public static NodeTls open(TlsSettings settings, Owner owner) throws CertificateFileException {
         var tls = new NodeTls(settings, owner, PendingHandshakes.TIMEOUT);
         if (tls.stores.isEmpty()) return tls;
-        // A periodic task that throws never runs again. One that is executed is logged.
+        // Resubmit the reload: if it threw inside the periodic task, that would silently stop.
         Runnable reload = () -> tls.reloader.execute(tls::reload);
         var _ =
                 tls.reloader.scheduleWithFixedDelay(
@@ -118,7 +118,7 @@ public final class NodeTls implements AutoCloseable {
         return toClientPorts;
     }
 
-    /** Takes new files, and closes the connections that are no longer trusted. Blocks. */
+    /** Reloads changed files, and closes the connections that are no longer trusted. Blocks. */
     public synchronized void reload() {
         stores.forEach(CertificateStore::reload);
         own.map(CertificateStore::current).ifPresent(verified::verifyAll);

@@ -40,7 +40,7 @@ record OwnCertificateCheck(CertificateNames names, NodeId node, Optional<String>
                                 + clientHost.get()
                                 + " of --advertise-client, so clients that dial it will refuse"
                                 + " this node");
-        // Clients may all come through a balancer. But what has worked must not stop.
+        // Only warn, as clients may all use a load balancer; but a reload must not drop the name.
         if (before.filter(this::hasHost).isPresent()) throw missing;
         LOG.warn("{}", missing.getMessage());
     }

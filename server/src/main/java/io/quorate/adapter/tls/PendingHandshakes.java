@@ -14,20 +14,24 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The connections of a port that have not finished their handshake. Anybody can open them, so their
- * time and their bytes are limited, and they give way to newer ones. Owned by the port's loop.
+ * The connections of a port that have not finished their handshake. They are unauthenticated, so
+ * their time and bytes are limited, and the oldest are evicted for new ones. Owned by the port's
+ * event loop.
  */
 final class PendingHandshakes {
 
     static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /**
-     * How much all of them may have sent. Bytes pile up while a handshake waits for its thread. An
-     * ordinary one has 2 to 5 KiB.
+     * The limit on bytes received by all pending handshakes, which pile up while they wait for the
+     * handshake thread. A normal handshake has 2 to 5 KiB.
      */
     static final long BYTES_MAX = 32 << 20;
 
-    /** Each takes some 20 KiB of the heap, and their thread ends no more within the timeout. */
+    /**
+     * The limit on pending handshakes. Each takes about 20 KiB of heap, and the handshake thread
+     * could not finish more within the timeout.
+     */
     static final int COUNT_MAX = 4_096;
 
     private final TlsFailures failures;
@@ -40,14 +44,14 @@ final class PendingHandshakes {
         this.timeout = timeout;
     }
 
-    /** Closes the oldest one. Returns whether there was one. */
+    /** Closes the oldest pending connection. Returns false if there is none. */
     boolean evictOldest() {
         if (oldestFirst.isEmpty()) return false;
         oldestFirst.getFirst().fail(HandshakeFailure.EVICTED, "a newer one needs its place");
         return true;
     }
 
-    /** The handler of one connection. It stands before TLS, so its close waits for nothing. */
+    /** Tracks one connection. It precedes the TLS handler, so closing does not wait for TLS. */
     final class Entry extends ChannelInboundHandlerAdapter {
 
         private ChannelHandlerContext context;
@@ -84,7 +88,7 @@ final class PendingHandshakes {
             }
         }
 
-        /** The connection may stay. */
+        /** Stops tracking the connection, because its handshake has succeeded. */
         void finish() {
             if (forget()) context.pipeline().remove(this);
         }

@@ -8,12 +8,12 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The addresses that have answered TLS in plain text. One is forgotten with the last connection to
- * it, because a member that restarts may come back with TLS. Safe to share between threads.
+ * The addresses that answered a TLS handshake in plain text. An address is forgotten when its last
+ * connection closes, because a restarted member may have TLS. Safe to share between threads.
  */
 final class PlainAddresses {
 
-    /** How long an address is kept for its first connection: longer than callers wait to retry. */
+    /** How long an address with no connection yet is kept; longer than callers' retry delay. */
     private static final long UNUSED_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
     private static final class Use {
@@ -27,7 +27,7 @@ final class PlainAddresses {
         known.putIfAbsent(address, new Use());
     }
 
-    /** Whether a new connection has to be in plain text. If so, it keeps its address known. */
+    /** Whether a new connection must use plain text. If so, its address is kept until it closes. */
     synchronized boolean join(Channel connection) {
         long now = System.nanoTime();
         known.values()

@@ -5,7 +5,7 @@ import java.util.Locale;
 
 /** The TCP ports of a node. */
 public enum Port {
-    /** A client that names no protocol wants the HTTP API. One that offers both gets HTTP/2. */
+    /** The client port. Without ALPN a client gets HTTP/1.1; one that offers both gets HTTP/2. */
     CLIENT(Protocol.HTTP_1, Protocol.HTTP_2),
     PEER(Protocol.HTTP_2),
     HTTP(Protocol.HTTP_1);
@@ -17,12 +17,12 @@ public enum Port {
         this.protocols = List.of(protocols);
     }
 
-    /** What it speaks inside TLS. A client that offers several, or none, gets the first. */
+    /** The port's ALPN protocols, in order of preference. The first is also the default. */
     List<Protocol> protocols() {
         return protocols;
     }
 
-    /** Its name in flags, metrics and messages. */
+    /** The port's name in flags, metrics and messages. */
     public String word() {
         return name().toLowerCase(Locale.ROOT);
     }

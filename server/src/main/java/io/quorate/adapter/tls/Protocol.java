@@ -17,7 +17,7 @@ public enum Protocol {
         this.alpn = alpn;
     }
 
-    /** Its name in a handshake (RFC 7301). */
+    /** The protocol's ALPN identifier (RFC 7301). */
     String alpn() {
         return alpn;
     }

@@ -13,14 +13,15 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     private static final byte TLS_HANDSHAKE = 22;
 
     /**
-     * HTTP/2 begins with "PRI" (RFC 9113, section 3.4). Of HTTP/1.1, only WebDAV has such methods.
+     * The first two bytes of HTTP/2's preface "PRI" (RFC 9113, section 3.4). In HTTP/1.1, only
+     * WebDAV methods begin with them.
      */
     private static final short HTTP_2_PREFACE = ('P' << 8) | 'R';
 
-    /** What to do with the connection. Each method returns whether it goes on. */
+    /** Handles a connection once its protocol is known. Each method returns false to refuse it. */
     interface Routes {
 
-        /** May add handlers after the context. */
+        /** Handles a TLS connection. May add handlers after {@code context}. */
         boolean tls(ChannelHandlerContext context);
 
         boolean plain(ChannelHandlerContext context, Protocol protocol);

@@ -39,7 +39,7 @@ record TlsContext(
 
     private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
 
-    /** Those that HTTP/2 allows (RFC 9113, section 9.2.2). */
+    /** The cipher suites that HTTP/2 allows (RFC 9113, section 9.2.2). */
     private static final String[] CIPHERS = {
         "TLS_AES_128_GCM_SHA256",
         "TLS_AES_256_GCM_SHA384",
@@ -52,10 +52,10 @@ record TlsContext(
         "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256"
     };
 
-    /** The JDK would keep 20,480 sessions, each with its certificates, on a small heap. */
+    /** The size of the TLS session cache. The JDK's default of 20,480 would strain a small heap. */
     private static final int SESSIONS_MAX = 256;
 
-    /** The key store exists only in memory. */
+    /** An empty password, since the key store exists only in memory. */
     private static final char[] NO_PASSWORD = {};
 
     static TlsContext load(CertificateFiles files) throws CertificateFileException {
@@ -93,8 +93,7 @@ record TlsContext(
     private static SSLContext jdk(
             List<X509Certificate> chain, PrivateKey key, Optional<ChainVerifier> verifier)
             throws GeneralSecurityException, IOException {
-        // Unlike PKCS12, this kind takes a chain in any order, and derives no key from the
-        // password.
+        // Unlike PKCS12, JKS accepts a chain in any order, and derives no key from the password.
         var store = KeyStore.getInstance("JKS");
         store.load(null, null);
         store.setKeyEntry("own", key, NO_PASSWORD, chain.toArray(X509Certificate[]::new));
@@ -106,9 +105,7 @@ record TlsContext(
         return context;
     }
 
-    /**
-     * An engine for one connection, which will carry one of these protocols; if it can, the first.
-     */
+    /** Creates the SSL engine for one connection, with ALPN protocols in order of preference. */
     SSLEngine newEngine(TrustedCas.Usage side, List<Protocol> protocols) {
         SSLEngine engine = jdk.createSSLEngine();
         engine.setUseClientMode(side == TrustedCas.Usage.CLIENT);

@@ -14,9 +14,9 @@ import java.util.Optional;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
 /**
- * Puts TLS under the connections that this node opens to one kind of port. It demands the name of a
- * node, not of a host, so members may move. Later handlers get {@link Negotiated} or an exception.
- * Safe to share between threads.
+ * Adds TLS to the connections that this node opens to one kind of port. It verifies the node id in
+ * the certificate, not the host name, so members may move. Later handlers get {@link Negotiated} or
+ * an exception. Safe to share between threads.
  */
 public final class TlsDialler {
 
@@ -41,9 +41,9 @@ public final class TlsDialler {
 
     /**
      * The first handler of a new connection. Under {@code BOTH}, a connection to a port without TLS
-     * fails, and the next one there is in plain text.
+     * fails, and the next one to that port uses plain text.
      *
-     * @param node who must answer; if empty, any node of this cluster
+     * @param node the node whose certificate is expected; if empty, any node of this cluster
      */
     public ChannelHandler newHandler(Optional<NodeId> node) {
         return new ChannelInboundHandlerAdapter() {
@@ -87,7 +87,7 @@ public final class TlsDialler {
         fail(connection, new SSLPeerUnverifiedException("the certificate there names " + why));
     }
 
-    /** A bad certificate never leads to plain text. */
+    /** Fails the connection. Only a non-TLS peer, never a bad certificate, enables plain text. */
     private void fail(Channel connection, Throwable cause) {
         if (mode == TlsMode.BOTH && cause instanceof NotSslRecordException) {
             plain.add(connection.remoteAddress());

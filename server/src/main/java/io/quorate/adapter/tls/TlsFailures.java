@@ -19,7 +19,7 @@ public final class TlsFailures {
 
     private static final Logger LOG = LoggerFactory.getLogger(TlsFailures.class);
 
-    /** Strangers decide how often a handshake fails, so each reason gets a line only this often. */
+    /** The minimum interval between log lines for one reason, since anyone can cause failures. */
     private static final long LINE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final int CHARACTERS_MAX = 300;
@@ -50,7 +50,7 @@ public final class TlsFailures {
                 printable(why));
     }
 
-    /** What TLS has to say about a failed connection, as one short line; empty if nothing. */
+    /** The TLS error behind a failure, as one short line; empty if TLS was not the cause. */
     public static Optional<String> explain(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof NotSslRecordException) {
@@ -61,7 +61,7 @@ public final class TlsFailures {
         return Optional.empty();
     }
 
-    /** The other end chooses the names in its certificate. */
+    /** Sanitizes and shortens text for the log, since the peer controls its certificate's names. */
     static String printable(String text) {
         String line = String.valueOf(text).replaceAll("[^ -~]", "?");
         return line.length() <= CHARACTERS_MAX ? line : line.substring(0, CHARACTERS_MAX) + "...";

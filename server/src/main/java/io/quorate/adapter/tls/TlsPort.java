@@ -16,8 +16,8 @@ import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 
 /**
- * Decides which connections a port takes, and puts TLS under those that want it. Later handlers get
- * {@link Negotiated}. Owned by the port's loop.
+ * Decides which connections a port accepts, and adds TLS to those that start a handshake. Later
+ * handlers get {@link Negotiated}. Owned by the port's event loop.
  */
 public final class TlsPort {
 
@@ -73,7 +73,7 @@ public final class TlsPort {
         return failures;
     }
 
-    /** The handlers of a new connection. They stand before all that read or write its content. */
+    /** The first handlers of a new connection. Add them before any that read or write data. */
     public ChannelHandler[] newHandlers() {
         PendingHandshakes.Entry entry = pending.new Entry();
         var detector = new ProtocolDetector(new Admission(entry));
@@ -101,19 +101,22 @@ public final class TlsPort {
         }
     }
 
-    /** The way of one connection into this port. */
+    /** Admits or refuses one incoming connection. */
     private final class Admission implements ProtocolDetector.Routes {
 
         private final PendingHandshakes.Entry entry;
 
-        /** The thread of the handshake sets it. */
+        /** Whether the client offered both HTTP/1.1 and HTTP/2. Set by the handshake thread. */
         private volatile boolean offersBoth;
 
         Admission(PendingHandshakes.Entry entry) {
             this.entry = entry;
         }
 
-        /** Under {@code ONLY}, the HTTP port answers probes in plain text, and refuses the rest. */
+        /**
+         * Refuses plain text under {@code ONLY}, except at the HTTP port, which still serves
+         * probes.
+         */
         @Override
         public boolean plain(ChannelHandlerContext context, Protocol protocol) {
             if (mode != TlsMode.ONLY || port == Port.HTTP) {
@@ -137,7 +140,7 @@ public final class TlsPort {
             if (handshaker.isEmpty()) {
                 String why = "it speaks TLS, and " + port.flag() + " is off";
                 failures.add(HandshakeFailure.TLS_OFF, context.channel(), why);
-                // By an answer that is no TLS, the other end learns what is wrong.
+                // Respond in plain text, so that the peer can tell that TLS is off.
                 close(context, BAD_REQUEST.formatted("no"));
                 return false;
             }
@@ -165,7 +168,7 @@ public final class TlsPort {
         }
 
         /**
-         * A proxy that offers both protocols can pass gRPC on only over HTTP/2. Null refuses all.
+         * Picks the ALPN protocol; null refuses all. Prefers HTTP/2, which proxies need for gRPC.
          */
         private String choose(List<String> offered) {
             boolean hasHttp1 = offered.contains(Protocol.HTTP_1.alpn());
@@ -174,7 +177,10 @@ public final class TlsPort {
             return hasHttp2 ? Protocol.HTTP_2.alpn() : hasHttp1 ? Protocol.HTTP_1.alpn() : null;
         }
 
-        /** Who is no node stays at the peer port only to hear that it is denied. */
+        /**
+         * Passes a connection on after its handshake. At the peer port, one without a node
+         * certificate keeps its handshake limits, and stays only to receive the denial.
+         */
         private void admit(ChannelHandlerContext context, Optional<Identity> identity) {
             String chosen =
                     context.pipeline().get(SslHandler.class).engine().getApplicationProtocol();

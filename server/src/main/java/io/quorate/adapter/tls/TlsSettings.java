@@ -26,7 +26,7 @@ public record TlsSettings(
         DEMAND
     }
 
-    /** Where a certificate names its user. */
+    /** Which field of a certificate holds the user name. */
     public enum CertNames {
         URI,
         CN

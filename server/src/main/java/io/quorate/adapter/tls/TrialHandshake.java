@@ -12,14 +12,15 @@ import java.util.List;
 import javax.net.ssl.SSLEngine;
 
 /**
- * A handshake of this node with itself, in memory. It finds what only TLS refuses, such as a chain
- * that is too long. The first one also loads the classes of TLS, which would hold up an event loop.
+ * An in-memory handshake of this node with itself. It finds problems that only a real handshake
+ * shows, such as a chain that is too long. The first one also loads the TLS classes, which would
+ * otherwise stall an event loop.
  */
 final class TrialHandshake {
 
     private TrialHandshake() {}
 
-    /** The context must have the CAs of its own certificate. */
+    /** Runs the handshake. The context must trust the CA of its own certificate. */
     static void run(TlsContext context) throws CertificateFileException {
         SSLEngine accepting = context.newEngine(TrustedCas.Usage.SERVER, List.of(Protocol.HTTP_2));
         accepting.setNeedClientAuth(true);
@@ -37,7 +38,7 @@ final class TrialHandshake {
         }
     }
 
-    /** Returns whether there was something to pass. */
+    /** Moves the pending TLS records to the other channel. Returns false if there were none. */
     private static boolean pass(EmbeddedChannel from, EmbeddedChannel to) {
         boolean hasPassed = false;
         while (from.readOutbound() instanceof ByteBuf record) {

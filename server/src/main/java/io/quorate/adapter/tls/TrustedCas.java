@@ -21,13 +21,13 @@ import javax.net.ssl.X509TrustManager;
 /** The CAs of one file. The JDK verifies chains; this class says in plain words why one fails. */
 record TrustedCas(Path file, X509TrustManager verifier) {
 
-    /** What a certificate is shown for. */
+    /** The side of a connection that presents a certificate. */
     enum Usage {
         CLIENT,
         SERVER
     }
 
-    /** JSSE's name for the key exchange of TLS 1.3. It demands a key that may sign. */
+    /** JSSE's name for the TLS 1.3 key exchange. It requires a key that is valid for signing. */
     private static final String KEY_EXCHANGE = "UNKNOWN";
 
     static TrustedCas of(PemFile file) throws CertificateFileException {

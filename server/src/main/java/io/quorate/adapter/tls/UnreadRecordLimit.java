@@ -5,14 +5,14 @@ import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 
 /**
- * Closes a connection whose other end reads nothing, and still makes TLS write. TLS answers each
- * KeyUpdate by itself (RFC 8446, section 4.6.3), so no limit of a higher protocol sees these
- * records pile up. One for each connection, between the socket and TLS.
+ * Closes a connection whose peer makes TLS write but never reads. TLS answers each KeyUpdate by
+ * itself (RFC 8446, section 4.6.3), so no higher protocol's limit sees these records pile up. One
+ * for each connection, between the socket and TLS.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A channel that fails to close is closed.
 final class UnreadRecordLimit extends ChannelOutboundHandlerAdapter {
 
-    /** HTTP/2 holds data back at a full socket, but may write two headers for each open call. */
+    /** The most records written to a full socket. HTTP/2 may still write two headers per call. */
     static final int RECORDS_MAX = 20_000;
 
     private int records;

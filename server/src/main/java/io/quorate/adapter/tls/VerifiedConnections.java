@@ -19,14 +19,14 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
 /**
- * The open connections whose other end has shown a certificate. One ends when that expires or its
- * CA is dropped. Safe to share between threads.
+ * The open connections whose peer presented a certificate. A connection is closed when that
+ * certificate expires or its CA is removed. Safe to share between threads.
  */
 final class VerifiedConnections {
 
     private static final Logger LOG = LoggerFactory.getLogger(VerifiedConnections.class);
 
-    /** How long calls in flight may go on, and a link has to move to a new connection. */
+    /** The grace period for calls in flight to finish, and for a peer link to reconnect. */
     private static final long GRACE_MILLIS = 5_000;
 
     private record Proof(List<X509Certificate> chain, TrustedCas.Usage usage, TlsContext by) {}
@@ -61,7 +61,7 @@ final class VerifiedConnections {
         return Optional.of(names.identity(chain.getFirst()));
     }
 
-    /** Verifies again what other CAs have verified, or what has expired. Not on an event loop. */
+    /** Rechecks connections whose chain has expired or predates a reload. Not on an event loop. */
     void verifyAll(TlsContext current) {
         Instant now = Instant.now();
         open.forEach(
@@ -86,7 +86,7 @@ final class VerifiedConnections {
         }
     }
 
-    /** HTTP/2 first says that it takes no new calls, and would then wait for all streams. */
+    /** Closes gracefully, then by force: after GOAWAY, HTTP/2 would wait for all its streams. */
     private static void close(Channel connection) {
         var _ = connection.close();
         Runnable cut = () -> connection.unsafe().close(connection.voidPromise());

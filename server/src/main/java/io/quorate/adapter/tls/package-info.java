@@ -1,6 +1,6 @@
 /**
- * TLS for all ports and all connections that a node opens: the files of certificates, their reload,
- * and the handshakes. Other adapters may use it. It must know none of them, and nothing of what a
+ * TLS for all of a node's ports and outgoing connections: certificate files, their reload, and
+ * handshakes. Other adapters may use this package. It must not depend on them, or on what a
  * connection carries.
  *
  * <p>Start reading at {@link io.quorate.adapter.tls.NodeTls}.

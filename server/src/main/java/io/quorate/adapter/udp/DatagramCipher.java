@@ -28,7 +28,7 @@ import javax.crypto.spec.SecretKeySpec;
  */
 public final class DatagramCipher {
 
-    /** It stands where a plain message has format 1. */
+    /** The format byte of an encrypted datagram; a plain one has 1 at the same offset. */
     private static final byte FORMAT = 2;
 
     private static final int HEADER_BYTES = Integer.BYTES + 1 + Long.BYTES;
@@ -36,7 +36,7 @@ public final class DatagramCipher {
     private static final int NONCE_BYTES = 12;
     private static final int SECRET_BYTES = 32;
 
-    /** A message, and the node that has sealed it. */
+    /** A decrypted message, and its authenticated sender. */
     record Opened(NodeId sender, ByteBuffer message) {}
 
     private record Inbound(NodeId sender, SecretKey secret, ReplayWindow seen) {}
@@ -55,7 +55,7 @@ public final class DatagramCipher {
     private final Map<Integer, Inbound> inbound = new HashMap<>();
     private final Map<NodeId, Outbound> outbound = new HashMap<>();
 
-    /** Draws the key for the datagrams of a node, in place of any earlier one. */
+    /** Generates the key that a node must use for its datagrams, replacing any earlier one. */
     public Bytes issueKey(NodeId sender) {
         revokeKey(sender);
         var random = new SecureRandom();
@@ -67,12 +67,12 @@ public final class DatagramCipher {
         return Bytes.wrap(key);
     }
 
-    /** Takes no more datagrams under the key of a node. */
+    /** Stops accepting datagrams encrypted with the key issued to a node. */
     public void revokeKey(NodeId sender) {
         inbound.values().removeIf(key -> key.sender().equals(sender));
     }
 
-    /** Seals the datagrams to a node with the key that it has just issued; if empty, with none. */
+    /** Encrypts future datagrams to a node with the key that it issued; an empty key clears it. */
     public void useKey(NodeId receiver, Bytes issued) {
         outbound.remove(receiver);
         if (issued.size() != Integer.BYTES + SECRET_BYTES) return;
@@ -88,7 +88,7 @@ public final class DatagramCipher {
         return new SecretKeySpec(key, Integer.BYTES, SECRET_BYTES, "AES");
     }
 
-    /** The datagram for a message; empty if this node has no key of the receiver. */
+    /** Encrypts a message; empty if the receiver has issued no key to this node. */
     Optional<ByteBuffer> seal(NodeId receiver, ByteBuffer message) {
         Outbound key = outbound.get(receiver);
         if (key == null) return Optional.empty();
@@ -103,13 +103,13 @@ public final class DatagramCipher {
         return Optional.of(datagram.flip());
     }
 
-    /** Whether the bytes claim to be sealed. */
+    /** Whether the datagram's header marks it as encrypted. Verifies nothing. */
     static boolean isSealed(ByteBuffer datagram) {
         return datagram.remaining() >= HEADER_BYTES + TAG_BYTES
                 && datagram.get(datagram.position() + Integer.BYTES) == FORMAT;
     }
 
-    /** Empty if the key is unknown, or the datagram was altered, has come before, or is too old. */
+    /** Decrypts a datagram; empty if its key is unknown, or it is altered, replayed or too old. */
     Optional<Opened> open(ByteBuffer sealed) {
         ByteBuffer datagram = sealed.slice();
         Inbound key = inbound.get(datagram.getInt(0));

@@ -23,19 +23,19 @@ public final class FailureDetector {
     /** What the detector needs of its node. Called on the loop. */
     public interface Host {
 
-        /** Where the member has proved who it is. Datagrams go nowhere else, responses included. */
+        /** The member's verified address. All datagrams to it go there, even responses. */
         Optional<InetSocketAddress> addressOf(NodeId member);
 
         /** Sends a message on the link to the member, if that is open. */
         void sendOnLink(NodeId member, ByteBuffer message);
 
-        /** See {@link SwimInput.Tick}. */
+        /** The peers to report in the next {@link SwimInput.Tick}. */
         List<NodeId> activePeers();
 
         /** A member's liveness has changed. */
         void livenessChanged(SwimEffect.LivenessChanged change);
 
-        /** Bytes have arrived that are no message of this cluster, or not of their sender. */
+        /** Reports a dropped message: invalid, from another cluster, or with a false sender. */
         void dropped();
     }
 
@@ -51,8 +51,8 @@ public final class FailureDetector {
     private long alarmNanos;
 
     /**
-     * @param guard runs a step at once, and ends the node if it throws
-     * @param tls that of the peer port; under {@code ONLY}, every datagram is sealed
+     * @param guard runs a step at once, and stops the node if it throws
+     * @param tls the peer port's TLS mode; under {@code ONLY}, every datagram is encrypted
      */
     public FailureDetector(
             EventLoop loop,
@@ -71,12 +71,12 @@ public final class FailureDetector {
         this.host = host;
     }
 
-    /** Uses datagrams too, if the port is free. Not on the loop. */
+    /** Binds the UDP port; if that fails, probes use TCP only. Do not call on the loop. */
     public void listen(InetSocketAddress address) {
         port.bind(loop, address);
     }
 
-    /** Handles bytes from the link of a node, which may be anything. */
+    /** Handles a message from a node's TCP link. The bytes are not yet validated. */
     public void receivedOnLink(NodeId sender, ByteBuffer bytes) {
         received(decode(sender, bytes), SwimTransport.LINK);
     }
@@ -92,7 +92,7 @@ public final class FailureDetector {
         received(message, SwimTransport.DATAGRAM);
     }
 
-    /** A node speaks only for itself. */
+    /** Decodes a message, and drops it if it names anyone but the actual sender. */
     private Optional<SwimMessage> decode(NodeId sender, ByteBuffer bytes) {
         return codec.decode(bytes).filter(message -> message.from().equals(sender));
     }
@@ -102,7 +102,7 @@ public final class FailureDetector {
                 valid -> step(new SwimInput.Received(valid, transport)), host::dropped);
     }
 
-    /** Makes a step, and carries its effects out. */
+    /** Feeds one input to SWIM, and executes the resulting effects. */
     public void step(SwimInput input) {
         guard.execute(
                 () -> {

@@ -1,6 +1,9 @@
 package io.quorate.adapter.udp;
 
-/** Which of a sender's last 64 counters have come (RFC 4303, section 3.4.3). They begin at 1. */
+/**
+ * The anti-replay window over a sender's last 64 counters (RFC 4303, section 3.4.3). Counters begin
+ * at 1.
+ */
 final class ReplayWindow {
 
     private long highest;

@@ -26,7 +26,7 @@ import java.util.zip.CRC32C;
  */
 public record SwimCodec(long clusterId) {
 
-    /** So a datagram fits the smallest packet that IPv6 guarantees. */
+    /** The largest message, chosen so that a datagram fits the minimum MTU of IPv6. */
     private static final int BYTES_MAX = 1_200;
 
     private static final byte FORMAT = 1;
@@ -52,7 +52,7 @@ public record SwimCodec(long clusterId) {
         out.put((byte) id.name().length()).put(id.name().getBytes(US_ASCII));
     }
 
-    /** Empty unless the bytes are one whole message of this cluster. */
+    /** Decodes a message; empty unless the bytes are exactly one valid message of this cluster. */
     public Optional<SwimMessage> decode(ByteBuffer in) {
         try {
             if (in.remaining() > BYTES_MAX || in.getInt() != checksum(in)) return Optional.empty();

@@ -20,7 +20,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** A UDP socket, which ends with its event loop. Whatever fails is a lost datagram and no more. */
+/** A UDP socket that closes with its event loop. Any error is treated as a lost datagram. */
 final class UdpPort extends SimpleChannelInboundHandler<DatagramPacket> {
 
     private static final Logger LOG = LoggerFactory.getLogger(UdpPort.class);
@@ -36,7 +36,7 @@ final class UdpPort extends SimpleChannelInboundHandler<DatagramPacket> {
         this.receiver = receiver;
     }
 
-    /** Tries to take the port. Not on the loop. */
+    /** Binds the port, and only logs a failure. Blocks, so do not call it on the loop. */
     void bind(EventLoop loop, InetSocketAddress address) {
         ChannelFuture bound =
                 new Bootstrap()

@@ -49,8 +49,8 @@ final class EffectiveConfig {
     }
 
     /**
-     * The setting has no value to show. The config file was already read, and a node is either a
-     * first member or joins a cluster.
+     * Whether a setting has no value to show. That includes the config file's own path, and
+     * whichever of the initial cluster and the join addresses does not apply.
      */
     private static boolean isUnset(Setting setting, KvdConfig config) {
         return switch (setting) {
@@ -71,7 +71,7 @@ final class EffectiveConfig {
         };
     }
 
-    /** The system will choose the port when the node listens. */
+    /** Whether the setting's port is 0, which the system replaces when the node listens. */
     private static boolean isChosenAtRuntime(Setting setting, KvdConfig config) {
         return setting == Setting.ADVERTISE_CLIENT
                 && config.addresses().advertiseClient().port() == 0;

@@ -19,19 +19,19 @@ import java.util.regex.Pattern;
 record EnvironmentSettings(Map<Setting, RawSetting> settings, List<String> problems) {
 
     /**
-     * Variables to ignore: the launcher's JVM options, and what Kubernetes sets in every container
-     * near a service named kvd.
+     * Variables to ignore: the launcher's JVM options, and those that Kubernetes injects for a
+     * service named kvd.
      */
     private static final Pattern IGNORED =
             Pattern.compile("KVD_(JAVA_OPTS|SERVICE_HOST|SERVICE_PORT.*|PORT|PORT_.*)");
 
-    /** What Kubernetes sets near a service whose name begins with kvd. */
+    /** The variables that Kubernetes injects for a service whose name begins with kvd. */
     private static final Pattern KUBERNETES_SERVICE =
             Pattern.compile(
                     "KVD_\\w+_(SERVICE_HOST|SERVICE_PORT(_\\w+)?"
                             + "|PORT_[0-9]+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)");
 
-    /** The name alone could also be a typo, so the value decides. */
+    /** Another Kubernetes variable. It could be a typo, so it is ignored only with a URL value. */
     private static final Pattern KUBERNETES_SERVICE_PORT = Pattern.compile("KVD_\\w+_PORT");
 
     private static final Pattern LINK = Pattern.compile("(tcp|udp|sctp)://.*");

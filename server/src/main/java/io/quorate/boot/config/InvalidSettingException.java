@@ -12,7 +12,7 @@ final class InvalidSettingException extends Exception {
         super(why, null, false, false);
     }
 
-    /** Quotes a text from outside for a message: shortened, and without control characters. */
+    /** Quotes user input for a message: shortened, and without control characters. */
     static String quoted(String text) {
         var shown = new StringBuilder("'");
         text.codePoints()

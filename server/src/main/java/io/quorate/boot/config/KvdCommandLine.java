@@ -35,7 +35,7 @@ public final class KvdCommandLine {
         /** Run a node. */
         record Run(KvdConfig config) implements Action {}
 
-        /** Make the node, while it is down, the only member, then exit. */
+        /** Turn this stopped node into the cluster's only member, then exit. */
         record MakeSoleSurvivor(KvdConfig config) implements Action {}
 
         /**
@@ -100,7 +100,7 @@ public final class KvdCommandLine {
         };
     }
 
-    /** picocli silently accepts a second value for a flag in a group. */
+    /** Finds flags that are given twice, which picocli silently accepts in an option group. */
     private static List<String> repeatedFlags(ParseResult flags) {
         List<String> problems = new ArrayList<>();
         for (OptionSpec option : flags.matchedOptionsSet()) {

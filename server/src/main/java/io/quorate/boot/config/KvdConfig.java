@@ -42,8 +42,8 @@ public record KvdConfig(
      *
      * @param id this node; one of the cluster's initial members
      * @param dataDir the directory for all data of the node, which may not exist yet
-     * @param zone empty if the node names none
-     * @param standbyTimeout zero turns it off, and empty leaves it as the cluster has it
+     * @param zone empty if none is set
+     * @param standbyTimeout zero turns it off; empty keeps the cluster's current value
      */
     public record Node(
             NodeId id, Path dataDir, String zone, String site, Optional<Duration> standbyTimeout) {}
@@ -107,13 +107,12 @@ public record KvdConfig(
 
         /**
          * The minimum election timeout of all groups but group 1. With less, a busy node cannot
-         * hold the elections of a hundred groups in time, and each one that fails makes more work.
+         * finish the elections of a hundred groups in time, and each failed one adds load.
          */
         private static final Duration OTHER_GROUP_TIMEOUT_MIN = Duration.ofSeconds(1);
 
         /**
-         * The timeouts of a group. They are whole multiples, so that heartbeats still leave
-         * together.
+         * A group's timeouts: whole multiples of group 1's, so that heartbeats are sent together.
          */
         public Consensus forGroup(GroupId group) {
             if (group.isFirst()) return this;
@@ -153,8 +152,9 @@ public record KvdConfig(
      *
      * @param consoleWrites whether the console may change keys
      * @param logLevel how much is logged
-     * @param etcdVersion the version that etcd's API reports
-     * @param httpHosts the names of this node in plain HTTP, beside those of its addresses
+     * @param etcdVersion the version that the etcd API reports
+     * @param httpHosts extra Host header values accepted over plain HTTP, besides this node's
+     *     addresses
      */
     public record Operation(
             ConsoleWrites consoleWrites,
@@ -163,16 +163,16 @@ public record KvdConfig(
             List<String> httpHosts) {}
 
     /**
-     * How this node treats users.
+     * The settings for authentication and user limits.
      *
-     * @param areRequired whether it refuses anonymous callers, also while users are off
-     * @param rightsStaleMax how long it goes on by the rights that it knows, without a leader of
-     *     group 1; empty for no limit
-     * @param passwordRounds of the hash of each password that is set through this node
-     * @param areMetricsOpen whether everybody gets the metrics while users are on
+     * @param areRequired whether anonymous callers are refused even while authentication is off
+     * @param rightsStaleMax how long known permissions stay valid while group 1 has no leader;
+     *     empty for no limit
+     * @param passwordRounds the hash iterations for passwords that are set through this node
+     * @param areMetricsOpen whether the metrics are public even while authentication is on
      * @param audit the file of the audit log
      * @param resetRoot the file with a new password for root
-     * @param limits what each user may take of this node
+     * @param limits each user's resource limits on this node
      */
     public record Users(
             boolean areRequired,
@@ -214,7 +214,7 @@ public record KvdConfig(
         return addresses.movedTo().getOrDefault(id(), cluster.initialMembers().get(id()));
     }
 
-    /** The host names by which plain HTTP may ask this node at one of its listeners. */
+    /** The Host header values that a listener accepts over plain HTTP. */
     public List<String> httpHosts(Address listener) {
         var own =
                 Stream.of(listener, addresses.advertiseClient(), advertisePeer())
@@ -222,7 +222,7 @@ public record KvdConfig(
         return Stream.concat(own, operation.httpHosts().stream()).toList();
     }
 
-    /** Whom this node's certificate must name. */
+    /** The names that this node's certificate must contain. */
     public NodeTls.Owner certificateOwner() {
         return new NodeTls.Owner(cluster.name(), id(), addresses.advertiseClient().host());
     }
@@ -232,16 +232,13 @@ public record KvdConfig(
         return !cluster.join().isEmpty();
     }
 
-    /** The same configuration in this cluster, whose id does not follow from the settings alone. */
+    /** A copy with this cluster id, for when the id cannot be computed from the settings alone. */
     public KvdConfig withClusterId(long id) {
         return new KvdConfig(
                 node, cluster.withId(id), addresses, tls, users, consensus, storage, operation);
     }
 
-    /**
-     * The members with which the group begins. Once the log names members and addresses, only those
-     * count.
-     */
+    /** The initial members. They are ignored once the log contains a membership. */
     public Members firstMembers() {
         if (isJoining()) return Members.NONE;
         var voters = new TreeMap<NodeId, String>();

@@ -15,7 +15,7 @@ public final class KvdVersion {
 
     private KvdVersion() {}
 
-    /** The commit as {@code --version} shows it, with its line's end. Empty if it is unknown. */
+    /** The commit line of {@code --version}, with its newline; empty if the commit is unknown. */
     static String commitLine() {
         return BuildCommit.current().map(hash -> "commit " + hash + "\n").orElse("");
     }

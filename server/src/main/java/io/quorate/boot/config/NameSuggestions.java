@@ -9,7 +9,7 @@ final class NameSuggestions {
 
     private NameSuggestions() {}
 
-    /** The known name that takes the fewest edits, if a third of its characters are enough. */
+    /** The closest known name by edit distance, if that is at most a third of its length. */
     static Optional<String> of(String unknown, List<String> known) {
         if (unknown.length() > CHARACTERS_MAX) return Optional.empty();
         return known.stream()
@@ -22,7 +22,7 @@ final class NameSuggestions {
         return of(unknown, known).map(name -> "; did you mean " + name + "?").orElse("");
     }
 
-    /** Longer names are no typing errors, and the limit keeps the table below small. */
+    /** The longest name that gets a suggestion. This bounds the edit distance's cost. */
     private static final int CHARACTERS_MAX = 100;
 
     /** The Levenshtein distance, computed with two rows. */

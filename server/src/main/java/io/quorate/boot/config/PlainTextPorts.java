@@ -23,7 +23,7 @@ public final class PlainTextPorts {
                 .toList();
     }
 
-    /** The warning for the operator, if there are such ports. */
+    /** A warning for the operator, if any port accepts plain text beyond loopback. */
     public static Optional<String> warning(KvdConfig config) {
         List<Port> exposed = exposed(config);
         if (exposed.isEmpty()) return Optional.empty();

@@ -37,7 +37,7 @@ public final class Quantities {
         return number << shift;
     }
 
-    /** A duration as it would be written. */
+    /** Formats a duration in the syntax of settings, such as {@code 300ms}. */
     public static String format(Duration duration) {
         if (duration.toNanosPart() % 1_000_000 != 0) return duration.toNanos() / 1_000 + "us";
         if (duration.toSeconds() >= 3_600 && duration.toMillis() % 3_600_000 == 0) {
@@ -48,7 +48,7 @@ public final class Quantities {
                 : duration.toMillis() + "ms";
     }
 
-    /** A size as it would be written. */
+    /** Formats a size in the syntax of settings, such as {@code 64MiB}. */
     static String format(long bytes) {
         if (bytes % (1L << 30) == 0) return (bytes >> 30) + "GiB";
         if (bytes % (1L << 20) == 0) return (bytes >> 20) + "MiB";

@@ -353,7 +353,7 @@ enum Setting {
         return Optional.of(text);
     }
 
-    /** The default depends on other settings. */
+    /** Marks a setting without a fixed default: it is unset, or depends on other settings. */
     private static Optional<String> derived() {
         return Optional.empty();
     }

@@ -34,15 +34,13 @@ final class SettingParsers {
     /** The most members. More would make a cluster slower, and no safer. */
     static final int MEMBERS_MAX = 9;
 
-    /**
-     * One pass of the loop may take a few milliseconds, so it could not keep a shorter interval.
-     */
+    /** The shortest heartbeat interval. One event loop iteration may take a few milliseconds. */
     static final Duration HEARTBEAT_MIN = Duration.ofMillis(5);
 
-    /** With a longer timeout, the cluster could be without a leader for minutes. */
+    /** The longest election timeout. With more, the cluster could be leaderless for minutes. */
     static final Duration ELECTION_TIMEOUT_MAX = Duration.ofMinutes(1);
 
-    /** A promotion waits this long. */
+    /** The longest standby timeout. A promotion has to wait for that timeout to pass. */
     static final Duration STANDBY_TIMEOUT_MAX = Duration.ofHours(1);
 
     /**
@@ -51,7 +49,7 @@ final class SettingParsers {
      */
     static final long SEGMENT_BYTES_MIN = 8L << 20;
 
-    /** The largest segment, in bytes: filling it ahead takes about a second. */
+    /** The largest journal segment, in bytes: preallocating it takes about a second. */
     static final long SEGMENT_BYTES_MAX = 1L << 30;
 
     /** The minimum memory of the store's cache and of its memtables, in bytes. */
@@ -75,21 +73,19 @@ final class SettingParsers {
     /** The highest rate of snapshots, in bytes a second: networks are no faster. */
     static final long RATE_MAX = 64L << 30;
 
-    /** The shortest time for which history is kept: a few times the interval between two checks. */
+    /** The shortest history retention: a few times the interval at which it is checked. */
     static final Duration HISTORY_KEEP_MIN = Duration.ofSeconds(1);
 
-    /** The longest time for which history is kept, except without limit. */
+    /** The longest history retention that can be given as a duration. */
     static final Duration HISTORY_KEEP_MAX = Duration.ofDays(100 * 365);
 
-    /**
-     * Practically without limit, for clusters that should not begin until all members are there.
-     */
+    /** The longest wait; practically forever, for clusters that must start with all members. */
     static final Duration NEW_CLUSTER_WAIT_MAX = Duration.ofDays(100 * 365);
 
-    /** The least that RFC 8018 recommends. */
+    /** The fewest PBKDF2 iterations, the minimum that RFC 8018 recommends. */
     private static final int PASSWORD_ROUNDS_MIN = 1_000;
 
-    /** A sign-in then takes some seconds, and must end before the client's timeout. */
+    /** The most PBKDF2 iterations. A sign-in then takes seconds, within the client's timeout. */
     private static final int PASSWORD_ROUNDS_MAX = 10_000_000;
 
     /** The longest DNS name, in characters (RFC 1035, section 2.3.4). */
@@ -125,7 +121,7 @@ final class SettingParsers {
         return members(text, MEMBERS_MAX);
     }
 
-    /** Members that have moved. They may have joined after the first ones. */
+    /** Parses {@code --moved-to}, which may name more members than an initial cluster has. */
     static SortedMap<NodeId, Address> movedMembers(String text) throws InvalidSettingException {
         return members(text, Members.MEMBERS_MAX);
     }
@@ -169,7 +165,7 @@ final class SettingParsers {
         return List.copyOf(addresses);
     }
 
-    /** Parses names with commas between them, into lower case. */
+    /** Parses comma-separated host names, and converts them to lower case. */
     static List<String> hostNames(String text) throws InvalidSettingException {
         List<String> names =
                 Stream.of(text.toLowerCase(Locale.ROOT).split(",", -1)).map(String::strip).toList();
@@ -193,12 +189,12 @@ final class SettingParsers {
         return onOrOff(text, true, false);
     }
 
-    /** Parses a limit, or off as 0. */
+    /** Wraps the parser of a limit, so that "off" is accepted as 0. */
     static Parser<Long> orOff(Parser<Long> limit) {
         return text -> text.equalsIgnoreCase("off") ? 0 : limit.parse(text);
     }
 
-    /** Parses a whole number from 1 on. */
+    /** Parses a whole number from 1 to {@code max}. */
     static Parser<Long> upTo(long max) {
         return text -> number(text, 1, max);
     }
@@ -269,7 +265,7 @@ final class SettingParsers {
         };
     }
 
-    /** The address for the other members. They have to know its port in advance. */
+    /** Parses the peer listen address. Port 0 is refused, as the other members must know it. */
     static Address peerListen(String text) throws InvalidSettingException {
         Address address = address(text);
         if (address.port() == 0) {
@@ -386,7 +382,7 @@ final class SettingParsers {
         return text.equalsIgnoreCase("off") ? Optional.empty() : Optional.of(longWait(text));
     }
 
-    /** Zero stands for off. */
+    /** Parses the standby timeout; "off" becomes zero. */
     static Duration standbyTimeout(String text) throws InvalidSettingException {
         if (text.equalsIgnoreCase("off")) return Duration.ZERO;
         Duration timeout = Quantities.duration(text);
@@ -430,7 +426,7 @@ final class SettingParsers {
         return bytes(text, STORE_BYTES_MIN, STORE_BYTES_MAX);
     }
 
-    /** A time, or a number of revisions. */
+    /** Parses the history retention: a duration, a number of revisions, or 0 for forever. */
     static HistoryRetention historyKeep(String text) throws InvalidSettingException {
         if (text.equals("0")) return new HistoryRetention.Forever();
         if (text.matches("[1-9][0-9]{0,17}"))
@@ -460,7 +456,7 @@ final class SettingParsers {
         return bytes;
     }
 
-    /** Digits alone, because Patroni parses them. */
+    /** Parses the reported etcd version. No suffix is allowed, because Patroni parses it. */
     static String version(String text) throws InvalidSettingException {
         if (text.matches("[0-9]{1,4}\\.[0-9]{1,4}\\.[0-9]{1,4}")) return text;
         throw new InvalidSettingException(

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  */
 final class SettingsReader {
 
-    /** More than a member can serve. */
+    /** The highest per-user limit that can be set; more than a member can serve. */
     private static final long USER_LIMIT_MAX = 100_000_000;
 
     private static final String LOOPBACK = "127.0.0.1";
@@ -140,7 +140,9 @@ final class SettingsReader {
                                 httpHosts)));
     }
 
-    /** The value of a setting; empty if it has none, or if it is invalid and now a problem. */
+    /**
+     * Parses a setting; empty if it is unset or invalid. An invalid one is added to the problems.
+     */
     private <T> Optional<T> read(Setting setting, SettingParsers.Parser<T> parser) {
         RawSetting text = given.get(setting);
         if (text == null) {
@@ -167,7 +169,7 @@ final class SettingsReader {
         problems.add((text == null ? setting.flag() : text.origin()) + ": " + what);
     }
 
-    /** The result means nothing if there are problems. */
+    /** Reads one section of the settings. The result is invalid if a problem was recorded. */
     private TlsSettings readTls() {
         var certs = read(Setting.CLIENT_CERTS, SettingParsers.oneOf(ClientCerts.class));
         var names = read(Setting.CERT_NAMES, SettingParsers.oneOf(CertNames.class));
@@ -190,7 +192,7 @@ final class SettingsReader {
         return tls;
     }
 
-    /** The result means nothing if there are problems. */
+    /** Reads one section of the settings. The result is invalid if a problem was recorded. */
     private KvdConfig.Users readUsers() {
         return new KvdConfig.Users(
                 read(Setting.REQUIRE_USERS, SettingParsers::isOn).orElse(false),
@@ -332,7 +334,7 @@ final class SettingsReader {
         return listen.isWildcard() ? listen.withHost(member.host()) : listen;
     }
 
-    /** The address to which others connect has to lead to where this node listens. */
+    /** Checks that the address that other members dial matches where this node listens. */
     private void checkPeerAddress(
             NodeId self,
             Address peer,

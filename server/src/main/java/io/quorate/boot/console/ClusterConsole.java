@@ -97,7 +97,7 @@ public final class ClusterConsole implements Console {
                 .thenApply(_ -> responses.stream().map(CompletableFuture::join).toList());
     }
 
-    /** Another member may have the address that this one had last. Its response is ignored. */
+    /** Awaits a member's status. Ignores a response from another member that took its address. */
     private static CompletionStage<StatusResponse> queryStatus(
             Peer peer, CompletionStage<Member> status) {
         long startNanos = System.nanoTime();

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
-/** Gives the HTTP port the node's users and rights. */
+/** Authenticates and authorizes HTTP requests against the cluster's users and permissions. */
 public final class ConsoleAuthority implements Authority {
 
     private final BooleanSupplier areUsersOn;
@@ -56,9 +56,7 @@ public final class ConsoleAuthority implements Authority {
                                         : failure));
     }
 
-    /**
-     * The same stage, which fails with an {@link AccessRefusal} if a credential or a right lacks.
-     */
+    /** Maps a call's authentication and permission failures to an {@link AccessRefusal}. */
     static <T> CompletionStage<T> withDenials(CompletionStage<T> call) {
         return call.exceptionallyCompose(
                 failure ->

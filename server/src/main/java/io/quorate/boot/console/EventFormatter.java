@@ -156,7 +156,7 @@ public final class EventFormatter implements ReplicaObserver {
     @Override
     public void failed(Failure failure, int requests) {}
 
-    /** The everyday events of many groups would push everything else out of sight. */
+    /** Records an event. Other groups than 1 record only alarms, or they would flood the list. */
     private void add(Kind kind, String text) {
         if (group.isFirst()) events.add(kind, text);
         else if (kind == Kind.ALARM) events.add(kind, "group " + group.value() + ": " + text);

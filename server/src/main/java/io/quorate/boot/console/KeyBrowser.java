@@ -25,7 +25,7 @@ final class KeyBrowser {
     /** How many versions of a key's history are shown. */
     private static final int VERSIONS_MAX = 20;
 
-    /** How long the search for them may take. After that, the versions found so far are shown. */
+    /** The time limit for reading a key's history. The versions found by then are shown. */
     private static final long HISTORY_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
 
     /**

@@ -125,7 +125,7 @@ record NodeStatsJson(NodeId self, JsonText json) {
         json.endList().end();
     }
 
-    /** Leaves out what this node does not know. */
+    /** Writes one replica of a quorum keyspace, omitting the fields this node does not know. */
     private void replica(NodeId replica, RingStatus status) {
         json.object().field("id", replica.name());
         if (replica.equals(self)) json.field("condition", word(status.condition()));

@@ -8,7 +8,7 @@ import java.util.Locale;
 /** The recent events at this node, as the console lists them. Safe to share between threads. */
 public final class RecentEvents {
 
-    /** As many events as a person looks through. */
+    /** The most events that are kept: about as many as a person would read. */
     private static final int EVENTS_MAX = 100;
 
     /** The kind of an event. The console may colour events by it. */

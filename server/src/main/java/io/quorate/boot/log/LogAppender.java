@@ -15,7 +15,7 @@ import java.util.OptionalLong;
 /** Formats events and queues their lines, without ever waiting. Any thread may use it. */
 final class LogAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
 
-    /** Some thousand lines: more than a node with the most groups logs at its start. */
+    /** The log queue's size: a few thousand lines, more than a full node logs at startup. */
     static final int QUEUE_BYTES_MAX = 512 << 10;
 
     private final LogLayout layout = new LogLayout();
@@ -49,8 +49,9 @@ final class LogAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
     }
 
     /**
-     * Whoever reaches a port can cause the lines of libraries, and the warnings of the adapters. A
-     * library may put anything into its message, so all its lines of one class are one kind.
+     * The rate limit key of an event; empty if it is not limited. Library lines and adapter
+     * warnings are limited, because any caller can trigger them. Library messages vary freely, so
+     * their key is just the logger.
      */
     private static Optional<String> limitedKind(ILoggingEvent event) {
         String logger = event.getLoggerName();

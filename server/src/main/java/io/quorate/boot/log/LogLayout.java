@@ -19,7 +19,7 @@ public final class LogLayout extends LayoutBase<ILoggingEvent> {
     /** The most frames of one stack trace. The top ones are the useful ones. */
     private static final int FRAMES_MAX = 32;
 
-    /** The longest message. It may quote what a stranger has sent. */
+    /** The longest logged message, since it may quote an unauthenticated caller's input. */
     private static final int MESSAGE_CHARS_MAX = 8 << 10;
 
     /** The most nested causes. */

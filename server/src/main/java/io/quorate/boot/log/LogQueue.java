@@ -8,9 +8,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 
 /**
- * Holds log lines for a thread that writes them, so that no other thread waits for their reader. A
- * full queue drops its oldest lines, because the last ones say why a process ended. A line in their
- * place says how many are missing. Any thread may use it.
+ * Queues log lines for a writer thread, so that no other thread blocks on a slow output. A full
+ * queue drops its oldest lines, because the last ones say why a process ended. A line in their
+ * place says how many are missing. Thread-safe.
  */
 final class LogQueue {
 
@@ -41,7 +41,7 @@ final class LogQueue {
         return queue;
     }
 
-    /** Never waits for the reader. */
+    /** Queues a line without blocking, and drops the oldest lines if the queue is full. */
     synchronized void add(byte[] line) {
         lines.add(line);
         bytes += line.length;

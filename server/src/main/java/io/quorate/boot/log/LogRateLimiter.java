@@ -8,12 +8,12 @@ import java.util.concurrent.TimeUnit;
 /** Limits how often each kind of log line appears. Any thread may use it. */
 final class LogRateLimiter {
 
-    /** So many lines of a kind may appear in each period. */
+    /** The most lines of one kind in each period. */
     static final int LINES_MAX = 5;
 
     static final long PERIOD_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** More than the code has places that log. Beyond it, the longest unused kind is dropped. */
+    /** The most kinds tracked, more than the code has. Beyond it, the least recently used goes. */
     private static final int KINDS_MAX = 256;
 
     private static final class Period {
@@ -26,9 +26,10 @@ final class LogRateLimiter {
     private long suppressed;
 
     /**
-     * Counts a line.
+     * Counts a line against its kind's limit.
      *
-     * @return empty if it is to be left out, else how many of its kind were left out before it
+     * @return empty if the line must be suppressed; otherwise how many of its kind were suppressed
+     *     since the last one
      */
     synchronized OptionalLong admit(String kind, long nowNanos) {
         Period period = periods.computeIfAbsent(kind, _ -> new Period());

@@ -27,15 +27,14 @@ public final class Logging {
 
     static final String PROJECT_PACKAGE = "io.quorate";
 
-    /** How long a process that ends waits for the reader of its log. */
+    /** How long an exiting process waits for its queued log lines to be written. */
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(1);
 
     private static final LogAppender STANDARD_ERROR = new LogAppender(System.err);
 
     /**
-     * These loggers report at length every call whose client left before the response, every
-     * request that is too long, and every try to reach a peer whose name has no address. The
-     * references keep their levels from being lost.
+     * The gRPC loggers to silence: they log every abandoned call, oversized request and failed DNS
+     * lookup at length. Holding them keeps their levels from being garbage collected.
      */
     private static final List<java.util.logging.Logger> NOISY_GRPC_LOGGERS =
             Stream.of(
@@ -67,7 +66,7 @@ public final class Logging {
         context.getLogger(PROJECT_PACKAGE).setLevel(Level.toLevel(level.name()));
     }
 
-    /** gRPC logs through the JDK, whose own handler would wait for standard error. */
+    /** Routes gRPC's JDK logging to SLF4J, since the JDK's handler can block on standard error. */
     private static void redirectJdkLogging() {
         var root = java.util.logging.Logger.getLogger("");
         for (Handler handler : root.getHandlers()) root.removeHandler(handler);
@@ -97,22 +96,22 @@ public final class Logging {
         public void close() {}
     }
 
-    /** Writes a line to standard error as it is, after those that wait. */
+    /** Writes an unformatted line to standard error, after the lines already queued. */
     public static void print(String line) {
         STANDARD_ERROR.queue().add((line + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Lets the last lines out before the process ends, unless nobody reads them. */
+    /** Waits briefly for the queued lines to be written, before the process exits. */
     public static void flush() {
         var _ = STANDARD_ERROR.queue().flush(FLUSH_TIMEOUT);
     }
 
-    /** The number of lines that standard error did not take in time. */
+    /** The number of lines dropped because standard error was too slow. */
     public static long linesDropped() {
         return STANDARD_ERROR.queue().dropped();
     }
 
-    /** The number of lines that were left out because their kind came too often. */
+    /** The number of lines suppressed by the rate limit. */
     public static long linesSuppressed() {
         return STANDARD_ERROR.limiter().suppressed();
     }

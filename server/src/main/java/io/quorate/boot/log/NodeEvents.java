@@ -31,7 +31,7 @@ public final class NodeEvents implements ReplicaObserver {
     private boolean isStalled;
 
     /**
-     * @param leaderKnown learns whether this node knows a leader of group 1
+     * @param leaderKnown called at each leader change of group 1, with whether a leader is known
      */
     public NodeEvents(
             GroupId group,

@@ -83,9 +83,9 @@ final class BackupReader implements AutoCloseable {
     }
 
     /**
-     * Opens a file, and checks everything before the state's own files.
+     * Opens a backup, and validates its header and first manifest.
      *
-     * @throws InvalidBackupException if it is corrupt or no snapshot
+     * @throws InvalidBackupException if it is corrupt or not a snapshot
      */
     static BackupReader open(Path file) throws IOException {
         try {
@@ -114,7 +114,7 @@ final class BackupReader implements AutoCloseable {
         }
     }
 
-    /** A name that differs for backups with different content. */
+    /** The backup's id, which differs for backups with different content. */
     Bytes name() {
         return name;
     }
@@ -141,7 +141,7 @@ final class BackupReader implements AutoCloseable {
         }
     }
 
-    /** The manifest of the next part; empty if that group ended while the backup was saved. */
+    /** The manifest of the next part; empty if that group was deleted during the backup. */
     Optional<Manifest> next() throws IOException {
         Bytes encoded = Bytes.wrap(frame.readManifest());
         return encoded.size() == 0 ? Optional.empty() : Optional.of(decode(encoded));

@@ -58,7 +58,10 @@ final class BackupRestorer {
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupRestorer.class);
 
-    /** Change this text whenever {@link KeyValueMachine#beginEpoch} changes what it does. */
+    /**
+     * Hashed into the restore id. Change it whenever {@link KeyValueMachine#beginEpoch} changes
+     * behavior.
+     */
     private static final Bytes RESTORE_SEMANTICS =
             Bytes.utf8("revisions, ids and the secrets of rings begin anew");
 
@@ -75,7 +78,7 @@ final class BackupRestorer {
     /** Where the log of each group begins. */
     private final SortedMap<GroupId, LogId> bases = new TreeMap<>();
 
-    /** What each restored group said about the others. */
+    /** Each group's saved contents, to detect partly saved cross-group transactions. */
     private final SortedMap<GroupId, SnapshotContents> saved = new TreeMap<>();
 
     BackupRestorer(NodeId self, BackupReader backup, long clusterId, StateOpener stateOpener) {
@@ -86,9 +89,9 @@ final class BackupRestorer {
     }
 
     /**
-     * Creates the data directory of a node, which must be empty or missing.
+     * Creates a node's data directory from a backup. The directory must be empty or missing.
      *
-     * @param config in the cluster of {@code --initial-cluster}
+     * @param config the configuration, with the cluster id computed from {@code --initial-cluster}
      * @throws StartupException if the file is corrupt or the directory is not empty; nothing has
      *     then changed
      */
@@ -112,8 +115,8 @@ final class BackupRestorer {
     }
 
     /**
-     * Names the initial content of a cluster: the snapshot, and what this release makes of it.
-     * Members whose releases make something else of the same file do not accept each other.
+     * Identifies a restored cluster's initial state: a hash of the snapshot and of this release's
+     * restore semantics. Releases that restore the same file differently reject each other.
      */
     private static Bytes restoreId(Bytes snapshot) {
         var hash = new ContentHash();
@@ -123,10 +126,10 @@ final class BackupRestorer {
     }
 
     /**
-     * The id of a cluster that begins with a backup.
+     * The id of a cluster that is restored from a backup.
      *
-     * @param plain the id that the same settings give without one
-     * @param restoreId the name of the initial content, which is in each member's identity
+     * @param plain the id that the same settings give without a backup
+     * @param restoreId the id of the initial state, which is in each member's identity file
      */
     static long clusterId(long plain, Bytes restoreId) {
         var hash = new ContentHash();
@@ -151,7 +154,7 @@ final class BackupRestorer {
         restorer.createJournal(FileDisk.open(journal), NodeStorage.journalLimits(config));
     }
 
-    /** Restores the states of all groups and rings. Returns what the node has to hold. */
+    /** Restores the states of all groups and rings. Returns the roster that lists them. */
     RosterFile restoreStates() throws IOException {
         try (StateDirectories directories = stateOpener.open(GroupId.FIRST, StateKind.KEY_VALUE)) {
             KeyValueMachine first = restoreState(GroupId.FIRST, backup.first(), directories);
@@ -203,7 +206,7 @@ final class BackupRestorer {
         }
     }
 
-    /** Each member gets the saved replica's rows. The new replicas then take new seats. */
+    /** Restores a ring. Every member gets the saved rows; the new replicas then take new slots. */
     private void restoreRing(KeyspaceLocation location, Manifest part) throws IOException {
         GroupId ring = location.group();
         try (StateDirectories directories = stateOpener.open(ring, StateKind.RING)) {
@@ -215,7 +218,7 @@ final class BackupRestorer {
         }
     }
 
-    /** Repeats the deletion that came after the snapshot of group 1. */
+    /** Deletes a keyspace again that was deleted after group 1's snapshot was taken. */
     private static void delete(
             KeyspaceLocation location, KeyValueMachine first, StateDirectories directories)
             throws IOException {
@@ -238,10 +241,7 @@ final class BackupRestorer {
         return new IOException("the disk has no room for it");
     }
 
-    /**
-     * Each group's log begins with the record that everything up to the state's last entry is in
-     * the state.
-     */
+    /** Creates the journal. Each group's log starts right after its restored state's last entry. */
     void createJournal(Disk disk, JournalLimits limits) throws IOException {
         try (Journal journal = Journal.open(disk, limits)) {
             journal.write(

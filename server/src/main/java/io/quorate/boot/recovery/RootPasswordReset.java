@@ -22,15 +22,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * {@code --reset-root}: gives root the password in a file, as soon as the cluster has a leader. It
- * does so once for a password, so a flag that stays behind undoes no later change. It has a thread
- * of its own, and any thread may close it.
+ * {@code --reset-root}: sets root's password from a file, as soon as the cluster has a leader. Each
+ * password is applied only once, so a forgotten flag does not undo a later change. It runs on its
+ * own thread, and any thread may close it.
  */
 public final class RootPasswordReset implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(RootPasswordReset.class);
 
-    /** More than the longest password. */
+    /** The most bytes read from the password file; more than the longest password. */
     private static final int FILE_BYTES_MAX = 4 << 10;
 
     private static final long RETRY_MILLIS = 250;
@@ -92,7 +92,7 @@ public final class RootPasswordReset implements AutoCloseable {
         }
     }
 
-    /** Returns whether nothing is left to do. */
+    /** Tries the reset once. Returns false if it has to be retried. */
     private boolean attempt(RootAccount root) throws IOException, InterruptedException {
         try {
             long generation =
@@ -120,7 +120,7 @@ public final class RootPasswordReset implements AutoCloseable {
         }
     }
 
-    /** The reset with this password, which begins now unless it has before. */
+    /** The stored record of the reset to this password; written now if there is none. */
     private RootResetFile begin(long generation) throws IOException {
         Optional<RootResetFile> earlier =
                 RootResetFile.read(dataDir)
@@ -131,7 +131,7 @@ public final class RootPasswordReset implements AutoCloseable {
         return begun;
     }
 
-    /** Returns when the thread has ended, so that it writes to no directory that is unlocked. */
+    /** Stops the thread and waits, so that it cannot write after the directory is unlocked. */
     @Override
     public synchronized void close() {
         closed.countDown();

@@ -78,7 +78,7 @@ public final class SoleSurvivor {
         }
     }
 
-    /** A typo in {@code --data-dir} must not make a data directory. */
+    /** Requires existing data, so that a typo in {@code --data-dir} creates no new directory. */
     private static void refuseWithoutData(Path dataDir) throws StartupException {
         try {
             if (DataDirectory.clusterId(dataDir).isEmpty()) throw noDataIn(dataDir);
@@ -91,7 +91,7 @@ public final class SoleSurvivor {
         return new StartupException("there is no data in " + dataDir);
     }
 
-    /** Groups in which the node is alone already stay as they are, so a second run is harmless. */
+    /** Runs the recovery. Idempotent: groups where the node is already alone stay unchanged. */
     private static String recover(KvdConfig config, NodeStorage storage)
             throws IOException, JournalCorruptException, StartupException {
         NodeId self = config.id();
@@ -116,7 +116,7 @@ public final class SoleSurvivor {
                 soleMember(self, first, storage.first().state().epoch(), storage.promotion());
         List<GroupAppend> appends = records(logs, alone);
         boolean beginsEpoch = alone.epoch() > members(first.found).epoch();
-        // An older release would take the new epoch for a promotion, or could not read it.
+        // Lock out older releases: they would mistake the new epoch for a promotion, or fail on it.
         if (beginsEpoch) storage.directory().raiseFormatToNewest();
         if (!appends.isEmpty()) storage.journal().write(appends);
         boolean fences =
@@ -172,10 +172,10 @@ public final class SoleSurvivor {
     }
 
     /**
-     * The members of every group from now on.
+     * The new membership of every group, with this node alone.
      *
      * @param first the log of group 1
-     * @param stateEpoch that of its state, which a restore may have raised
+     * @param stateEpoch the epoch of group 1's state, which a restore may have raised
      * @param promotion what the node knows of a promotion, which some groups may have begun
      */
     static Members soleMember(
@@ -197,12 +197,15 @@ public final class SoleSurvivor {
         return members.ids().size() == 1 ? alone : alone.inEpoch(next);
     }
 
-    /** Such a node must neither fence the members that have gone on without it, nor pass them. */
+    /**
+     * Whether a promotion excluded this node. If so, it must neither fence the promoted members nor
+     * exceed their epoch.
+     */
     private static boolean isFenced(NodeId self, PromotionState promotion) {
         return promotion.plan().filter(plan -> !plan.includes(self)).isPresent();
     }
 
-    /** The records that make the node a group's only member; empty if it is. */
+    /** The records that make the node a group's only member; empty if it already is. */
     private static Optional<GroupAppend> soleMemberRecords(
             GroupId group, EngineKind engine, RecoveredState found, Members soleMember)
             throws StartupException {
@@ -216,7 +219,9 @@ public final class SoleSurvivor {
         return Optional.of(new GroupAppend(group, records));
     }
 
-    /** The log of Paxos is its slots up to the first gap. */
+    /**
+     * The recovered state as a contiguous log. For Paxos, that is the slots before the first gap.
+     */
     private static RecoveredState asLog(EngineKind engine, RecoveredState found) {
         if (engine == EngineKind.RAFT) return found;
         long last = Math.max(found.base().index(), found.acceptedRounds().learned());

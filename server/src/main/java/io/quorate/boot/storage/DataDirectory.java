@@ -59,7 +59,7 @@ public final class DataDirectory implements AutoCloseable {
     private static final Set<PosixFilePermission> OWNER_ONLY =
             PosixFilePermissions.fromString("rwx------");
 
-    /** The position of the others' write permission in rwxrwxrwx. */
+    /** The index of the world-writable flag in a permission string such as rwxrwxrwx. */
     private static final int OTHERS_WRITE = 7;
 
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -205,7 +205,7 @@ public final class DataDirectory implements AutoCloseable {
         ChecksummedFile.syncDirectory(parent);
     }
 
-    /** A mistake such as {@code --data-dir /home} must not change the files there. */
+    /** Refuses a directory with unrelated files, such as a mistaken {@code --data-dir /home}. */
     private static void refuseForeign(Path path) throws IOException {
         if (Files.exists(path.resolve(IdentityFile.FILE))) return;
         try (var files = Files.list(path)) {
@@ -262,8 +262,8 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * In Kubernetes, the root of a volume may belong to root and the pod's group (2775). Then this
-     * restricts each directory inside it that belongs to this node.
+     * Makes this node's subdirectories owner-only, for when the top directory cannot be. In
+     * Kubernetes, a volume's root may belong to root and the pod's group (2775).
      */
     private static void restrictSubdirectories(Path path) throws IOException {
         try (var parts = Files.newDirectoryStream(path, Files::isDirectory)) {
@@ -378,7 +378,7 @@ public final class DataDirectory implements AutoCloseable {
         return identity.incarnation();
     }
 
-    /** The data directories of the peers that this node has met. */
+    /** The disk ids (incarnations) of the peers that this node has met. */
     public KnownPeers knownPeers() {
         return knownPeers;
     }

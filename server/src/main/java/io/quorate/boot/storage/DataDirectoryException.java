@@ -8,7 +8,7 @@ public final class DataDirectoryException extends IOException {
 
     private static final long serialVersionUID = 1L;
 
-    /** The reasons. */
+    /** Why the data directory cannot be used. */
     public enum Reason {
         /** The path is no directory. */
         NOT_A_DIRECTORY,
@@ -18,19 +18,19 @@ public final class DataDirectoryException extends IOException {
         FOREIGN,
         /** The directory already holds a node's data, but a new one was needed. */
         IN_USE,
-        /** Another process has it open. */
+        /** Another process has the directory open. */
         LOCKED,
         /** Other users can write to the directory, and kvd cannot change that. */
         EXPOSED,
-        /** A later release has written it. */
+        /** The directory was written by a newer release. */
         NEWER,
-        /** It belongs to another node. */
+        /** The directory belongs to another node. */
         ANOTHER_NODE,
-        /** It belongs to another cluster. */
+        /** The directory belongs to another cluster. */
         ANOTHER_CLUSTER,
-        /** Another consensus engine has written it. */
+        /** The directory was written by another consensus engine. */
         ANOTHER_ENGINE,
-        /** A part of it is missing or unreadable. */
+        /** A part of the directory is missing or unreadable. */
         DAMAGED
     }
 

@@ -11,10 +11,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Keeps other nodes out of a data directory. A lock on a file keeps other processes out. But a
- * process loses that lock when it closes any descriptor of the file, so a second node of this JVM
- * must not even open it. A lock on the directory itself stops that node first, because the JVM
- * refuses overlapping locks of its own, whatever class loader asks.
+ * Locks a data directory against other nodes, with two locks. A lock on a file excludes other
+ * processes. But a process loses it when it closes any descriptor of that file, so a second node in
+ * this JVM must not even open the file. A lock on the directory itself stops that node first,
+ * because the JVM refuses overlapping locks, whichever class loader asks.
  */
 final class DirectoryLock implements Closeable {
 
@@ -45,7 +45,7 @@ final class DirectoryLock implements Closeable {
         try {
             var _ = directory.tryLock(0, Long.MAX_VALUE, /* shared= */ true);
         } catch (IOException noLocksOnDirectories) {
-            // On such a file system, only the lock on the file protects the node.
+            // This file system cannot lock directories, so only the file lock protects the node.
         }
     }
 

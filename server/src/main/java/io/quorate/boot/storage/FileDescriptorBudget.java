@@ -8,10 +8,10 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /**
- * Divides the file descriptors of this process, so that each store always finds one, whatever
- * clients do. Each group and each ring has a store.
+ * Divides the file descriptors of this process, so that client connections can never starve the
+ * stores. Each group and each ring has a store.
  *
- * @param limit how many the process may have
+ * @param limit the process's limit on open files
  */
 public record FileDescriptorBudget(long limit) {
 
@@ -25,10 +25,10 @@ public record FileDescriptorBudget(long limit) {
     private static final int HTTP_CONNECTIONS_MAX = 256;
     private static final int HTTP_DIVISOR = 20;
 
-    /** The smallest share. With less, a part could not work. */
+    /** The fewest descriptors that any consumer gets. With fewer, it could not work. */
     private static final int SHARE_MIN = 16;
 
-    /** New stores may take this part of all descriptors. */
+    /** New stores are allowed only while all stores need at most half of the descriptors. */
     private static final int NEW_STORES_DIVISOR = 2;
 
     private static final Path LIMITS = Path.of("/proc/self/limits");
@@ -44,34 +44,34 @@ public record FileDescriptorBudget(long limit) {
         return new FileDescriptorBudget(Integer.MAX_VALUE);
     }
 
-    /** Connections of probes, scrapes and consoles. */
+    /** The limit on HTTP connections: probes, scrapes and consoles. */
     public int httpConnections() {
         return share(limit / HTTP_DIVISOR, HTTP_CONNECTIONS_MAX);
     }
 
-    /** The files that so many stores may keep open together. */
+    /** The open-file limit that this number of stores shares. */
     public int storeFiles(int stores) {
         long needed = Math.min((long) stores * RocksLimits.STORE_FILES_USUAL, storeFilesMax());
         return share(Math.max(limit / STORE_DIVISOR, needed), STORE_FILES_MAX);
     }
 
-    /** Connections of clients, beside so many stores. */
+    /** The limit on client connections, given this number of stores. */
     public int clientConnections(int stores) {
         return share(limit - RESERVED - storeFiles(stores) - httpConnections(), Integer.MAX_VALUE);
     }
 
-    /** With so many stores, this node lets the cluster create no more. */
+    /** The number of stores at which this node stops the cluster from creating more. */
     public int storesCreatedMax() {
         long files = Math.min(limit / NEW_STORES_DIVISOR, storeFilesMax());
         return Math.clamp(files / RocksLimits.STORE_FILES_USUAL, 1, Integer.MAX_VALUE);
     }
 
-    /** If the cluster has more stores all the same, this node opens up to so many. */
+    /** The most stores that this node opens, should the cluster exceed the creation limit. */
     public int storesOpenedMax() {
         return Math.clamp(storeFilesMax() / RocksLimits.STORE_FILES_MIN, 1, Integer.MAX_VALUE);
     }
 
-    /** All but a few for clients. */
+    /** The most descriptors that stores may take, which leaves only a few for clients. */
     private long storeFilesMax() {
         return limit - RESERVED - httpConnections() - 4 * SHARE_MIN;
     }

@@ -18,7 +18,7 @@ public final class FormatRaiser implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(FormatRaiser.class);
 
-    /** How long to wait after the disk has refused the file. */
+    /** The delay before a failed write of the identity file is retried. */
     private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final Path dataDir;
@@ -31,7 +31,7 @@ public final class FormatRaiser implements AutoCloseable {
         this.dataDir = dataDir;
     }
 
-    /** Begins to write, if this version needs a higher format. */
+    /** Raises the format in the background, if this cluster version needs a higher one. */
     public void follow(long nowNanos, int clusterVersion) {
         int format = IdentityFile.formatOf(clusterVersion);
         if (format <= written || (format == tried && nowNanos - triedNanos < RETRY_NANOS)) return;

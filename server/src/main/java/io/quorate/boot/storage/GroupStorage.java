@@ -28,22 +28,22 @@ import java.nio.file.Path;
  * The opened data of one group or ring.
  *
  * @param <S> what the replica reads and writes: a state machine, or the store of a ring
- * @param recovered what its log begins with
+ * @param recovered the log and votes recovered from the journal
  */
 public record GroupStorage<S>(
         StateDirectories directories, RocksStores stores, S state, RecoveredState recovered) {
 
-    /** What the journal holds of a group. */
+    /** Reads a group's log and votes from the journal at startup. */
     public interface LogSource {
 
-        /** For a group that is new to this node. */
+        /** An empty log, for a group that is new to this node. */
         LogSource NONE = (_, _, members) -> RecoveredState.NOTHING.withMembers(members);
 
-        /** Reads what follows a state with these members. */
+        /** Reads the log after the state's last applied entry, given the state's members. */
         RecoveredState after(GroupId group, LogId applied, Members members)
                 throws IOException, JournalCorruptException;
 
-        /** The log in a journal whose thread does not run yet. */
+        /** Reads logs directly from a journal, whose thread must not have started yet. */
         static LogSource in(Journal journal, NodeId self) {
             return (group, applied, members) -> {
                 if (members.isOnlyVoter(self)) journal.requireNoHole();

@@ -21,12 +21,12 @@ import java.util.regex.Pattern;
  * The file {@code identity}, which says to which node and cluster a data directory belongs. Only
  * its format number ever changes.
  *
- * @param clusterId the cluster's
+ * @param clusterId the cluster's id
  * @param node the node's name
- * @param incarnation chosen at random when the directory was made: a node whose disk was wiped has
- *     another
- * @param engine that of group 1, because neither engine can continue the log of the other
- * @param restoreId the name of the backup that the cluster began with, if it began with one
+ * @param incarnation a random disk id, chosen when the directory is created, so a wiped disk gets a
+ *     new one
+ * @param engine the engine of group 1, recorded because neither engine can continue the other's log
+ * @param restoreId the id of the backup that the cluster was restored from, if any
  */
 record IdentityFile(
         long clusterId,
@@ -46,7 +46,7 @@ record IdentityFile(
 
     static final String FILE = "identity";
 
-    /** A new roster and a new cluster version may raise the format at the same time. */
+    /** Serializes format changes, which a new roster and a new cluster version can both cause. */
     private static final Object WRITING = new Object();
 
     private static final Pattern FORMAT_LINE =
@@ -69,12 +69,15 @@ record IdentityFile(
         write(directory, isPlain ? FIRST_FORMAT : FORMAT_WITH_GROUPS);
     }
 
-    /** Makes versions without groups refuse a directory, if it has an identity already. */
+    /**
+     * Raises the format, so that releases without groups refuse the directory. Does nothing if it
+     * has no identity file yet.
+     */
     static void raiseFormat(Path directory) throws IOException {
         raiseFormat(directory, FORMAT_WITH_GROUPS);
     }
 
-    /** Makes releases that lack a format refuse a directory. Any thread may call this. */
+    /** Raises the directory's format, so that older releases refuse it. Thread-safe. */
     static void raiseFormat(Path directory, int format) throws IOException {
         synchronized (WRITING) {
             Optional<IdentityFile> identity = read(directory);
@@ -86,8 +89,9 @@ record IdentityFile(
     }
 
     /**
-     * Each cluster version after that of sites has a format of its own. A release reads this file
-     * first, so it refuses the directory before it meets anything that it cannot decode.
+     * The directory format for a cluster version. Each version after {@code WITH_SITES} has its
+     * own, so that an older release refuses the directory before it meets data that it cannot
+     * decode.
      */
     static int formatOf(int clusterVersion) {
         return clusterVersion <= ClusterVersion.WITH_SITES
@@ -160,7 +164,7 @@ record IdentityFile(
         };
     }
 
-    /** A later format may use another checksum, so the format is checked first. */
+    /** Refuses a newer format, even with a bad checksum: that format may use another checksum. */
     private static void refuseNewer(Path directory, String text) throws DataDirectoryException {
         Matcher format = FORMAT_LINE.matcher(text);
         if (!format.matches() || Integer.parseInt(format.group(1)) <= FORMAT) return;

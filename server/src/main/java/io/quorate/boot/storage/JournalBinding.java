@@ -13,13 +13,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The file {@code ties}. It binds a data directory to its journal, and stores whether the cluster
- * has accepted the directory. It is written when the journal begins, before the node sends a
- * message. If a directory has none, an earlier release has used it last, or its first start was
+ * The file {@code ties}. It binds a data directory to its journal, and records whether the cluster
+ * has accepted the directory. It is written when the journal is created, before the node sends a
+ * message. It is missing if an earlier release last used the directory, or if the first start was
  * interrupted.
  *
- * @param journal the identity of the journal that has this node's promises
- * @param status how certain it is that the node has kept all its promises
+ * @param journal the id of the journal that holds this node's votes and log
+ * @param status whether the cluster has confirmed that this node has not lost a disk
  */
 public record JournalBinding(long journal, DataDirStatus status) {
 

@@ -14,9 +14,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Remembers the data directory of each peer that this node has ever met, across restarts. A peer
- * with another directory has lost its disk, and with it the votes that it gave, so it must not take
- * part.
+ * Durably remembers the disk id (incarnation) of each peer that this node has ever met. A peer with
+ * another id has lost its disk, and with it its votes, so it must not take part.
  *
  * <p>Safe to share between threads; {@link #record} blocks on the disk.
  */
@@ -75,7 +74,7 @@ public final class KnownPeers {
         return incarnations.isEmpty();
     }
 
-    /** The number of the data directory with which a peer was first met; empty if it never was. */
+    /** The disk id that a peer had when it was first met; empty if the peer is unknown. */
     public synchronized OptionalLong incarnationOf(NodeId peer) {
         Long incarnation = incarnations.get(peer);
         return incarnation == null ? OptionalLong.empty() : OptionalLong.of(incarnation);

@@ -12,46 +12,46 @@ import io.quorate.replica.watch.WatchLimits;
 import java.util.stream.IntStream;
 
 /**
- * Divides the memory of a node. Everything that grows with a group or a ring is a share of one of
- * these budgets, and is included in one of the sums here.
+ * Divides a node's memory into budgets. All memory that grows with groups or rings comes from one
+ * of them, and is counted in the totals here.
  *
- * @param heapLimit in bytes
- * @param directLimit of the memory outside the heap, in bytes
+ * @param heapLimit the heap size, in bytes
+ * @param directLimit the direct (off-heap) memory size, in bytes
  */
 public record MemoryBudget(long heapLimit, long directLimit) {
 
     private static final long MIB = 1 << 20;
 
     /**
-     * What the launcher's 384 MiB leave to use, rounded down. With less, the budgets of fixed size
-     * shrink in proportion.
+     * The usable part of the launcher's 384 MiB heap. On a smaller heap, the fixed budgets shrink
+     * in proportion.
      */
     private static final long FULL_HEAP_BYTES = 368 * MIB;
 
-    /** A node without groups takes 12 MiB beside its cache. */
+    /** The base heap budget. A node without groups uses 12 MiB, not counting its cache. */
     private static final long RUNTIME_BYTES = 16 * MIB;
 
-    /** A quiet group takes 120 KiB, and a ring 40 KiB. */
+    /** The heap budget for each group or ring. An idle group uses 120 KiB, a ring 40 KiB. */
     private static final long GROUP_BYTES = 192 << 10;
 
     /** The heap of one lease or registered client: two entries of maps, and their records. */
     private static final long LEASE_BYTES = 170;
 
-    /** Leases and registered clients may take this part of the heap. */
+    /** Leases and registered clients may take 1/11 of the heap. */
     private static final int LEASE_HEAP_DIVISOR = 11;
 
-    /** The chunks of the stores' snapshots may take this part of the memory outside the heap. */
+    /** Snapshot chunks may take a tenth of the direct memory. */
     private static final int CHUNKS_DIVISOR = 10;
 
-    /** What the launcher allows outside the heap. */
+    /** The direct memory limit that the launcher sets. */
     private static final long FULL_DIRECT_BYTES = 256 * MIB;
 
-    /** For a node that has its process to itself. */
+    /** The budget of a node that has its process to itself. */
     public static MemoryBudget ofProcess() {
         return new MemoryBudget(Runtime.getRuntime().maxMemory(), CallMemory.directBytesMax());
     }
 
-    /** For a node in another program's process: no more than the launcher gives {@code kvd}. */
+    /** The budget of an embedded node: no more than the launcher gives {@code kvd}. */
     public static MemoryBudget ofEmbeddedNode() {
         MemoryBudget all = ofProcess();
         return new MemoryBudget(
@@ -69,7 +69,8 @@ public record MemoryBudget(long heapLimit, long directLimit) {
     }
 
     /**
-     * At full size more than one engine holds, so that a group with a stalled store leaves some.
+     * The budget for unapplied log entries. At full size it exceeds one engine's limit, so a group
+     * with a stalled store cannot take it all.
      */
     long unappliedBytes() {
         return scaled(72 * MIB);
@@ -79,7 +80,7 @@ public record MemoryBudget(long heapLimit, long directLimit) {
         return scaled(16 * MIB);
     }
 
-    /** For each member. These entries are among the two kinds above. */
+    /** The budget for entries in flight to each member; they also count as unapplied or cached. */
     long inflightBytes() {
         return 8 * MIB;
     }
@@ -100,7 +101,7 @@ public record MemoryBudget(long heapLimit, long directLimit) {
         return scaled(16 * MIB);
     }
 
-    /** The leases and registered clients of all groups together. */
+    /** The limit on leases and registered clients, over all groups. */
     long leasesMax() {
         return heapLimit / LEASE_HEAP_DIVISOR / LEASE_BYTES;
     }
@@ -131,7 +132,7 @@ public record MemoryBudget(long heapLimit, long directLimit) {
                 + BudgetShare.heldMax(ofRings, rings);
     }
 
-    /** The same for the memory outside the heap. */
+    /** The counterpart of the heap calculation above, for direct (off-heap) memory. */
     long directBytes(int members, int stores) {
         long responses = CallMemory.bufferBytesMax(directLimit) * 3 / 2; // with early requests
         long links = (members - 1) * GrpcPeers.LINK_BYTES_MAX;
@@ -139,7 +140,7 @@ public record MemoryBudget(long heapLimit, long directLimit) {
         return responses + links + journal + (long) stores * SnapshotLimits.defaults().chunkBytes();
     }
 
-    /** So many groups and rings fit the heap in any mix. Group 1 always counts. */
+    /** How many groups and rings fit into the heap, in any mix. At least 1, for group 1. */
     int storesInHeap() {
         int stores = 1;
         while (stores <= Directory.LOCATIONS_MAX && fitHeap(stores + 1)) stores++;
@@ -151,7 +152,7 @@ public record MemoryBudget(long heapLimit, long directLimit) {
                 .allMatch(rings -> heapBytes(stores - rings, rings) <= heapLimit);
     }
 
-    /** The same for the memory outside the heap. */
+    /** The counterpart of the heap calculation above, for direct (off-heap) memory. */
     int storesInDirectMemory() {
         long chunks = directLimit / CHUNKS_DIVISOR / SnapshotLimits.defaults().chunkBytes();
         return Math.clamp(chunks, 1, Integer.MAX_VALUE);

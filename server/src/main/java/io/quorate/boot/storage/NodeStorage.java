@@ -25,12 +25,13 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * The opened and checked data directory, journal and first store of a node.
+ * A node's opened and checked data directory, journal, and the store of group 1.
  *
- * @param binding as it is on the disk when the node starts
- * @param roster as it is on the disk when the node starts
- * @param promotion as it is on the disk when the node starts
- * @param log the logs in the journal, after a pending promotion. Until the journal's thread runs
+ * @param binding the journal binding, as read at startup
+ * @param roster the roster, as read at startup
+ * @param promotion the promotion state, as read at startup
+ * @param log reads each group's log, after applying any pending promotion; valid only until the
+ *     journal's thread starts
  * @param first the data of group 1
  */
 public record NodeStorage(
@@ -46,8 +47,8 @@ public record NodeStorage(
     private static final Logger LOG = LoggerFactory.getLogger(NodeStorage.class);
 
     /**
-     * The largest batch of the journal. In small segments it is a part of the segment, but always
-     * large enough for a command.
+     * The largest journal batch. With small segments the limit is a quarter of a segment, which
+     * still fits any command.
      */
     static final int BATCH_BYTES_MAX = 8 << 20;
 
@@ -87,7 +88,7 @@ public record NodeStorage(
     private static NodeStorage open(
             DataDirectory directory, KvdConfig config, MemoryBudget memory, StoreListener listener)
             throws IOException, JournalCorruptException, JournalVersionException {
-        // An earlier process may have renamed the roster, and ended before that was durable.
+        // Fsync first: an earlier process may have crashed before its roster rename was durable.
         ChecksummedFile.syncDirectory(directory.path());
         Optional<JournalBinding> known = JournalBinding.read(directory.path());
         RosterFile roster = RosterFile.read(directory.path());
@@ -120,7 +121,9 @@ public record NodeStorage(
         }
     }
 
-    /** Carries a plan out in each consensus group, before it is read. */
+    /**
+     * A log source that applies a promotion plan to each consensus group before reading its log.
+     */
     private static GroupStorage.LogSource promoted(
             PromotionPlan plan, KvdConfig config, RosterFile roster, Journal journal) {
         var plain = GroupStorage.LogSource.in(journal, config.id());
@@ -135,7 +138,7 @@ public record NodeStorage(
         };
     }
 
-    /** A node that has met a peer or held a second group must have had a journal. */
+    /** Which journal must exist. A node that has met a peer or held a second group needs one. */
     private static ExpectedJournal expectedJournal(
             Optional<JournalBinding> known, KnownPeers met, RosterFile roster) {
         if (known.isPresent()) return new ExpectedJournal.WithIdentity(known.get().journal());
@@ -144,8 +147,8 @@ public record NodeStorage(
     }
 
     /**
-     * A node that has never met a peer has promised nothing. So it is new, even if another release
-     * created its directory.
+     * Returns the journal binding, and writes one if it is missing. A node that has never met a
+     * peer has never voted, so it counts as new even if an older release created its directory.
      */
     private static JournalBinding bindJournal(
             Optional<JournalBinding> known, DataDirectory directory, Journal journal)

@@ -29,7 +29,7 @@ public final class PromotionFile {
         ChecksummedFile.write(dataDir.resolve(FILE), "state: " + encoded + "\n");
     }
 
-    /** Ends a freeze or a fence, durably. */
+    /** Durably deletes the file, which unfreezes or unfences the node. */
     public static void delete(Path dataDir) throws IOException {
         if (Files.deleteIfExists(dataDir.resolve(FILE))) ChecksummedFile.syncDirectory(dataDir);
     }

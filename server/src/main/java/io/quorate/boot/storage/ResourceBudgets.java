@@ -24,10 +24,10 @@ import java.util.stream.Stream;
 /**
  * The memory, file descriptors and threads that a node may use, however many groups it hosts.
  *
- * @param limits those of each replica
- * @param shares each group takes {@link GroupBudgets#another}
- * @param backups the rate for clients that save snapshots
- * @param capacity with so many stores, this node lets the cluster create no more
+ * @param limits the limits of each replica
+ * @param shares the shared budgets; each group gets its share from {@link GroupBudgets#another}
+ * @param backups the rate limit for clients that save snapshots
+ * @param capacity the number of stores at which this node stops the cluster from creating more
  */
 public record ResourceBudgets(
         MemoryBudget memory,
@@ -39,9 +39,7 @@ public record ResourceBudgets(
         FileDescriptorBudget descriptors,
         StoreCapacity capacity) {
 
-    /**
-     * The threads of the JVM and of this node, of which an idle one has 27, without the stores'.
-     */
+    /** The thread budget of the JVM and the node, excluding stores. An idle node has 27. */
     private static final int OWN_THREADS = 64;
 
     static ResourceBudgets of(KvdConfig config, MemoryBudget memory) {

@@ -7,11 +7,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The last reset of root's password that this node has begun. It is written before the change is
- * asked for, so no crash can make the node forget a change that was done.
+ * The last reset of root's password that this node has started. It is written before the change is
+ * proposed, so a crash cannot make the node forget a completed reset.
  *
- * @param passwordHash salted and slow, like those of users
- * @param generation root's generation before the reset, which raises it; -1 if users were off
+ * @param passwordHash a salted, slow hash, as for users' passwords
+ * @param generation root's generation before the reset, which increments it; -1 if authentication
+ *     was off
  */
 public record RootResetFile(String passwordHash, long generation) {
 
@@ -21,7 +22,7 @@ public record RootResetFile(String passwordHash, long generation) {
     private static final Pattern TEXT =
             Pattern.compile("hash: (\\S+)\ngeneration: (-1|[0-9]{1,18})\n");
 
-    /** Empty if the node has never begun one. */
+    /** Reads the file; empty if this node has never started a reset. */
     public static Optional<RootResetFile> read(Path dataDir) throws IOException {
         Path path = dataDir.resolve(FILE);
         ChecksummedFile.Content content = ChecksummedFile.read(path);
@@ -40,7 +41,7 @@ public record RootResetFile(String passwordHash, long generation) {
                 "hash: " + passwordHash + "\ngeneration: " + generation + "\n");
     }
 
-    /** Names no hash, because it may reach a log. */
+    /** Omits the hash, because the result may be logged. */
     @Override
     public String toString() {
         return "reset at generation " + generation;

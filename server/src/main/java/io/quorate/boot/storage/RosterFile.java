@@ -19,10 +19,10 @@ import java.util.stream.Stream;
 
 /**
  * The file {@code roster}: a node's own copy of the keyspace directory, from which it starts its
- * groups without asking group 1. It is durable before a new group sends a message, and before an
- * ended one is deleted.
+ * groups without asking group 1. It is made durable before a new group sends a message, and before
+ * a removed group's files are deleted.
  *
- * @param epoch that of group 1
+ * @param epoch the epoch of group 1
  */
 public record RosterFile(Directory directory, long epoch) {
 
@@ -37,12 +37,12 @@ public record RosterFile(Directory directory, long epoch) {
         return directory.firstEpoch(route, epoch);
     }
 
-    /** Where the states of a group other than 1 lie. */
+    /** The directory that holds the state of a group other than group 1. */
     public static Path statePath(Path dataDir, GroupId group) {
         return dataDir.resolve(GROUPS).resolve(Integer.toString(group.value()));
     }
 
-    /** Opens such a directory durably, also if an earlier process made it and ended at once. */
+    /** Opens a group's state directory, and fsyncs its parent in case its creator crashed. */
     public static FileStateDisk openStates(Path statePath) throws IOException {
         FileStateDisk opened = FileStateDisk.open(statePath);
         ChecksummedFile.syncDirectory(statePath.toAbsolutePath().getParent());

@@ -1,10 +1,10 @@
 package io.quorate.core.access;
 
-/** The decision on a request. Rows hold it by its position. */
+/** The result of authorizing a request. It is stored by ordinal, so keep the order. */
 public enum Access {
     ALLOWED,
-    /** The user lacks a right. */
+    /** The user lacks a required permission. */
     DENIED,
-    /** The credential has ended, or there is none and anonymous lacks a right. */
+    /** The credential is no longer valid, or an anonymous caller lacks a permission. */
     UNAUTHENTICATED
 }

@@ -8,17 +8,18 @@ import java.util.List;
 public sealed interface AccountChange {
 
     /**
-     * Turns users on. It makes root and anonymous if they are missing, and lets anonymous do all
-     * but administer users and take backups, so that applications go on.
+     * Enables authentication, and creates the users root and anonymous if they are missing.
+     * Anonymous may do everything except administer users and take backups, so existing
+     * applications keep working.
      *
-     * @param rootPasswordHash if empty, root keeps what it has
+     * @param rootPasswordHash if empty, root keeps its password
      */
     record Enable(String rootPasswordHash) implements AccountChange {}
 
-    /** Turns users on, and gives anonymous the role root, so that setting up needs no sign-in. */
+    /** Enables authentication with the role root for anonymous, so setup needs no sign-in. */
     record EnableOpenly() implements AccountChange {}
 
-    /** Turns users off, and keeps them. */
+    /** Disables authentication, but keeps the users and roles. */
     record Disable() implements AccountChange {}
 
     record AddUser(String user, String passwordHash, List<String> roles) implements AccountChange {}
@@ -47,10 +48,10 @@ public sealed interface AccountChange {
 
     record RemoveGrants(String role, List<Grant> grants) implements AccountChange {}
 
-    /** Stores the key that verifies one process's tokens. This makes no revision. */
+    /** Stores the key that verifies one process's tokens. The revision does not change. */
     record AddSigningKey(Bytes publicKey) implements AccountChange {}
 
-    /** Whether it turns users on. No other change is possible while they are off. */
+    /** Whether this change enables authentication. While that is off, all others are refused. */
     default boolean enables() {
         return this instanceof Enable || this instanceof EnableOpenly;
     }

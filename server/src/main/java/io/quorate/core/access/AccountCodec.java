@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/** Encodes the accounts and their changes, for rows and commands. Equal ones have equal bytes. */
+/** Encodes accounts and their changes for rows and commands. The encoding is canonical. */
 public final class AccountCodec {
 
     private static final int ENABLE = 1;
@@ -32,7 +32,7 @@ public final class AccountCodec {
     private static final int ADD_SIGNING_KEY = 16;
     private static final int ENABLE_OPENLY = 17;
 
-    /** Only members write these lists, after they have checked their limits. */
+    /** No limit on the size of a decoded list: the member that wrote it has checked that. */
     private static final int ANY_SIZE = Integer.MAX_VALUE;
 
     private AccountCodec() {}
@@ -117,7 +117,7 @@ public final class AccountCodec {
         return map;
     }
 
-    /** The accounts stay in memory, and must not keep the batch of their entry there. */
+    /** Copies the bytes, so that the long-lived accounts do not retain a whole log batch. */
     private static Bytes copy(RowReader from) {
         return Bytes.wrap(from.sized().toArray());
     }

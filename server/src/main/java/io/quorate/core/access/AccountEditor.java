@@ -14,26 +14,29 @@ import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 /**
- * Makes one change in a copy of the accounts. Apply depends on its rules and limits, so they must
- * never change.
+ * Applies one change to a copy of the accounts. All replicas must get the same result when they
+ * apply the log, so these rules and limits must never change.
  */
 public final class AccountEditor {
 
-    /** The role with the right root. */
+    /** The built-in role that has the root permission. */
     public static final String ROOT_ROLE = "root";
 
-    /** The role that anonymous gets when users are turned on. */
+    /** The role that the anonymous user gets when authentication is enabled. */
     public static final String UNRESTRICTED_ROLE = "unrestricted";
 
-    /** The encoded accounts, so that a group's copy always fits one entry. */
+    /** The size limit of the encoded accounts, so that a group's copy fits one log entry. */
     public static final int BYTES_MAX = 512 << 10;
 
-    /** Each request is compared with all grants of all roles of its user. */
+    /** Limits on roles and grants, because authorization checks all of a user's grants. */
     public static final int ROLES_PER_USER_MAX = 16;
 
     public static final int GRANTS_PER_ROLE_MAX = 128;
 
-    /** Each start of a member adds at most one, and only those of the last hour matter. */
+    /**
+     * The most signing keys kept. Each start of a member adds at most one, and only the keys of the
+     * last hour matter.
+     */
     static final int SIGNING_KEYS_MAX = 128;
 
     private static final Optional<AccountRefusal> DONE = Optional.empty();
@@ -48,7 +51,7 @@ public final class AccountEditor {
     private long lastUser;
     private boolean mayRemoveRoot;
 
-    /** The grants of deleted keyspaces are dropped on the way. */
+    /** Copies the accounts for editing, and drops the grants on deleted keyspaces. */
     public AccountEditor(Accounts before, IntPredicate isLiveKeyspace) {
         this.before = before;
         this.isLiveKeyspace = isLiveKeyspace;
@@ -61,8 +64,8 @@ public final class AccountEditor {
     }
 
     /**
-     * Lets the user root be deleted, or lose its role, while anonymous has that role. To etcd's
-     * clients, authentication is off then.
+     * Allows deleting the user root, or revoking its role, while anonymous has the role root. In
+     * that state, etcd clients see authentication as disabled.
      */
     public void allowRemovalOfRoot() {
         mayRemoveRoot = before.hasRoleRoot(User.ANONYMOUS);
@@ -74,13 +77,16 @@ public final class AccountEditor {
                 version, isEnabled, lastUser, users, roles, revokedCertificates, signingKeys);
     }
 
-    /** Makes the change, or says why not. */
+    /** Applies the change, or returns why it is refused. */
     public Optional<AccountRefusal> apply(AccountChange change) {
         if (!isEnabled && !change.enables()) return Optional.of(AccountRefusal.USERS_OFF);
         return edit(change).or(() -> alwaysFits(change) ? DONE : whyTooLarge());
     }
 
-    /** These add only a bounded number of bytes in all, and nothing could replace them. */
+    /**
+     * Whether a change is exempt from the size limit. Such changes add a bounded number of bytes in
+     * total, and have no alternative.
+     */
     private static boolean alwaysFits(AccountChange change) {
         return change.enables()
                 || change instanceof AccountChange.SignOut
@@ -149,8 +155,7 @@ public final class AccountEditor {
         User anonymous =
                 before.named(User.ANONYMOUS)
                         .orElse(User.named(Caller.ANONYMOUS.user(), User.ANONYMOUS));
-        // An open set-up may have been turned off before it was finished.
-        //
+        // Anonymous may still have the role root from a setup that was never finished.
         anonymous = anonymous.withRoles(its -> its.remove(ROOT_ROLE));
         users.put(anonymous.number(), anonymous.withRoles(its -> its.add(roleOfAnonymous)));
         User root = before.named(User.ROOT).orElseGet(() -> User.named(++lastUser, User.ROOT));

@@ -1,9 +1,9 @@
 package io.quorate.core.access;
 
 /**
- * Why a change of users or roles was not made.
+ * Why a change of users or roles was refused.
  *
- * @param why in words for the caller
+ * @param why the message for the caller
  */
 public record AccountRefusal(Kind kind, String why) {
 
@@ -11,7 +11,7 @@ public record AccountRefusal(Kind kind, String why) {
         USERS_OFF,
         NOT_FOUND,
         EXISTS,
-        /** It breaks a rule or a limit. */
+        /** The change violates a rule or a limit. */
         INVALID
     }
 

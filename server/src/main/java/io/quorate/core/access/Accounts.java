@@ -13,15 +13,15 @@ import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
 /**
- * All users and roles. Group 1 holds them, and each other group a {@linkplain #copyFor copy},
- * because its apply may not read group 1. Nothing changes an instance, or its collections.
+ * All users and roles; deeply immutable. Group 1 holds them. Each other group has a {@linkplain
+ * #copyFor copy}, because it must not read group 1 while it applies its log.
  *
  * @param version the revision of group 1 that last changed users or roles
- * @param lastUser the highest number that a user has ever got
+ * @param lastUser the highest user number ever assigned
  * @param users by number
  * @param roles the grants of each role, by its name
  * @param revokedCertificates their fingerprints
- * @param signingKeys the public keys of the members' tokens, the oldest first
+ * @param signingKeys the public keys that verify the members' tokens, oldest first
  */
 public record Accounts(
         long version,
@@ -32,23 +32,21 @@ public record Accounts(
         SortedSet<String> revokedCertificates,
         List<Bytes> signingKeys) {
 
-    /** Those of a cluster that never had users. */
+    /** The accounts of a cluster that never had users. */
     public static final Accounts NONE =
             new Accounts(0, false, 0, new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), List.of());
 
-    /**
-     * A restored cluster skips so many numbers, which the old one may have given after the backup.
-     */
+    /** User numbers that a restore skips: they may have been assigned after the backup. */
     private static final long RESTORE_JUMP = 1_000_000;
 
-    /** Decides whether a caller has what a request demands. While users are off, everybody has. */
+    /** Checks a caller for the required permissions. Allows all if authentication is off. */
     public Access judge(Caller caller, Predicate<Privileges> demands) {
         if (!isEnabled) return Access.ALLOWED;
         Optional<Privileges> privileges = privileges(caller);
         return privileges.isPresent() ? privileges.get().judge(demands) : Access.UNAUTHENTICATED;
     }
 
-    /** Empty if the user is deleted, or its credential has ended. */
+    /** A caller's permissions; empty if its user is deleted or its credential is revoked. */
     public Optional<Privileges> privileges(Caller caller) {
         User user = users.get(caller.user());
         if (user == null || user.generation() != caller.generation()) return Optional.empty();
@@ -57,29 +55,29 @@ public record Accounts(
         return Optional.of(new Privileges(user, grants));
     }
 
-    /** Whether users are on, and yet everybody may do everything. */
+    /** Whether authentication is on, but anonymous callers have the root permission. */
     public boolean isOpen() {
         return isEnabled && judge(Caller.ANONYMOUS, its -> its.has(Right.ROOT)) == Access.ALLOWED;
     }
 
-    /** For whom a caller makes and finds leases and clients. */
+    /** The owner under which a caller creates and looks up leases and registered clients. */
     public Owner owner(Caller caller) {
         if (!isEnabled) return Owner.ANYONE;
         return new Owner(
                 caller.user(), judge(caller, its -> its.has(Right.ROOT)) == Access.ALLOWED);
     }
 
-    /** Looks at every user. */
+    /** Finds a user by name, with a linear scan. */
     public Optional<User> named(String name) {
         return users.values().stream().filter(user -> user.name().equals(name)).findAny();
     }
 
-    /** These, unless the others are newer. */
+    /** The newer of the two sets of accounts; this one if their versions are equal. */
     public Accounts orNewer(Accounts others) {
         return others.version > version ? others : this;
     }
 
-    /** What a group with some keyspaces needs to judge: no secrets, and no grants for others. */
+    /** The copy with which a group authorizes: no secrets, and only its keyspaces' grants. */
     public Accounts copyFor(IntPredicate keyspaces) {
         var bare = new TreeMap<>(users);
         bare.replaceAll((_, user) -> user.withoutSecrets());
@@ -87,7 +85,7 @@ public record Accounts(
                 version, isEnabled, lastUser, bare, rolesIn(keyspaces), new TreeSet<>(), List.of());
     }
 
-    /** The roles without their grants for other keyspaces. */
+    /** The roles, with only the grants that apply to the given keyspaces. */
     public SortedMap<String, List<Grant>> rolesIn(IntPredicate keyspaces) {
         var kept = new TreeMap<>(roles);
         kept.replaceAll(
@@ -95,12 +93,12 @@ public record Accounts(
         return kept;
     }
 
-    /** The same, as older than any others. */
+    /** These accounts with version 0, so that any other copy counts as newer. */
     public Accounts withoutVersion() {
         return new Accounts(0, isEnabled, lastUser, users, roles, revokedCertificates, signingKeys);
     }
 
-    /** Those of a restored cluster, in which no earlier token is good. */
+    /** The accounts of a restored cluster, in which all earlier tokens are invalid. */
     public Accounts restored() {
         return new Accounts(
                 version,
@@ -112,7 +110,7 @@ public record Accounts(
                 List.of());
     }
 
-    /** Names no hash, because it may reach a log. */
+    /** Omits the password hashes, because the text may be logged. */
     @Override
     public String toString() {
         return "accounts of revision " + version;

@@ -1,9 +1,9 @@
 package io.quorate.core.access;
 
 /**
- * The user for whom a request is made.
+ * The user on whose behalf a request is made.
  *
- * @param user its number, which no later user gets
+ * @param user the user's number, which is never reused
  * @param generation the user's generation when its credential was checked
  */
 public record Caller(long user, long generation) {

@@ -5,17 +5,18 @@ import io.quorate.core.Bytes;
 import java.util.function.IntPredicate;
 
 /**
- * One right of a role. A right that names no keys has all keys of all keyspaces here.
+ * One permission of a role. A permission that is not about keys is stored as covering all keys of
+ * all keyspaces.
  *
- * @param keyspace its number, which no later keyspace gets, or {@link #ALL_KEYSPACES}
- * @param start the first key; empty for the keyspace's first
- * @param endOrEmpty the key after the last; empty for no end
+ * @param keyspace the keyspace's number, which is never reused, or {@link #ALL_KEYSPACES}
+ * @param start the first key; empty for no lower bound
+ * @param endOrEmpty the exclusive end; empty for no upper bound
  */
 public record Grant(Right right, int keyspace, Bytes start, Bytes endOrEmpty) {
 
     public static final int ALL_KEYSPACES = 0;
 
-    /** A right without any limit. */
+    /** A grant of a permission on all keys of all keyspaces. */
     public static Grant of(Right right) {
         return new Grant(right, ALL_KEYSPACES, Bytes.EMPTY, Bytes.EMPTY);
     }

@@ -46,7 +46,7 @@ final class GrantedKeys {
         return right == wanted && keyspace == in;
     }
 
-    /** An empty range counts as its first key. */
+    /** Whether a whole range is granted. For an empty range, its start key is checked. */
     boolean contain(Bytes start, Bytes endOrEmpty) {
         Map.Entry<Bytes, Bytes> range = ranges.floorEntry(start);
         if (range == null) return false;

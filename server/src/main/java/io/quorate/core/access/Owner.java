@@ -1,15 +1,16 @@
 package io.quorate.core.access;
 
 /**
- * For whom leases and registered clients are made and found. Their ids can be guessed, so to other
- * users they do not exist. Those of user 0, which is anonymous or nobody, are everybody's.
+ * The user on whose behalf leases and registered clients are created and looked up. Their ids can
+ * be guessed, so they are hidden from other users. Those of user 0 (anonymous, or no user) are
+ * visible to everybody.
  */
 public record Owner(long user, boolean isRoot) {
 
-    /** Every caller while users are off, and the cluster itself. */
+    /** The owner for the cluster itself, and for every caller while authentication is off. */
     public static final Owner ANYONE = new Owner(0, true);
 
-    /** Whether what belongs to a user exists for this owner. */
+    /** Whether this owner can see the leases and registered clients of the given user. */
     public boolean sees(long itsUser) {
         return isRoot || itsUser == 0 || itsUser == user;
     }

@@ -8,13 +8,13 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** What one user may do, by all its roles together. */
+/** The permissions of one user: the union of the grants of all its roles. */
 public final class Privileges {
 
-    /** With at most so many grants, a look at each is faster than an index for one key. */
+    /** Up to this many grants, a linear scan checks one key faster than an index does. */
     private static final int SCANNED_GRANTS_MAX = 16;
 
-    /** Enough for each right in two keyspaces. */
+    /** The most cached indexes: enough for read, write and lock in two keyspaces. */
     private static final int INDEXES_MAX = 6;
 
     private final User user;
@@ -23,7 +23,7 @@ public final class Privileges {
     private final int grants;
     private final boolean needsRightLock;
 
-    /** The latest first. The list is replaced whole, so any thread may ask. */
+    /** Cached indexes, newest first. The list is copy-on-write, so any thread may read it. */
     private List<GrantedKeys> indexes = List.of();
 
     private Optional<Privileges> byOldRule = Optional.empty();
@@ -45,18 +45,18 @@ public final class Privileges {
         return user;
     }
 
-    /** How many grants its roles have. */
+    /** The total number of grants in the user's roles. */
     public int grants() {
         return grants;
     }
 
-    /** Decides whether the user has what a request demands. */
+    /** Checks whether the user has the permissions that a request requires. */
     public Access judge(Predicate<Privileges> demands) {
         if (demands.test(this)) return Access.ALLOWED;
         return user.caller().isAnonymous() ? Access.UNAUTHENTICATED : Access.DENIED;
     }
 
-    /** Whether the user has a right, for some keys if it names keys. */
+    /** Whether the user has a permission. For a permission on keys, any range is enough. */
     public boolean has(Right right) {
         return find(grant -> grant.right().includes(right)).isPresent();
     }
@@ -77,8 +77,8 @@ public final class Privileges {
     }
 
     /**
-     * Whether the user has a right for all keys of a range. Adjacent grants join. An empty range
-     * counts as its first key.
+     * Whether the user has a permission on all keys of a range. Adjacent grants are merged. For an
+     * empty range, its start key is checked.
      */
     public boolean covers(Right right, int keyspace, Bytes start, Bytes endOrEmpty) {
         return keys(right, keyspace).contain(start, endOrEmpty);
@@ -95,8 +95,8 @@ public final class Privileges {
     }
 
     /**
-     * Whether the user may use a lock or an election. As in etcd, who may read and write all its
-     * keys needs no other right for that.
+     * Whether the user may use a lock or an election. As in etcd, permission to read and write all
+     * of the lock's keys is enough.
      */
     public boolean coversLock(int keyspace, Bytes name) {
         if (covers(Right.LOCK, keyspace, name)) return true;
@@ -113,7 +113,7 @@ public final class Privileges {
         return Bytes.wrap(key);
     }
 
-    /** The same by the rule before cluster version 9, by which only the right lock gives a lock. */
+    /** These privileges as before cluster version 9, when locks needed the lock permission. */
     public Privileges needingRightLock() {
         if (byOldRule.isEmpty()) byOldRule = Optional.of(new Privileges(user, roles, true));
         return byOldRule.get();

@@ -1,24 +1,24 @@
 package io.quorate.core.access;
 
-/** What a grant allows. The positions are stored, so new ones go to the end. */
+/** The permission that a grant gives. Ordinals are stored, so add new ones at the end. */
 public enum Right {
     READ,
     WRITE,
-    /** The locks and elections whose names are among the keys, and their fences. */
+    /** Use the locks and elections named in the key range, and their fencing tokens. */
     LOCK,
-    /** One's own leases. */
+    /** Create and use the user's own leases. */
     LEASE,
     OBSERVE,
     OPERATE,
     BACKUP,
     ROOT;
 
-    /** Whether a grant of this right names keys. */
+    /** Whether a grant of this permission applies to a key range. */
     public boolean isOfKeys() {
         return this == READ || this == WRITE || this == LOCK;
     }
 
-    /** Whether this right allows all that another does. */
+    /** Whether this permission implies another. */
     boolean includes(Right other) {
         return this == other
                 || this == ROOT

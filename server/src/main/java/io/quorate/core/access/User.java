@@ -11,8 +11,9 @@ import java.util.function.Consumer;
 /**
  * A user.
  *
- * @param generation grows when a credential is taken away, which ends tokens and open streams
- * @param passwordHash names its own method; empty if there is no password
+ * @param generation grows when a credential is revoked, which invalidates tokens and closes open
+ *     streams
+ * @param passwordHash includes the name of its algorithm; empty if there is no password
  * @param apiKeys the SHA-256 of each key's secret, by the key's name
  */
 public record User(
@@ -30,7 +31,7 @@ public record User(
         return new User(number, name, 0, "", new TreeMap<>(), new TreeSet<>());
     }
 
-    /** The caller whose credential is checked now. */
+    /** This user as a caller that has just authenticated. */
     public Caller caller() {
         return new Caller(number, generation);
     }

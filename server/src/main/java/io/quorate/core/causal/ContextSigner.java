@@ -13,14 +13,15 @@ import java.util.Optional;
 /**
  * Signs causal contexts for clients, and verifies those that come back. A context that was forged,
  * or that belongs to another key or keyspace, would supersede writes that nobody has seen. So each
- * carries the first half of an HMAC-SHA-256 (RFC 2104) of its key and its dots. For one thread.
+ * context carries the first half of an HMAC-SHA-256 (RFC 2104) of its key and its dots. Not
+ * thread-safe.
  */
 public final class ContextSigner {
 
     private static final int TAG_BYTES = 16;
     private static final int BLOCK_BYTES = 64;
 
-    /** Each tag goes on from copies of these, which halves its cost (RFC 2104, section 4). */
+    /** The precomputed HMAC states. Cloning them halves a tag's cost (RFC 2104, section 4). */
     private final MessageDigest inner;
 
     private final MessageDigest outer;
@@ -48,7 +49,7 @@ public final class ContextSigner {
         return to.raw(Bytes.wrap(tag(key, to.done()))).done();
     }
 
-    /** The context, if this ring has signed these bytes for this key. */
+    /** Returns the decoded context, or empty unless this ring signed it for this key. */
     public Optional<DotSet> verify(Bytes key, Bytes signed) {
         int end = signed.size() - TAG_BYTES;
         if (end < 0) return Optional.empty();

@@ -1,20 +1,19 @@
 package io.quorate.core.causal;
 
 /**
- * A dot, the unique id of one write in a dotted version vector: the seat of the replica that
- * coordinated it, that replica's incarnation, and a counter. Each start of a replica begins a new
- * incarnation. So a replica whose disk went back in time gives no dot twice, even if it cannot know
- * what has happened.
+ * A dot, the unique id of one write in a dotted version vector: the seat (replica slot) of its
+ * coordinator, that replica's incarnation, and a counter. Each start of a replica begins a new
+ * incarnation, so a replica never reuses a dot, even if its disk was rolled back unnoticed.
  *
- * @param number 8 bits of seat, 31 of incarnation and 24 of counter. A counter that runs over
+ * @param number 8 bits of seat, 31 of incarnation and 24 of counter. A counter that overflows
  *     continues in the next incarnation
  */
 public record Dot(long number) implements Comparable<Dot> {
 
-    /** The most seats that a ring can ever have. */
+    /** The most seats (replica slots) that a ring can assign over its lifetime. */
     public static final int SEATS_MAX = 255;
 
-    /** The number of incarnations of a seat. */
+    /** How many incarnations (starts of its replica) one seat can have. */
     public static final long INCARNATIONS = 1L << 31;
 
     static final long PER_INCARNATION = 1L << 24;
@@ -42,7 +41,7 @@ public record Dot(long number) implements Comparable<Dot> {
         return new Dot(number + 1);
     }
 
-    /** As in {@code n1.10r5k2:42}: the 42nd write that n1 coordinated in that incarnation. */
+    /** Formats the dot. {@code n1.10r5k2:42} is n1's 42nd write in incarnation 10r5k2. */
     String format(String replica) {
         return replica
                 + "."

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.StringJoiner;
 
 /**
- * A set of dots, stored as runs: a version vector that can have gaps. It serves as a replica's
- * clock, a row's context and a session's floor. With one run for each replica it is a plain version
- * vector.
+ * A set of dots (write ids), stored as runs of consecutive dots: a version vector that can have
+ * gaps. It serves as a replica's clock, a row's causal context, and the writes that a session must
+ * see. With one run per replica it is a plain version vector.
  */
 public final class DotSet {
 
@@ -26,12 +26,12 @@ public final class DotSet {
             return new Dot(to - 1);
         }
 
-        /** Whether its last dot is the last that an incarnation can have. */
+        /** Whether this run ends with the highest possible dot of an incarnation. */
         public boolean endsIncarnation() {
             return to % Dot.PER_INCARNATION == 0;
         }
 
-        /** The part of it that lies in the incarnation of its last dot. */
+        /** The part of this run that is in the same incarnation as its last dot. */
         public Run inLastIncarnation() {
             return new Run(Math.max(from, incarnationStart(to - 1)), to);
         }
@@ -41,7 +41,7 @@ public final class DotSet {
         boolean keeps(boolean isInThis, boolean isInOther);
     }
 
-    /** Strictly ascending: where the first run begins, where it ends, where the second begins. */
+    /** The bounds of the runs, strictly ascending: start, end, start, end, and so on. */
     private final long[] bounds;
 
     private DotSet(long[] bounds) {
@@ -55,7 +55,8 @@ public final class DotSet {
     /**
      * The union of runs, which may be empty, overlap and come in any order.
      *
-     * @throws IllegalArgumentException if a run goes backwards or has numbers that no dot has
+     * @throws IllegalArgumentException if a run ends before it starts, or is outside the range of
+     *     dots
      */
     public static DotSet of(List<Run> runs) {
         if (runs.isEmpty()) return NONE;
@@ -77,25 +78,25 @@ public final class DotSet {
         return new DotSet(Arrays.copyOf(bounds, size));
     }
 
-    /** All dots that a seat can give. */
+    /** All dots that the replica in this seat can ever issue. */
     public static DotSet ofSeat(int seat) {
         return before(seat, Dot.INCARNATIONS);
     }
 
-    /** All dots that a seat can give before an incarnation. */
+    /** All dots that the replica in this seat can issue in earlier incarnations. */
     public static DotSet before(int seat, long incarnation) {
         long from = seat * Dot.PER_SEAT;
         return of(List.of(new Run(from, from + incarnation * Dot.PER_INCARNATION)));
     }
 
-    /** Ascending, with a gap between any two. */
+    /** The runs in ascending order. No two are adjacent. */
     public List<Run> runs() {
         List<Run> runs = new ArrayList<>(runCount());
         for (int i = 0; i < bounds.length; i += 2) runs.add(new Run(bounds[i], bounds[i + 1]));
         return runs;
     }
 
-    /** Each dot of a small set, ascending. */
+    /** Lists every dot in ascending order. Use it only for small sets. */
     public List<Dot> list() {
         List<Dot> dots = new ArrayList<>();
         for (Run run : runs()) {
@@ -120,7 +121,7 @@ public final class DotSet {
         return size;
     }
 
-    /** At least the size of its encoding. */
+    /** An upper bound on the encoded size. */
     public int bytes() {
         return 3 + 9 * bounds.length;
     }
@@ -145,7 +146,7 @@ public final class DotSet {
         return above % 2 == 1 && to <= bounds[above];
     }
 
-    /** Whether a dot is in both. */
+    /** Whether the two sets have a dot in common. */
     public boolean intersects(DotSet other) {
         return !intersect(other).isEmpty();
     }
@@ -193,7 +194,7 @@ public final class DotSet {
         return index < bounds.length ? bounds[index] : Long.MAX_VALUE;
     }
 
-    /** The whole runs that another set does not cover. Unlike a difference, this splits none. */
+    /** The runs that the other set does not fully cover. Unlike a difference, splits no run. */
     public DotSet runsNotCoveredBy(DotSet other) {
         if (other.covers(this)) return NONE;
         List<Run> runs = runs();
@@ -201,19 +202,21 @@ public final class DotSet {
         return of(runs);
     }
 
-    /** The dots of each incarnation up to its first gap. Lost messages add no runs to this set. */
+    /**
+     * The gap-free prefix of each incarnation's dots. Its number of runs stays small even when
+     * messages are lost.
+     */
     public DotSet base() {
         return startingAt(Dot.PER_INCARNATION - 1);
     }
 
-    /** With all earlier dots of the same incarnations. */
+    /** This set with its gaps filled: each dot adds all earlier dots of its incarnation. */
     public DotSet gapless() {
         return startingAt(0);
     }
 
     /**
-     * Moves the start of each run ahead by some dots, and then back to the start of that
-     * incarnation.
+     * Adds {@code ahead} to the start of each run, and rounds down to the start of an incarnation.
      */
     private DotSet startingAt(long ahead) {
         boolean isAligned = true;

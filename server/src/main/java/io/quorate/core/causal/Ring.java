@@ -15,13 +15,13 @@ import java.util.StringJoiner;
 import java.util.function.Predicate;
 
 /**
- * The replicas of a quorum keyspace, as the directory has decided them.
+ * The replica set of a quorum keyspace, as recorded in the keyspace directory.
  *
- * @param secret random bytes that sign the contexts of clients; never shown to a client
+ * @param secret the random key that signs clients' causal contexts; never shown to a client
  * @param version grows with each change
- * @param seats one for each replica that the ring has ever had. Dots name them by index
- * @param firstCopies the copies that it was created with, once it has been altered
- * @param target what an alteration is under way to. The settings are then those of its current step
+ * @param seats one slot for each replica that the ring has ever had. Dots refer to them by index
+ * @param firstCopies the initial replica count; present only once the ring has been altered
+ * @param target the goal of a running alteration. The settings are then those of its current step
  */
 public record Ring(
         RingSettings settings,
@@ -33,22 +33,25 @@ public record Ring(
 
     public static final int SECRET_BYTES = 16;
 
-    /** More versions than member changes can make. So a restored ring is newer than its backup. */
+    /**
+     * What a restore adds to the version. It is more than membership changes can add, so a restored
+     * ring is newer than its backup.
+     */
     private static final long RESTORE_VERSION_JUMP = 4L * Dot.SEATS_MAX;
 
-    /** A seat begins as new, added or full, and ends as gone. */
+    /** The lifecycle of a seat: it starts as NEW, ADDED or FULL, and ends as GONE. */
     public enum Stage {
-        /** It still merges the rows of the others. */
+        /** The replica is still catching up by merging the other replicas' rows. */
         NEW,
         FULL,
-        /** It is no replica any more, and only hands off its rows. */
+        /** The node is no longer a replica, and only hands off its rows. */
         LEAVING,
         GONE,
         /**
-         * Like {@link #NEW}, but it replaces nobody, counts toward W at once, and no read asks it.
+         * Like {@link #NEW}, but an extra replica: it counts toward W at once, and serves no reads.
          */
         ADDED,
-        /** It is about to leave. It counts toward W, and no read asks it. */
+        /** The replica is about to leave. It still counts toward W, but serves no reads. */
         RETIRING;
 
         public boolean isReplica() {
@@ -63,9 +66,10 @@ public record Ring(
     public record Seat(NodeId node, Stage stage) {}
 
     /**
-     * What an alteration leads to.
+     * The goal of an alteration.
      *
-     * @param replicas the nodes that should hold the copies. Others stand in for removed ones
+     * @param replicas the nodes that should hold the copies. Other members replace any that are
+     *     removed
      */
     public record Target(RingSettings settings, List<NodeId> replicas) {
 
@@ -88,18 +92,18 @@ public record Ring(
         this(settings, secret, version, seats, OptionalInt.empty(), Optional.empty());
     }
 
-    /** Whether it has been altered. Only members of cluster version 7 can then read it. */
+    /** Whether the ring was ever altered. Decoding such a ring needs cluster version 7. */
     public boolean isAltered() {
         return firstCopies.isPresent();
     }
 
-    /** How many seats it began with. They had all its rows from the start. */
+    /** The number of initial seats. Their replicas never had to catch up. */
     public int founders() {
         return firstCopies.orElse(settings.copies());
     }
 
     /**
-     * A new ring on some of the members. Its secret is the random input of the {@link Placement}.
+     * Creates a ring on some of the members. The secret also seeds the {@link Placement}.
      *
      * @throws IllegalArgumentException with a message for users, if there are too few members
      */
@@ -124,7 +128,7 @@ public record Ring(
     /**
      * The ring after a change; an equal ring if the change has no effect.
      *
-     * @param members the cluster's voters, at the place of the change in the directory's log
+     * @param members the cluster's voters as of the change's entry in the directory's log
      */
     public Ring after(RingChange change, Collection<NodeId> members, Zones zones) {
         return switch (change) {
@@ -138,7 +142,7 @@ public record Ring(
         };
     }
 
-    /** Whether a change has an effect. Zones decide only which one. */
+    /** Whether a change would modify this ring. The answer does not depend on zones. */
     public boolean isChangedBy(RingChange change, Collection<NodeId> members) {
         return !after(change, members, Zones.NONE).equals(this);
     }
@@ -178,9 +182,10 @@ public record Ring(
     }
 
     /**
-     * The ring of a restored cluster. Its members take new seats, and merge what they have. An
-     * alteration is at its end, or is dropped if it still waited for more copies. Its secret
-     * differs, because a context from after the backup may cover all dots of the new seats.
+     * The ring after a restore from backup. All old seats are gone; the members take new ones and
+     * merge their rows. A running alteration completes at once, or is dropped if it still needed
+     * more copies. The secret changes, because a context issued after the backup may cover the new
+     * seats' dots.
      */
     public Ring restored(long clusterId) {
         List<Seat> gone = seats.stream().map(seat -> new Seat(seat.node, Stage.GONE)).toList();
@@ -196,8 +201,8 @@ public record Ring(
     }
 
     /**
-     * An empty ring that takes this one's place in a later epoch, on as many members as there are.
-     * Its secret differs, so that it refuses the contexts of this one.
+     * An empty ring that replaces this one in a later epoch, even if there are fewer members than
+     * copies. It has a new secret, so it rejects contexts that this ring signed.
      */
     public Ring successor(long epoch, Collection<NodeId> members, Zones zones) {
         RingSettings goal = target.map(Target::settings).orElse(settings);
@@ -207,26 +212,26 @@ public record Ring(
                 goal, empty.secret, 1, first, OptionalInt.of(first.size()), Optional.empty());
     }
 
-    /** Another secret, with the same placement. */
+    /** Derives a different secret that yields the same placement. */
     private Bytes secretPlus(long number) {
         byte[] other = secret.toArray();
         BigEndian.putLong(other, Long.BYTES, BigEndian.getLong(secret, Long.BYTES) + number);
         return Bytes.wrap(other);
     }
 
-    /** Whether it was restored, and has yet to give its first seats to some of these voters. */
+    /** Whether this ring was restored from a backup and has yet to be placed on these voters. */
     public boolean awaitsPlacement(Collection<NodeId> members) {
         return holders().isEmpty() && isChangedBy(new RingChange.Follow(), members);
     }
 
-    /** Whether no replica joins or leaves because the voters have changed. */
+    /** Whether the ring has finished adding and removing replicas after a change of voters. */
     public boolean hasFollowed(Collection<NodeId> members) {
         return !isChangedBy(new RingChange.Follow(), members)
                 && at(Stage.NEW).isEmpty()
                 && members.containsAll(holders());
     }
 
-    /** Whether nothing is left to change for these voters. */
+    /** Whether the ring is stable for these voters: no change is due, and all replicas are FULL. */
     public boolean matchesVoters(Collection<NodeId> members) {
         return !isChangedBy(new RingChange.Follow(), members) && holders().equals(at(Stage.FULL));
     }
@@ -238,22 +243,22 @@ public record Ring(
         return nodes(Stage::isReplica);
     }
 
-    /** The replicas that reads ask. */
+    /** The replicas that serve reads. */
     public List<NodeId> readers() {
         return nodes(stage -> stage == Stage.NEW || stage == Stage.FULL);
     }
 
-    /** How many replicas make both a read and a write quorum, with those that no read asks. */
+    /** How many replicas must be up to ensure both quorums, given that some serve no reads. */
     public int replicasNeeded() {
         return Math.max(settings.r() + replicas().size() - readers().size(), settings.w());
     }
 
-    /** The replicas that still merge the rows of the others. */
+    /** The replicas that are still catching up. */
     public List<NodeId> joining() {
         return nodes(Stage::isJoining);
     }
 
-    /** The replicas, and the nodes that are leaving. */
+    /** The nodes that hold rows: the replicas, and the nodes that are leaving. */
     public List<NodeId> holders() {
         return nodes(stage -> stage != Stage.GONE);
     }
@@ -270,7 +275,7 @@ public record Ring(
         return nodes;
     }
 
-    /** The stage of a seat. One that only a later version has is new. */
+    /** The stage of a seat. A seat that this version of the ring lacks counts as NEW. */
     public Stage stage(int seat) {
         return seat < seats.size() ? seats.get(seat).stage : Stage.NEW;
     }
@@ -284,7 +289,7 @@ public record Ring(
                         : settings.equals(earlier.settings));
     }
 
-    /** The seat of a holder. */
+    /** The node's seat, or empty if the node is neither a replica nor leaving. */
     public OptionalInt seatOf(NodeId node) {
         for (int index = seats.size() - 1; index >= 0; index--) {
             Seat seat = seats.get(index);

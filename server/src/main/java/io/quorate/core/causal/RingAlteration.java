@@ -10,15 +10,15 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Leads a ring to other quorums or replicas in steps. The reads of each step meet the writes of the
- * steps before and after it. A step is taken when all replicas have the one before, and all earlier
- * writes. So R + W > N holds throughout, if it holds at both ends.
+ * Changes a ring's quorums or replicas in steps. The read quorums of each step overlap the write
+ * quorums of the steps before and after it. A step starts once all replicas have the previous step
+ * and all earlier writes. So R + W &gt; N holds throughout, if it holds at both ends.
  */
 public final class RingAlteration {
 
     private RingAlteration() {}
 
-    /** The ring with a new target; the same ring if it is there, or on its way. */
+    /** Starts an alteration. Returns the same ring if the target is reached or already set. */
     public static Ring begin(Ring ring, Ring.Target requested) {
         RingSettings now = ring.settings();
         RingSettings goal =
@@ -30,7 +30,7 @@ public final class RingAlteration {
         boolean isThere = goal.equals(now) && ring.replicas().containsAll(target.replicas());
         if (ring.target().map(target::equals).orElse(isThere)) return ring;
         List<Ring.Seat> seats = retiring(ring, List.of());
-        // Writes wait for added replicas, so one that has died must be easy to take back.
+        // Drop added replicas that the new target omits: writes wait for them, even if dead.
         seats.replaceAll(
                 seat ->
                         seat.stage() == Ring.Stage.ADDED && !target.replicas().contains(seat.node())
@@ -48,7 +48,7 @@ public final class RingAlteration {
                 ring, needsNoSteps(ring, first, goal) ? goal : first, seats, Optional.of(target));
     }
 
-    /** Such quorums hold at once, also while a replica is down. */
+    /** Whether the new quorums can apply at once, even while a replica is down. */
     private static boolean needsNoSteps(Ring ring, RingSettings now, RingSettings goal) {
         boolean meetsBothWays =
                 ring.target().isEmpty()
@@ -97,7 +97,7 @@ public final class RingAlteration {
                 .toList();
     }
 
-    /** W grows with N, so that a write is still on as many of the old replicas. */
+    /** Adds replicas. W grows with N, so that a write still reaches as many old replicas. */
     private static Ring widen(Ring ring, List<NodeId> newcomers) {
         RingSettings now = ring.settings();
         List<Ring.Seat> seats = new ArrayList<>(ring.seats());
@@ -110,7 +110,9 @@ public final class RingAlteration {
                 ring.target());
     }
 
-    /** Raises the quorums, lowers them, lets the surplus replicas leave, and ends. */
+    /**
+     * Takes the next of these steps: raise quorums, lower them, remove surplus replicas, finish.
+     */
     private static Ring narrow(Ring ring) {
         Ring.Target target = ring.target().orElseThrow();
         RingSettings now = ring.settings();
@@ -141,7 +143,7 @@ public final class RingAlteration {
         return next(ring, goal, seats, ring.target());
     }
 
-    /** The seats, of which just those of some nodes are retiring. */
+    /** The ring's seats, with the given nodes RETIRING and other retiring nodes FULL again. */
     private static List<Ring.Seat> retiring(Ring ring, List<NodeId> nodes) {
         List<Ring.Seat> seats = new ArrayList<>(ring.seats());
         seats.replaceAll(

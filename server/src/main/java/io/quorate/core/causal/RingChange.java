@@ -6,24 +6,25 @@ package io.quorate.core.causal;
  */
 public sealed interface RingChange {
 
-    /** Replicas that are no members begin to leave, and other members take the free places. */
+    /** Follows a membership change: removed members start to leave, and others replace them. */
     record Follow() implements RingChange {}
 
     /** A new replica has merged the rows of all others. */
     record Joined(int seat) implements RingChange {}
 
-    /** A leaving replica has handed off its writes, or is given up. */
+    /** A leaving replica has handed off its writes, or the ring has stopped waiting for it. */
     record Left(int seat) implements RingChange {}
 
     /**
-     * The directory takes a later version from a replica. Versions spread with the ring's messages,
-     * so a sole survivor may know one whose entries in the log were lost with the other members.
+     * The directory adopts a newer ring version from a replica. Versions spread with the ring's
+     * messages, so a sole surviving member may know one whose log entries were lost with the other
+     * members.
      */
     record Adopt(Ring later) implements RingChange {}
 
     /**
-     * All replicas have this version, and the writes of earlier ones. So an alteration takes its
-     * next step. From cluster version 7 on.
+     * Starts the next step of an alteration, once all replicas have this ring version and the
+     * writes of earlier ones. Since cluster version 7.
      */
     record Advance(long version) implements RingChange {}
 }

@@ -16,7 +16,7 @@ public final class RingCodec {
     private static final int ADOPT = 4;
     private static final int ADVANCE = 5;
 
-    /** Stands in the place of the copies, before a ring that has been altered. */
+    /** Marks an altered ring. It is written where other rings start with their copy count. */
     private static final int ALTERED = 0;
 
     private RingCodec() {}

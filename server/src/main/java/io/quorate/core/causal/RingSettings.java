@@ -4,30 +4,33 @@ package io.quorate.core.causal;
  * The N, R, W and conflict resolution of a quorum keyspace.
  *
  * @param copies the number of replicas, N
- * @param r how many replicas answer a read that names no number
- * @param w how many replicas fsync a write that names no number
+ * @param r the default read quorum: how many replicas must respond
+ * @param w the default write quorum: how many replicas must fsync
  */
 public record RingSettings(int copies, int r, int w, Conflict conflict) {
 
-    /** The most replicas. With more, one value from each would not fit into a message. */
+    /** The maximum replica count. With more, one value from each would not fit a message. */
     public static final int COPIES_MAX = 5;
 
-    /** What the replicas share among them, so that their rows still fit a message when merged. */
+    /**
+     * The byte budget for a key's siblings. The replicas split it, so that a merged row still fits
+     * a message.
+     */
     public static final int SIBLING_BYTES_MAX = 6 << 20;
 
-    /** While its keys move, a ring has both its old and its new replicas. */
+    /** The replica limit during an alteration, when a ring has both old and new replicas. */
     static final int COPIES_MAX_WHILE_ALTERED = 2 * COPIES_MAX;
 
     /** What a read shows of concurrent writes. */
     public enum Conflict {
         SIBLINGS,
         LAST_WRITER_WINS,
-        /** The sum of the siblings. From cluster version 7 on. */
+        /** A read returns the sum of the siblings. Since cluster version 7. */
         COUNTER,
-        /** Each distinct sibling is an element. From cluster version 7 on. */
+        /** A read returns the distinct siblings as a set. Since cluster version 7. */
         SET;
 
-        /** Whether its keys are convergent data types, which take updates and no puts. */
+        /** Whether keys are CRDTs (counters or sets), which accept updates but no puts. */
         public boolean isDataType() {
             return this == COUNTER || this == SET;
         }
@@ -56,7 +59,7 @@ public record RingSettings(int copies, int r, int w, Conflict conflict) {
         return new RingSettings(otherCopies, otherR, otherW, conflict);
     }
 
-    /** Whether every read with this R meets every write with the W of some settings. */
+    /** Whether this read quorum always overlaps the write quorum of {@code writer}. */
     public boolean readsMeetWritesOf(RingSettings writer) {
         return r + writer.w > copies;
     }

@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * What is known of one key: the dotted causal container of Gonçalves and others, "Concise
- * Server-Wide Causality Management for Eventually Consistent Data Stores", 2015.
+ * The concurrent versions and causal context of one key: the dotted causal container of Gonçalves
+ * and others, "Concise Server-Wide Causality Management for Eventually Consistent Data Stores",
+ * 2015.
  *
  * @param siblings ascending by dot
  * @param context each write of this key with one of these dots is a sibling or was superseded
@@ -29,7 +30,7 @@ public record Row(List<Sibling> siblings, DotSet context) {
         return new Row(List.of(write), seen.with(write.dot()));
     }
 
-    /** Keeps each sibling that both rows have or the other has not seen: the paper's sync. */
+    /** Merges two rows (the paper's sync). Drops each sibling that the other row superseded. */
     public Row merge(Row other) {
         List<Sibling> kept = new ArrayList<>(siblings.size() + other.siblings.size());
         int here = 0;
@@ -52,26 +53,29 @@ public record Row(List<Sibling> siblings, DotSet context) {
         return index < siblings.size() ? siblings.get(index).dot().number() : Long.MAX_VALUE;
     }
 
-    /** As it is stored by a replica whose clock has this base. */
+    /** The stored form of this row, without the context that the clock's base already covers. */
     public Row strip(DotSet base) {
         return new Row(siblings, context.runsNotCoveredBy(base));
     }
 
-    /** As it is merged, if it was stored by a replica whose clock now has this base. */
+    /**
+     * Reverses {@code strip} before a merge: adds the clock's base and the siblings' dots to the
+     * context.
+     */
     public Row fill(DotSet base) {
         DotSet filled = context.with(base);
         for (Sibling sibling : siblings) filled = filled.with(sibling.dot());
         return new Row(siblings, filled);
     }
 
-    /** With only some of its siblings. The others count as superseded. */
+    /** This row with only the matching siblings. The others count as superseded. */
     public Row filter(Predicate<Sibling> stays) {
         if (siblings.size() == 1 && stays.test(siblings.getFirst())) return this;
         List<Sibling> kept = new ArrayList<>(siblings);
         return kept.removeIf(stays.negate()) ? new Row(kept, context) : this;
     }
 
-    /** The siblings that are no deletes. */
+    /** The siblings that are not deletes. */
     public List<Sibling> values() {
         return filter(sibling -> !sibling.isDelete()).siblings;
     }
@@ -93,7 +97,7 @@ public record Row(List<Sibling> siblings, DotSet context) {
         return DotSet.of(runs);
     }
 
-    /** When the first of its values expires; 0 if none does. */
+    /** The earliest expiry time of the row's values; 0 if none expires. */
     public long expiresMillis() {
         long first = 0;
         for (Sibling sibling : siblings) {
@@ -102,7 +106,7 @@ public record Row(List<Sibling> siblings, DotSet context) {
         return first;
     }
 
-    /** At least the size of its encoding. */
+    /** An upper bound on the encoded size. */
     public int bytes() {
         int bytes = Integer.BYTES + context.bytes();
         for (Sibling sibling : siblings) bytes += sibling.bytes();

@@ -8,19 +8,19 @@ import java.util.Optional;
 /** Encodes rows and sets of dots for the store, messages and contexts. */
 public final class RowCodec {
 
-    /** The most runs of a set that can be decoded. Real sets have about one for each replica. */
+    /** The most runs in a decoded dot set. Real sets have about one per replica. */
     public static final int RUNS_MAX = 8_192;
 
-    /** The most siblings of a row that every release can decode. */
+    /** The most siblings that a row may have for every release to decode it. */
     public static final int SIBLINGS_MAX = 1_024;
 
-    /** The same for the row of a set, which has a sibling for each element. */
+    /** The sibling limit for the row of a set, which has one sibling per element. */
     public static final int SET_SIBLINGS_MAX = 8_192;
 
     private static final int DELETE = 0;
     private static final int VALUE = 1;
 
-    /** From cluster version 7 on. */
+    /** The kind of a sibling whose value has an expiry time. Since cluster version 7. */
     private static final int EXPIRING_VALUE = 2;
 
     private RowCodec() {}

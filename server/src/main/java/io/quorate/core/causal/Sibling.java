@@ -7,7 +7,7 @@ import java.util.Optional;
 /**
  * A write of a key that no known write has superseded.
  *
- * @param stamp a hybrid time in microseconds since 1970 where the last writer wins; otherwise 0
+ * @param stamp under last-writer-wins, a hybrid timestamp in microseconds since 1970; otherwise 0
  * @param value empty for a delete. Clients are shown only siblings with values
  * @param expiresMillis when the value expires, in milliseconds since 1970; 0 for never
  */
@@ -16,7 +16,7 @@ public record Sibling(Dot dot, long stamp, Optional<Bytes> value, long expiresMi
     private static final int OVERHEAD_BYTES = 24;
     private static final int EXPIRY_BYTES = 9;
 
-    /** One that never expires. */
+    /** Creates a sibling that never expires. */
     public Sibling(Dot dot, long stamp, Optional<Bytes> value) {
         this(dot, stamp, value, 0);
     }
@@ -29,7 +29,7 @@ public record Sibling(Dot dot, long stamp, Optional<Bytes> value, long expiresMi
         return expiresMillis != 0 && expiresMillis <= millis;
     }
 
-    /** At least the size of its encoding. */
+    /** An upper bound on the encoded size. */
     public int bytes() {
         return OVERHEAD_BYTES
                 + value.orElse(Bytes.EMPTY).size()

@@ -15,35 +15,34 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * What one member knows of the others' wall clocks. It reads each in Cristian's way, and trusts the
- * best of the last samples, as NTP does. The common time is the median, as in the Berkeley
- * algorithm, so a minority of wrong clocks cannot move it beyond the right ones.
+ * One member's estimates of the other members' wall clocks. It samples each with Cristian's
+ * algorithm, and trusts the best recent sample, as NTP does. The common time is the median of all
+ * clocks, as in the Berkeley algorithm, so a minority of wrong clocks cannot move it outside the
+ * range of the correct ones.
  *
- * <p>Samples go on by this member's monotonic clock. So a jump of its own wall clock shows at once,
- * also in a partition.
+ * <p>Samples are extrapolated with this member's monotonic clock, so a jump of its own wall clock
+ * shows at once, even during a partition.
  */
 public final class ClockOffsets {
 
-    /** A member whose clock is surely further off uses the common time. */
+    /** The tolerated clock offset. A member that surely exceeds it uses the common time. */
     public static final long TOLERANCE_MICROS = 250_000;
 
     private static final int SAMPLES_MAX = 8;
 
-    /** One of two clocks cannot be told to be the wrong one. */
+    /** The fewest clocks for a common time: with two, nobody can tell which one is wrong. */
     private static final int CLOCKS_MIN = 3;
 
-    /**
-     * Two clocks drift apart by at most one microsecond in so many: twice what NTP may slew one.
-     */
+    /** The assumed drift: at most one microsecond in this many, twice NTP's slew limit. */
     static final long MICROS_PER_DRIFT = 1_000;
 
-    /** About the year 11,000. No sum of such times overflows. */
+    /** The latest accepted time, about the year 11,000, so that sums cannot overflow. */
     private static final long WALL_MICROS_MAX = 1L << 58;
 
-    /** A peer has read its clock at some moment between two readings of the monotonic one. */
+    /** A peer's wall clock, read between the sending of a request and its response. */
     private record Sample(long sentNanos, long receivedNanos, long wallMicros) {
 
-        /** The peer's time now. The 2 stands for what each division and each clock round off. */
+        /** Estimates the peer's time now. The extra 2 microseconds cover rounding errors. */
         Estimate at(long nowNanos) {
             long longest = (nowNanos - sentNanos) / 1_000;
             long drift = longest / MICROS_PER_DRIFT + 2;
@@ -57,9 +56,7 @@ public final class ClockOffsets {
 
     private final Set<NodeId> learners = new TreeSet<>();
 
-    /**
-     * Sets those of the peers that count only once they are read: a whole standby site may be down.
-     */
+    /** Sets the learners. Their clocks count only once sampled: a standby site may be down. */
     public void setLearners(Collection<NodeId> ids) {
         learners.clear();
         learners.addAll(ids);
@@ -108,8 +105,8 @@ public final class ClockOffsets {
     }
 
     /**
-     * The median of all members' clocks, whatever the unread ones show. Empty unless it has read a
-     * majority.
+     * Bounds on the median of all members' clocks, which hold whatever the unsampled clocks show.
+     * Empty unless a majority was sampled.
      */
     private Optional<Estimate> commonTime(long nowNanos, long wallMicros) {
         return members() < CLOCKS_MIN ? Optional.empty() : median(nowNanos, wallMicros);
@@ -131,13 +128,13 @@ public final class ClockOffsets {
         return commonTime(nowNanos, wallMicros).map(Estimate.exactly(wallMicros)::minus);
     }
 
-    /** The same for a peer. */
+    /** How far a peer's clock is ahead of the common time; empty while that is unknown. */
     public Optional<Estimate> offset(NodeId peer, long nowNanos, long wallMicros) {
         return time(peer, nowNanos)
                 .flatMap(its -> commonTime(nowNanos, wallMicros).map(its::minus));
     }
 
-    /** The time, for one who needs to be sure in one direction or the other. */
+    /** The current time, with bounds for callers that must not be early, or not be late. */
     public ClockReading read(long nowNanos, long wallMicros) {
         Optional<Estimate> median = median(nowNanos, wallMicros);
         long corrected = correctedMicros(median.filter(_ -> members() >= CLOCKS_MIN), wallMicros);

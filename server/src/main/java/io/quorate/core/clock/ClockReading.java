@@ -1,14 +1,14 @@
 package io.quorate.core.clock;
 
 /**
- * What a member knows of the time at one moment, in milliseconds since 1970.
+ * One member's view of the time at one moment, in milliseconds since 1970.
  *
- * @param wallMillis its own clock
- * @param correctedMillis the same, or the common time if its clock is surely wrong. It may go back
- * @param earliestMillis a time that most clocks have surely reached, or both of two; 0 if it knows
- *     none
- * @param latestMillis the corrected time, or a later one if the common time may be well ahead of
- *     that
+ * @param wallMillis the member's own clock
+ * @param correctedMillis its own clock, or the common time if its clock is surely wrong; may go
+ *     backward
+ * @param earliestMillis a time that most clocks (both, if there are two) have surely reached; 0 if
+ *     unknown
+ * @param latestMillis the corrected time, or a later one if the common time may be well ahead of it
  */
 public record ClockReading(
         long wallMillis, long correctedMillis, long earliestMillis, long latestMillis) {
@@ -20,12 +20,12 @@ public record ClockReading(
         latestMillis = Math.max(0, latestMillis);
     }
 
-    /** That of a member which trusts its clock. */
+    /** The reading of a clock that is assumed to be exact. */
     public static ClockReading trusted(long millis) {
         return new ClockReading(millis, millis, millis, millis);
     }
 
-    /** That of a node which has no clock to check its own by. */
+    /** The reading of a node that has no other clock to check its own against. */
     public static ClockReading unchecked(long millis) {
         return new ClockReading(millis, millis, 0, millis);
     }

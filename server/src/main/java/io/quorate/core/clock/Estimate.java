@@ -11,12 +11,12 @@ public record Estimate(long low, long high) {
         return low + (high - low) / 2;
     }
 
-    /** How far the truth may be from the middle. */
+    /** How far the true value may be from the middle. */
     public long error() {
         return high - middle();
     }
 
-    /** Whether it is more than a limit above or below 0, wherever the truth lies. */
+    /** Whether the absolute value exceeds a limit everywhere between the bounds. */
     public boolean surelyExceeds(long micros) {
         return low > micros || high < -micros;
     }

@@ -9,15 +9,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Limits on changes of users and roles, which are checked before the proposal. */
+/** Validates changes of users and roles before they are proposed. */
 final class AccountLimits {
 
-    /** No such name needs quoting in a log, a header or markup, and no two look the same. */
+    /** Valid names: they need no quoting in logs, headers or markup, and have no look-alikes. */
     private static final String NAME = "[A-Za-z0-9][A-Za-z0-9._@-]{0,63}";
 
     private static final String FINGERPRINT = "[0-9a-f]{64}";
 
-    /** An Ed25519 key has 44. */
+    /** The size limit of an encoded public key. An Ed25519 key takes 44 bytes. */
     private static final int SIGNING_KEY_BYTES_MAX = 64;
 
     private AccountLimits() {}
@@ -86,7 +86,7 @@ final class AccountLimits {
         if (!grant.endOrEmpty().isEmpty() && grant.start().compareTo(grant.endOrEmpty()) >= 0) {
             return Optional.of("the range is empty, because its end is not after its start");
         }
-        // The range of the longest key ends one byte after it.
+        // The end may be one byte longer than a key, so that a range can cover the longest key.
         return grant.endOrEmpty().size() > Limits.KEY_BYTES_MAX + 1
                 ? Limits.whyInvalidBound(grant.endOrEmpty())
                 : Limits.whyInvalidBound(grant.start());

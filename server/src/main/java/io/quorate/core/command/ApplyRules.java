@@ -1,21 +1,21 @@
 package io.quorate.core.command;
 
 /**
- * The rules by which a command is applied, where a {@link ClusterVersion} changed them. All
- * replicas apply it alike: the leader marks a command for the rules of version 2, and those of
- * version 9 hold for every entry after the one that raises the version.
+ * The versions of the rules for applying a command. All replicas must use the same rules: the
+ * leader flags each command that uses those of version 2, and those of version 9 hold for every
+ * entry after the one that raises the {@link ClusterVersion}.
  */
 public enum ApplyRules {
     OF_VERSION_1,
 
     /**
-     * If a change ends a lease, its place is free for a lease that the same change makes. A new
-     * lease without a requested id gets one that no other lease has. Limits bound the bytes that a
-     * command may read, and those of the keys that it may remove.
+     * A lease that a change ends no longer counts toward the limit when the same change creates
+     * one. A generated lease id never collides with an existing one. The bytes that a command may
+     * read or remove are limited.
      */
     OF_VERSION_2,
     /**
-     * Beyond the limits on leases and clients, there is a reserve for users who have few. A
+     * The lease and client tables have reserve capacity for users who hold few entries. A
      * transaction may replace and delete more bytes than it may return.
      */
     OF_VERSION_9

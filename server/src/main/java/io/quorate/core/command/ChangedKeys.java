@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The keys that some path through a list of operations changes. */
+/** The keys that any branch of a transaction changes, used to detect duplicate writes. */
 final class ChangedKeys {
 
     private final Set<Keys.One> put = new LinkedHashSet<>();
     private final Set<Keys.One> deleted = new LinkedHashSet<>();
     private final List<Keys.Range> deletedRanges = new ArrayList<>();
 
-    /** A key that a path through the transaction changes twice. Adds the keys to these. */
+    /** Finds a key that one path through the transaction changes twice. Also records its keys. */
     Optional<Bytes> findDuplicate(Command.Txn txn) {
         var success = new ChangedKeys();
         Optional<Bytes> found = success.findDuplicate(txn.success());
@@ -70,7 +70,7 @@ final class ChangedKeys {
         deletedRanges.addAll(others.deletedRanges);
     }
 
-    /** A key that one of the two puts and the other puts or deletes. */
+    /** Finds a key that is put in one of the two sets, and put or deleted in the other. */
     private Optional<Bytes> findConflict(ChangedKeys others) {
         for (Keys.One key : others.put) {
             if (put.contains(key) || deletes(key)) return Optional.of(key.key());

@@ -5,28 +5,28 @@ package io.quorate.core.command;
  * ({@link Command.RaiseVersion}), so it changes at one entry, and it only grows. The software knows
  * all versions up to {@link #NEWEST}.
  *
- * <p>What an existing kind of entry does never changes. New behaviour is a new kind or flag, and a
- * leader writes it only once the cluster has the version that brought it. So members of two
- * releases come to the same state while a cluster is upgraded, and a member can go back to its old
- * release until the version is raised.
+ * <p>What an existing kind of entry does never changes. New behavior is a new kind or flag, and a
+ * leader writes it only once the cluster has the version that introduced it. So members of two
+ * releases reach the same state during an upgrade, and a member can be downgraded until the version
+ * is raised.
  *
- * <p>Group 1 decides. Each later group raises its own version to that of group 1, and a ring is
- * notified of it.
+ * <p>Group 1 decides the version. Each other group raises its own to match, and rings are notified
+ * of it.
  *
- * <p>{@code docs/internals/storage.md} has the table of what each version brought.
+ * <p>{@code docs/internals/storage.md} lists what each version added.
  */
 public final class ClusterVersion {
 
     /** The version of a cluster whose log has never raised it. */
     public static final int FIRST = 1;
 
-    /** The version that brought the directory, and groups beside the first. */
+    /** The version that added the keyspace directory, and groups other than group 1. */
     public static final int WITH_GROUPS = 3;
 
     /** The version whose members respond to the probes of the failure detector. */
     public static final int WITH_PROBES = 3;
 
-    /** The version that brought what operators need to repair groups and rings. */
+    /** The version that added the operator commands that repair groups and rings. */
     public static final int WITH_REPAIRS = 4;
 
     /** The version that brought users and roles. */
@@ -38,15 +38,13 @@ public final class ClusterVersion {
     /** The version that brought transactions across groups. */
     public static final int WITH_MULTI_TXNS = 6;
 
-    /** The version that brought times to live, counters, sets, limits and alterations to rings. */
+    /** The version that added TTLs, counters, sets, limits and alterations to quorum keyspaces. */
     public static final int WITH_RING_TYPES = 7;
 
     /** The version that brought sites, their switchover and promotion, and relays. */
     public static final int WITH_SITES = 8;
 
-    /**
-     * The version that brought the reserves for other users in the tables of leases and clients.
-     */
+    /** The version that reserves room in the lease and client tables for users who hold few. */
     public static final int WITH_RESERVES = 9;
 
     /** The version that brought {@link Command.SkipRevisions}. */
@@ -55,7 +53,7 @@ public final class ClusterVersion {
     /** The version whose members report their revisions to the coordinator of a promotion. */
     public static final int WITH_REPORTED_REVISIONS = 9;
 
-    /** The version that brought sliding tokens, and the rules of etcd for root and for locks. */
+    /** The version that added sliding token expiry, and etcd's rules for root and for locks. */
     public static final int WITH_ETCD_USERS = 9;
 
     /** The highest version that this software understands. */
@@ -63,7 +61,7 @@ public final class ClusterVersion {
 
     private ClusterVersion() {}
 
-    /** Why something is refused in a cluster below a version, for users. */
+    /** The error message for a feature that needs a higher cluster version. */
     public static String neededFor(String feature, int version) {
         return feature
                 + " needs cluster version "

@@ -22,22 +22,21 @@ public sealed interface Command {
         return this instanceof By by ? by.command() : this;
     }
 
-    /** A command that changes keys, with or without a fence. */
+    /** A command that changes keys, with or without a fencing token. */
     sealed interface Write extends Command {}
 
     /** A command that changes keys, and that a transaction may contain. */
     sealed interface Change extends Write, Operation {}
 
-    /** A change that takes effect only if its fence is still valid when the entry is applied. */
+    /** A change that takes effect only if its fencing token is valid when the entry is applied. */
     record Fenced(Fence fence, Change change) implements Write {}
 
     /**
      * Stores a value under a key.
      *
      * @param lease the lease to attach the key to; 0 for none
-     * @param ttlNanos the key's time to live in log time, which another put restarts. The state
-     *     machine attaches the key to a lease of its own, and removes it when that lease ends; 0
-     *     for no limit
+     * @param ttlNanos the key's time to live in log time, or 0 for no limit. Another put restarts
+     *     it. The state machine implements it with a private lease for the key
      */
     record Put(int keyspace, Bytes key, Bytes value, long lease, long ttlNanos, Previous previous)
             implements Change {
@@ -58,10 +57,10 @@ public sealed interface Command {
         }
     }
 
-    /** Removes the keys that exist. */
+    /** Deletes a key or a range of keys. */
     record Delete(Keys keys, Previous previous) implements Change {
 
-        /** The removal of one key that does not ask for its last version. */
+        /** A delete of one key that does not return the previous version. */
         public Delete(int keyspace, Bytes key) {
             this(new Keys.One(keyspace, key), Previous.LEFT_OUT);
         }
@@ -85,15 +84,18 @@ public sealed interface Command {
             implements Change {}
 
     /**
-     * Begins a transaction across groups, in the log of its coordinator. All parts are done or
-     * none. With a single part it needs no other entry. Exists from {@link
+     * Begins a transaction across groups, in the log of its coordinator. Either all parts take
+     * effect or none. A transaction with a single part needs no further entry. Exists from {@link
      * ClusterVersion#WITH_MULTI_TXNS} on.
      *
      * @param parts ascending by group. The first is the coordinator's own
      */
     record MultiTxn(List<TxnPart> parts) implements Write {
 
-        /** The groups that have to save a part together with this one for a backup to be whole. */
+        /**
+         * The other groups that write; none if this part only reads. A consistent backup has all of
+         * their parts or none.
+         */
         public List<GroupId> writersBeside(TxnPart part) {
             return parts.stream()
                     .filter(other -> part.writes() && other.writes())
@@ -104,33 +106,33 @@ public sealed interface Command {
     }
 
     /**
-     * A step of two-phase commit. Leaders derive these from applied states, so a step may be late
-     * or come twice. It then changes nothing.
+     * A step of two-phase commit. Leaders derive steps from applied state, so a step may be late or
+     * repeated. Such a step changes nothing.
      */
     sealed interface TxnStep extends Command {}
 
     /**
-     * Makes a participant vote. For a yes it locks the keys of its part.
+     * Makes a participant vote. If it votes yes, it locks the keys of its part.
      *
-     * @param caller whose rights the part needs
+     * @param caller the user whose permissions are checked for the part
      * @param writers see {@link MultiTxn#writersBeside}
      */
     record Prepare(TxnId id, Caller caller, TxnPart part, List<GroupId> writers)
             implements TxnStep {}
 
     /**
-     * Records the coordinator's decision, and does or drops its own part. The first decision
-     * stands.
+     * Records the coordinator's decision, and applies or drops the coordinator's own part. Only the
+     * first decision counts.
      */
     record Decide(TxnId id, Decision decision) implements TxnStep {}
 
-    /** Does a participant's part of a committed transaction, and unlocks its keys. */
+    /** Applies a participant's part of a committed transaction, and unlocks its keys. */
     record Finish(TxnId id) implements TxnStep {}
 
     /**
      * Removes a transaction at its coordinator, once it is aborted or all groups have finished it.
      *
-     * @param response what a client that has numbered it gets from now on
+     * @param response the cached response for retries by an exactly-once client
      */
     record Close(TxnId id, Optional<Outcome> response) implements TxnStep {}
 
@@ -200,8 +202,8 @@ public sealed interface Command {
     record Compact(long revision) implements Command {}
 
     /**
-     * Compacts history older than a given time, as far as the state knows its age. To know it, the
-     * state records the current revision at each such command.
+     * Compacts history older than a given age. Each such command also records the current revision
+     * and time, from which later ones learn the age of revisions.
      *
      * @param retentionNanos the minimum time for which history is kept, in log time; at least 1
      */
@@ -224,20 +226,20 @@ public sealed interface Command {
     /** Creates a keyspace that lives outside group 1. Exists since cluster version 3. */
     record CreateRoutedKeyspace(CreateKeyspace keyspace, Route route) implements Command {}
 
-    /** Changes a ring in the directory. It has no result, and no effect if it is late. */
+    /** Changes a ring in the directory. Has no result, and a stale change has no effect. */
     record ChangeRing(GroupId ring, RingChange change) implements Command {}
 
     /** Records the zones of all members in the directory. Exists since cluster version 3. */
     record SetZones(Zones zones) implements Command {}
 
-    /** Records the next version of the members' sites. Exists since cluster version 8. */
+    /** Records a new assignment of members to sites. Exists since cluster version 8. */
     record SetSites(Sites sites) implements Command {}
 
     /** Changes a keyspace's limits. */
     record AlterKeyspace(int keyspace, KeyspaceLimits.Alteration limits) implements Command {}
 
     /**
-     * The same for a quorum keyspace, whose ring may also get a target. From {@link
+     * Changes a quorum keyspace's limits, and optionally its replicas and quorums. From {@link
      * ClusterVersion#WITH_RING_TYPES} on.
      */
     record AlterRing(AlterKeyspace keyspace, Optional<Ring.Target> target) implements Command {}
@@ -246,7 +248,7 @@ public sealed interface Command {
     record DeleteKeyspace(int keyspace) implements Command {}
 
     /**
-     * Advances the time of the log to this value, unless it is already later.
+     * Advances log time, the group's replicated clock, unless it is already later.
      *
      * @param nanos the time since the group began, without the periods that had no leader
      */
@@ -263,39 +265,40 @@ public sealed interface Command {
     /**
      * Raises the {@link ClusterVersion} to one that all members understand.
      *
-     * @param version at least 1; a lower one than the cluster has changes nothing
+     * @param version at least 1. A version below the cluster's changes nothing
      */
     record RaiseVersion(int version) implements Command {}
 
     /**
-     * Compares the members' reports on their states after an earlier entry. The next reports will
-     * describe the states after this entry.
+     * Compares the state hashes that the members reported for an earlier entry. Their next reports
+     * will be for this entry.
      */
     record CompareDigests(DigestReports reports) implements Command {}
 
     /**
-     * Records whose state the operator keeps. It holds until the divergence ends, and changes
-     * nothing if there is none. From {@link ClusterVersion#WITH_REPAIRS} on.
+     * Records which member's state the operator chose to keep after a divergence. The choice lasts
+     * until the divergence ends, and is ignored if there is none. From {@link
+     * ClusterVersion#WITH_REPAIRS} on.
      */
     record KeepState(NodeId member) implements Command {}
 
     /**
-     * A user's command, which is judged by the rights that its entry finds. Like all commands about
+     * A user's command, which is authorized when its entry is applied. Like all commands about
      * users, it exists from {@link ClusterVersion#WITH_USERS} on.
      */
     record By(Caller caller, Purpose purpose, Command command) implements Command {}
 
-    /** What a user's command is for, which decides the rights that it demands. */
+    /** What a user's command is for, which determines the permissions that it requires. */
     enum Purpose {
         /** The user has asked for this command. */
         DIRECT,
-        /** A member has made it to take, change or give up a place in the queue of a lock. */
+        /** A member built this command to join, update or leave a lock's queue for the user. */
         LOCK
     }
 
     /** Changes users or roles, in group 1. */
     record ChangeAccounts(AccountChange change) implements Command {}
 
-    /** Gives a group other than 1 its copy of the rights. An older copy changes nothing. */
+    /** Copies users and roles from group 1 to another group. An older copy is ignored. */
     record SetRights(Accounts copy) implements Command {}
 }

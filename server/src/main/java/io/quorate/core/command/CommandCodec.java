@@ -30,7 +30,7 @@ public final class CommandCodec {
 
     private static final int FORMAT = 1;
 
-    /** Above the kinds of {@link OperationCodec}. */
+    /** The lowest command kind here. Lower numbers belong to {@link OperationCodec}. */
     private static final int CLOCK = 16;
 
     private static final int REGISTER_CLIENT = 17;
@@ -75,13 +75,13 @@ public final class CommandCodec {
     /** A flag of a registration: the client's writes take effect in the order of arrival. */
     private static final int UNORDERED = 1;
 
-    /** Of an alteration: which limits it has. */
+    /** Flags of a keyspace alteration: which limits it contains. */
     private static final int KEYS_MAX = 1;
 
     private static final int BYTES_MAX = 2;
     private static final int VALUE_BYTES_MAX = 4;
 
-    /** A flag of a user's command: what it contains depends on the time of the log. */
+    /** A flag of a user's command: the wrapped command depends on log time. */
     private static final int TIMED = 1;
 
     /** A flag of a user's command: it is for a lock. */
@@ -90,7 +90,7 @@ public final class CommandCodec {
     /** A flag of a user's command: it is a bulk delete. */
     private static final int IN_BULK = 4;
 
-    /** A flag of a user's or a numbered command: it is a transaction across groups. */
+    /** A flag of a {@code By} or {@code Once} command: it wraps a transaction across groups. */
     private static final int ACROSS_GROUPS = 8;
 
     private CommandCodec() {}
@@ -166,7 +166,7 @@ public final class CommandCodec {
         return to.done();
     }
 
-    /** Every cluster with users knows the rules of version 2. */
+    /** Writes a user's command. It always uses the rules of version 2, which predate users. */
     private static void write(RowWriter to, Command.By by) {
         Bytes command = encode(by.command());
         int flags =
@@ -213,7 +213,7 @@ public final class CommandCodec {
                 | (limits.valueBytesMax().isPresent() ? VALUE_BYTES_MAX : NO_FLAGS);
     }
 
-    /** Enough for the frequent commands. The buffer grows for others. */
+    /** The initial buffer size: enough for frequent commands. The buffer grows for others. */
     private static int expectedBytes(Command command) {
         int numbers = 5 * Varints.BYTES_MAX;
         return switch (command) {
@@ -257,7 +257,7 @@ public final class CommandCodec {
         };
     }
 
-    /** The command of these bytes; its keys and values share their array. */
+    /** Decodes a command. Its keys and values share the array of {@code bytes}. */
     public static Command decode(Bytes bytes) {
         RowReader reader = new RowReader(bytes, "a command");
         int format = reader.unsignedByte();
@@ -358,7 +358,7 @@ public final class CommandCodec {
         return flag == NO_FLAGS ? OptionalLong.empty() : OptionalLong.of(reader.varint());
     }
 
-    /** Decodes a change and its fence. */
+    /** Decodes a command that must be a write, with its fencing token if it has one. */
     public static Command.Write decodeWrite(Bytes bytes) {
         if (decode(bytes) instanceof Command.Write write) return write;
         throw new InvariantViolation("a client's command is no change: " + bytes);
@@ -371,14 +371,14 @@ public final class CommandCodec {
                 : ApplyRules.OF_VERSION_2;
     }
 
-    /** Whether there are newer rules for what an encoded command does than those of version 1. */
+    /** Whether an encoded command may behave differently under the rules of version 2. */
     public static boolean hasNewerRules(Bytes command) {
         if (needsUsers(command)) return false;
         return dependsOnTime(command)
                 || (command.size() > FLAGS_AT && OperationCodec.hasRanges(command.at(1)));
     }
 
-    /** The same encoded command, to be applied by the newest rules that a cluster understands. */
+    /** Flags an encoded command to be applied by the newest rules that the cluster supports. */
     public static Bytes byRulesOf(int clusterVersion, Bytes command) {
         if (clusterVersion < 2) return command;
         byte[] flagged = command.toArray();
@@ -418,8 +418,8 @@ public final class CommandCodec {
     }
 
     /**
-     * Whether an encoded command is a {@link Command.CompareDigests}: the digest after it is
-     * needed, so a batch ends with it.
+     * Whether an encoded command is a {@link Command.CompareDigests}. Such a command ends its
+     * batch, because the state hash right after it is needed.
      */
     public static boolean comparesDigests(Bytes command) {
         return command.size() > 1 && command.at(1) == COMPARE_DIGESTS;
@@ -430,14 +430,20 @@ public final class CommandCodec {
         return command.size() > 1 && command.at(1) == SET_SITES;
     }
 
-    /** Whether an encoded command is a {@link Command.BulkDelete}, of a user or not. */
+    /**
+     * Whether an encoded command is a {@link Command.BulkDelete}, or a user's command that wraps
+     * one.
+     */
     public static boolean isBulkDelete(Bytes command) {
         return command.size() > FLAGS_AT
                 && (command.at(1) == BULK_DELETE
                         || (command.at(1) == BY && (command.at(FLAGS_AT) & IN_BULK) != 0));
     }
 
-    /** Whether an encoded command is a {@link Command.SkipRevisions}, of a user or not. */
+    /**
+     * Whether an encoded command is a {@link Command.SkipRevisions}, or a user's command that wraps
+     * one.
+     */
     public static boolean skipsRevisions(Bytes command) {
         if (command.size() <= FLAGS_AT) return false;
         if (command.at(1) != BY) return command.at(1) == SKIP_REVISIONS;
@@ -466,12 +472,12 @@ public final class CommandCodec {
         return isAcrossGroups(command) && command.at(1) <= TxnCodec.PREPARE;
     }
 
-    /** Whether an encoded command is a step of a transaction after its votes. */
+    /** Whether an encoded command is a two-phase commit step that comes after the votes. */
     public static boolean endsTxn(Bytes command) {
         return isAcrossGroups(command) && !takesLocks(command);
     }
 
-    /** Whether another group takes its next step once it learns of an encoded command. */
+    /** Whether another group waits for this encoded command before its next transaction step. */
     public static boolean isAwaitedByOtherGroups(Bytes command) {
         return isAcrossGroups(command) && command.at(1) <= TxnCodec.FINISH;
     }

@@ -5,17 +5,17 @@ import io.quorate.core.Bytes;
 import java.util.Optional;
 
 /**
- * A condition of a transaction. Every live key among its keys must meet it. If none is live, the
- * condition applies to an absent key, which has no value and whose numbers are all 0. So a version
+ * A condition of a transaction. Every existing key in {@code keys} must meet it. If none exists, it
+ * is tested on an absent key, which has no value and whose numeric fields are all 0. So a version
  * of 0 means absence, as in etcd v3.
  */
 public record Compare(Keys keys, Test test) {
 
     /** How the found value must compare to the operand. */
     public enum Relation {
-        /** They are the same. */
+        /** The found value equals the operand. */
         EQUAL,
-        /** They are not. */
+        /** The found value differs from the operand. */
         NOT_EQUAL,
         /** The found value is less than the operand. */
         LESS,
@@ -32,15 +32,15 @@ public record Compare(Keys keys, Test test) {
         }
     }
 
-    /** A number that each version has. */
+    /** A numeric field of a key's version. */
     public enum Field {
         /** How often the key was written since its creation. */
         VERSION,
-        /** When it was created. */
+        /** The revision at which the key was created. */
         CREATE_REVISION,
-        /** When it was written last. */
+        /** The revision at which the key was last written. */
         MOD_REVISION,
-        /** The lease it is attached to. */
+        /** The id of the lease that the key is attached to. */
         LEASE;
 
         long of(Version version) {
@@ -56,10 +56,10 @@ public record Compare(Keys keys, Test test) {
     /** A test of one version. */
     public sealed interface Test {
 
-        /** On one of its numbers. */
+        /** Compares a numeric field of the version. */
         record Number(Field field, Relation relation, long operand) implements Test {}
 
-        /** On its value, in unsigned byte order. */
+        /** Compares the version's value, in unsigned byte order. */
         record Value(Relation relation, Bytes operand) implements Test {}
     }
 

@@ -9,8 +9,8 @@ import io.quorate.core.store.RowWriter;
 import java.util.List;
 
 /**
- * The form of a compare in a command: {@code target, relation, one or range}, a byte each, {@code
- * keys, operand}.
+ * Encodes a transaction's compare: one byte each for target, relation and key form (single key or
+ * range), then the keys and the operand.
  */
 final class CompareCodec {
 
@@ -18,7 +18,7 @@ final class CompareCodec {
     private static final int ONE = 0;
     private static final int RANGE = 1;
 
-    /** Their positions are their numbers in the log, so they must never move. */
+    /** The log stores positions in these lists, so their order must never change. */
     private static final List<Field> FIELDS =
             List.of(Field.VERSION, Field.CREATE_REVISION, Field.MOD_REVISION, Field.LEASE);
 

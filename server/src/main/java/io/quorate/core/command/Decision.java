@@ -9,7 +9,7 @@ public sealed interface Decision {
     record Commit() implements Decision {}
 
     /**
-     * No part is done.
+     * No part takes effect.
      *
      * @param response tells the caller why: an {@link Outcome.Unmet} or an {@link Outcome.Refused}
      */

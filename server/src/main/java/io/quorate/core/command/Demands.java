@@ -9,8 +9,8 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * The rights that each command demands. A transaction demands those of all its branches. Of one
- * across groups, each group judges its own part.
+ * The permissions that each command requires. A transaction requires those of all its branches. In
+ * a transaction across groups, each group authorizes its own part.
  */
 public final class Demands {
 
@@ -66,14 +66,15 @@ public final class Demands {
         };
     }
 
-    /** Anonymous counts as a user while it has a right. */
+    /** Whether the caller counts as signed in. The anonymous user does if it has any right. */
     public static boolean isSignedIn(Privileges of) {
         return !of.user().caller().isAnonymous() || of.hasAnyRight();
     }
 
     /**
-     * Whether members propose such a command of their own accord. Any other command that names no
-     * user is one of anonymous: a member has taken it before it knew that users are on.
+     * Whether members propose such a command on their own behalf. Any other command without a user
+     * runs as the anonymous user: a member accepted it before it knew that authentication was
+     * enabled.
      */
     public static boolean isOfMembers(Command command) {
         return switch (command) {
@@ -166,8 +167,8 @@ public final class Demands {
     }
 
     /**
-     * The leases whose places in a queue a lock's command finds or gives up. They have to be the
-     * caller's own, like the lease of a put.
+     * The leases that a lock's command puts or compares. They must belong to the caller, like the
+     * lease of any put.
      */
     public static LongStream leasesOfLock(Operation operation) {
         return switch (operation) {

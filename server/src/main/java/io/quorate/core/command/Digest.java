@@ -17,26 +17,26 @@ import java.util.HexFormat;
  */
 public record Digest(long high, long low) {
 
-    /** How many bytes it takes. */
+    /** The size of an encoded digest. */
     public static final int BYTES = 2 * Long.BYTES;
 
-    /** Of no rows. */
+    /** The digest of an empty state. */
     public static final Digest NOTHING = new Digest(0, 0);
 
-    /** The sum of both, as numbers of 128 bits. */
+    /** Adds two digests as 128-bit numbers. */
     public Digest plus(Digest other) {
         long sum = low + other.low;
         long carry = Long.compareUnsigned(sum, low) < 0 ? 1 : 0;
         return new Digest(high + other.high + carry, sum);
     }
 
-    /** The digest that gives this one when the other is added to it. */
+    /** Subtracts a digest as a 128-bit number: the inverse of {@code plus}. */
     public Digest minus(Digest other) {
         long borrow = Long.compareUnsigned(low, other.low) < 0 ? 1 : 0;
         return new Digest(high - other.high - borrow, low - other.low);
     }
 
-    /** The bytes, the highest first. */
+    /** Encodes the digest in big-endian byte order. */
     public Bytes encode() {
         byte[] to = new byte[BYTES];
         BigEndian.putLong(to, 0, high);
@@ -44,7 +44,7 @@ public record Digest(long high, long low) {
         return Bytes.wrap(to);
     }
 
-    /** The digest of these bytes. */
+    /** Decodes a digest that {@code encode} produced. */
     public static Digest decode(Bytes bytes) {
         RowReader reader = new RowReader(bytes, "a digest");
         Digest digest = new Digest(reader.fixedLong(), reader.fixedLong());
@@ -52,7 +52,7 @@ public record Digest(long high, long low) {
         return digest;
     }
 
-    /** In hexadecimal, 32 digits. */
+    /** The digest as 32 hexadecimal digits. */
     @Override
     public String toString() {
         return HexFormat.of().toHexDigits(high) + HexFormat.of().toHexDigits(low);

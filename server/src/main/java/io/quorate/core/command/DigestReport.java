@@ -7,7 +7,7 @@ import java.util.Optional;
 /** One member's report for a corruption check: the digest of its state after an entry. */
 public record DigestReport(NodeId node, Weight weight, Result result) {
 
-    /** Whether the member counts in the search for a majority. */
+    /** Whether the member's report counts toward a majority. Only a voter's does. */
     public enum Weight {
         VOTER,
         LEARNER
@@ -27,7 +27,7 @@ public record DigestReport(NodeId node, Weight weight, Result result) {
          */
         record Corrupt(Optional<Computed> expected) implements Result {
 
-            /** Corruption without an expected digest. */
+            /** Reports corruption without an expected digest. */
             public Corrupt() {
                 this(Optional.empty());
             }

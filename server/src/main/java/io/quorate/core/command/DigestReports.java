@@ -27,7 +27,7 @@ public record DigestReports(long index, List<DigestReport> all) {
     private static final int CORRUPT = 1;
     private static final int COMPUTED = 2;
 
-    /** Corrupt, followed by the digest that the state should have. */
+    /** The code of a corruption report that is followed by the expected digest. */
     private static final int CORRUPT_WITH_EXPECTED = 3;
 
     private static final int LEARNER = 4;
@@ -53,8 +53,7 @@ public record DigestReports(long index, List<DigestReport> all) {
     }
 
     /**
-     * The same reports in the form that releases with only the first {@link ClusterVersion} can
-     * read.
+     * These reports without expected digests, which the first {@link ClusterVersion} cannot decode.
      */
     public DigestReports inVersion1Format() {
         return new DigestReports(

@@ -36,12 +36,12 @@ public sealed interface DigestVerdict {
     record Diverged() implements DigestVerdict {}
 
     /**
-     * Whether a change of the voters leaves enough healthy states. Most of the new voters must not
-     * be known to have a bad state, because a state can only be replaced by that of a majority. A
-     * change is also allowed if it removes only voters with bad states. While the states have
-     * diverged, every change is allowed, because nobody can tell which are bad.
+     * Whether a change of the voters is safe under this verdict. Most of the new voters must not be
+     * known to be corrupt, because a state can only be replaced by that of a majority. A change is
+     * also allowed if it removes only corrupt voters. While the states have diverged, every change
+     * is allowed, because nobody can tell which are corrupt.
      *
-     * @param now the voters without the change
+     * @param now the voters before the change
      * @param next the voters after the change
      */
     default boolean allows(Set<NodeId> now, Set<NodeId> next) {
@@ -58,12 +58,12 @@ public sealed interface DigestVerdict {
     }
 
     /**
-     * Judges reports. The expected digest of a corrupt member counts in the search for a majority,
-     * because the member computed it while it applied entries, and not from the corrupt rows. But
-     * no member may copy a corrupt state.
+     * Derives the verdict from the reports. A corrupt member's expected digest counts toward a
+     * majority, because it was computed while applying entries, not from the corrupt rows. But no
+     * member may copy a corrupt state.
      *
-     * <p>A known divergence lasts until a majority is known to agree. Silence of one of the
-     * differing members does not end it.
+     * <p>A known divergence lasts until a majority is known to agree. It does not end because a
+     * differing member stops reporting.
      *
      * @param wereDiverged whether the last verdict was {@link Diverged}
      */
@@ -105,7 +105,7 @@ public sealed interface DigestVerdict {
                 : result;
     }
 
-    /** Whether most voters should have the same state, even if some of them have corrupt rows. */
+    /** Whether most voters report the same digest, counting corrupt ones' expected digests. */
     private static boolean hasMajority(Map<Result, Integer> votes, int voters) {
         return votes.entrySet().stream()
                 .anyMatch(

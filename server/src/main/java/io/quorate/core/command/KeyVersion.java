@@ -5,7 +5,7 @@ import io.quorate.core.Bytes;
 /** A key and one version of it. */
 public record KeyVersion(Bytes key, Version version) {
 
-    /** What a key-value pair costs in a page beside its key and value, in bytes. */
+    /** The bytes that a pair adds to a page's size, beyond its key and value. */
     public static final int OVERHEAD_BYTES = 32;
 
     /** What the pair counts towards a page's size, in bytes. */

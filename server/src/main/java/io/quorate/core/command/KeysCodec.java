@@ -4,7 +4,7 @@ import io.quorate.core.Bytes;
 import io.quorate.core.store.RowReader;
 import io.quorate.core.store.RowWriter;
 
-/** The form of {@link Keys} in a command: {@code keyspace, key} or {@code keyspace, start, end}. */
+/** Encodes {@link Keys} in a command: {@code keyspace, key} or {@code keyspace, start, end}. */
 final class KeysCodec {
 
     private KeysCodec() {}

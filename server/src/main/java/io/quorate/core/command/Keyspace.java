@@ -10,10 +10,10 @@ import java.util.List;
 /**
  * The current properties of a keyspace.
  *
- * @param id its number in commands and rows, which no other keyspace ever gets
+ * @param id its number in commands and rows, which is never reused
  * @param name unique among the live keyspaces
- * @param createdRevision the revision that its creation made; 0 for the default keyspace
- * @param usage exactly what it holds
+ * @param createdRevision the revision at which it was created; 0 for the default keyspace
+ * @param usage its exact count of keys and bytes
  */
 public record Keyspace(
         int id,
@@ -26,9 +26,9 @@ public record Keyspace(
 
     /** How the members replicate a keyspace. */
     public enum Replication {
-        /** By the group's log, in the same order on all members. */
+        /** Replicated through a consensus log, in the same order on all members. */
         CONSENSUS,
-        /** By the quorums of a ring. */
+        /** Replicated without a leader, by read and write quorums. */
         QUORUM
     }
 
@@ -36,7 +36,7 @@ public record Keyspace(
     public enum Stage {
         /** Clients can read and write its keys. */
         LIVE,
-        /** It no longer exists for clients, and its rows are being removed. */
+        /** The keyspace no longer exists for clients, and its rows are being removed. */
         DELETED
     }
 
@@ -44,7 +44,7 @@ public record Keyspace(
             List.of(Replication.CONSENSUS, Replication.QUORUM);
     private static final List<Stage> STAGES = List.of(Stage.LIVE, Stage.DELETED);
 
-    /** The default keyspace, for a state without a row of it. */
+    /** The default keyspace, for a store that has no row describing it. */
     public static Keyspace ofDefault(Usage usage) {
         return new Keyspace(
                 Keyspaces.DEFAULT,
@@ -72,12 +72,12 @@ public record Keyspace(
         return new Keyspace(id, name, createdRevision, replication, limits, usage, Stage.DELETED);
     }
 
-    /** A replication's byte in rows and commands. */
+    /** The byte that encodes a replication mode in rows and commands. */
     static int code(Replication replication) {
         return REPLICATIONS.indexOf(replication);
     }
 
-    /** Reads a replication from the next byte. */
+    /** Reads a replication mode from the next byte. */
     static Replication replication(RowReader from) {
         return known(from, REPLICATIONS);
     }
@@ -96,7 +96,7 @@ public record Keyspace(
         return new KeyspaceLimits(from.varint(), from.varint(), from.varint());
     }
 
-    /** The value of its row. */
+    /** Encodes the keyspace as the value of its row in the store. */
     public Bytes encode() {
         var to = new RowWriter(64 + name.length());
         to.unsignedByte(STAGES.indexOf(stage)).unsignedByte(code(replication));

@@ -5,8 +5,8 @@ import java.util.OptionalLong;
 
 /**
  * The limits of a keyspace. They are stored in rows and checked when commands are applied, so all
- * replicas decide alike. A lower limit removes nothing. It only refuses commands that would make
- * the keyspace grow.
+ * replicas decide the same way. Lowering a limit deletes nothing; only commands that would grow the
+ * keyspace are refused.
  *
  * @param keysMax the limit on the number of live keys; 0 for none
  * @param bytesMax the limit on the bytes of live keys and their values; 0 for none
@@ -14,10 +14,10 @@ import java.util.OptionalLong;
  */
 public record KeyspaceLimits(long keysMax, long bytesMax, long valueBytesMax) {
 
-    /** No limits except those of every keyspace. */
+    /** No limits beyond the global ones that apply to every keyspace. */
     public static final KeyspaceLimits NONE = new KeyspaceLimits(0, 0, 0);
 
-    /** New limits. An empty one stays as it is. */
+    /** A change of limits. An empty field leaves its limit unchanged. */
     public record Alteration(
             OptionalLong keysMax, OptionalLong bytesMax, OptionalLong valueBytesMax) {
 

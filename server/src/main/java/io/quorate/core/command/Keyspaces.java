@@ -3,8 +3,8 @@ package io.quorate.core.command;
 import java.util.Optional;
 
 /**
- * Facts about keyspaces. Each has its own keys and limits. Those of a group share one sequence of
- * revisions, and a transaction may span several.
+ * Constants and name rules for keyspaces. Each keyspace has its own keys and limits. Keyspaces in
+ * one group share a sequence of revisions, and a transaction may span several.
  */
 public final class Keyspaces {
 

@@ -11,25 +11,28 @@ import java.util.Optional;
  */
 public final class Limits {
 
-    /** The longest key, in bytes. A key is in up to three rows, and in every index of them. */
+    /** The longest key, in bytes. Each key is stored in up to three rows, and in their indexes. */
     public static final int KEY_BYTES_MAX = 8_192;
 
     /** The longest value, in bytes, as in etcd. Messages, batches and caches hold values whole. */
     public static final int VALUE_BYTES_MAX = 3 << 19;
 
-    /** The longest element of a set, in bytes. All elements of a set have no more together. */
+    /** The byte limit for one element of a set, and also for all its elements together. */
     public static final int ELEMENT_BYTES_MAX = 1 << 20;
 
     /** The longest put or transaction in its encoded form, in bytes. */
     static final int CHANGE_BYTES_MAX = VALUE_BYTES_MAX + KEY_BYTES_MAX + 64;
 
     /**
-     * The longest command in its encoded form, in bytes: a fenced change of a user's registered
-     * client.
+     * The longest encoded command, in bytes: the largest change, plus a fencing token and the user
+     * and exactly-once headers.
      */
     public static final int COMMAND_BYTES_MAX = CHANGE_BYTES_MAX + KEY_BYTES_MAX + 96;
 
-    /** The same before {@link ClusterVersion#WITH_HIGHER_LIMITS}, when a value had 1 MiB. */
+    /**
+     * The longest command before {@link ClusterVersion#WITH_HIGHER_LIMITS}, when values were
+     * limited to 1 MiB.
+     */
     private static final int OLD_COMMAND_BYTES_MAX =
             COMMAND_BYTES_MAX - VALUE_BYTES_MAX + (1 << 20);
 
@@ -40,8 +43,8 @@ public final class Limits {
     public static final int APPLY_BYTES_MAX = 4 << 20;
 
     /**
-     * A batch ends once its entries have touched this many bytes of rows. Entries of a few bytes
-     * may delete, read and return megabytes each.
+     * An apply batch ends once its entries have touched this many bytes of rows, because even a
+     * tiny entry may delete, read or return megabytes.
      */
     public static final int APPLY_WORK_BYTES_MAX = 4 << 20;
 
@@ -51,63 +54,65 @@ public final class Limits {
     /** How many operations and conditions a transaction may hold in all, nested ones included. */
     public static final int TXN_TOTAL_MAX = 512;
 
-    /** How deep transactions may be nested; one that holds none is 1 deep. */
+    /** The maximum nesting depth of transactions. One without nested transactions has depth 1. */
     public static final int TXN_DEPTH_MAX = 32;
 
     /** How many groups a transaction may have parts in. */
     public static final int TXN_GROUPS_MAX = 16;
 
-    /** How many keys in ranges one entry may read. Apply depends on it, so it must never change. */
+    /** How many keys in ranges one entry may read. Changing it would make replicas diverge. */
     public static final int ENTRY_KEYS_MAX = 10_000;
 
     /**
-     * How many bytes of versions one entry may end and read, unless it is a single version. Apply
-     * depends on it, so it must never change.
+     * How many bytes of versions one entry may replace, delete and read, unless it is a single
+     * version. Changing it would make replicas diverge.
      */
     public static final int ENTRY_BYTES_MAX = 2 << 20;
 
     /**
      * How many bytes of versions a transaction may replace and delete, from cluster version 9 on.
-     * They are copied into the history. Apply depends on it, so it must never change.
+     * They are copied into the history. Changing the limit would make replicas diverge.
      */
     public static final int TXN_ENDED_BYTES_MAX = 16 << 20;
 
     /**
-     * How many bytes of versions one entry may read for any purpose, from cluster version 2 on. A
-     * slow disk needs tenths of a second for that. Apply depends on it, so it must never change.
+     * How many bytes of versions one entry may read for any purpose, from cluster version 2 on.
+     * That takes a slow disk tenths of a second. Changing the limit would make replicas diverge.
      */
     public static final int ENTRY_READ_BYTES_MAX = 64 << 20;
 
     /**
      * How many bytes of keys one entry may remove, from cluster version 2 on. Each key is in up to
-     * four rows of the batch. Apply depends on it, so it must never change.
+     * four rows of the batch. Changing the limit would make replicas diverge.
      */
     public static final int ENTRY_KEY_BYTES_MAX = 4 << 20;
 
     /**
-     * How many keys a bulk delete may remove. Later entries wait for it, renewals of leases too, so
-     * it must end within a few seconds. Apply depends on it, so it must never change.
+     * How many keys a bulk delete may remove. It blocks later entries, including lease renewals, so
+     * it must end within a few seconds. Changing the limit would make replicas diverge.
      */
     public static final int BULK_KEYS_MAX = 200_000;
 
-    /** The same for the bytes of their keys and values, which a watching client may hold whole. */
+    /**
+     * How many bytes of keys and values a bulk delete may remove. A watcher may buffer them all.
+     */
     public static final int BULK_BYTES_MAX = 128 << 20;
 
     /**
-     * The same for the keys that have a lease, which are in memory all at once. Each counts with
-     * its length and {@link #BULK_LEASED_KEY_BYTES}.
+     * How many bytes of leased keys a bulk delete may remove; all are held in memory at once. Each
+     * counts as its length plus {@link #BULK_LEASED_KEY_BYTES}.
      */
     public static final int BULK_LEASED_BYTES_MAX = 8 << 20;
 
     public static final int BULK_LEASED_KEY_BYTES = 128;
 
     /**
-     * How many bytes of a range are kept while it is sorted. With a limit on the number of keys,
-     * fewer are kept.
+     * The most bytes of a range that a sort keeps in memory. It keeps fewer if the read has a key
+     * limit.
      */
     public static final int SORTED_BYTES_MAX = 16 << 20;
 
-    /** The highest sequence of a client. */
+    /** The highest sequence number that a client may give a write. */
     public static final long SEQUENCE_MAX = (1L << 62) - 1;
 
     /** How many registered clients there may be. Each takes about 200 bytes of memory. */
@@ -120,32 +125,33 @@ public final class Limits {
     public static final int LEASES_MAX = 100_000;
 
     /**
-     * How many more leases, and clients, there may be for users who have few. Apply depends on it,
-     * so it must never change.
+     * Extra room in the lease table and in the client table, reserved for users who hold few
+     * entries. Changing it would make replicas diverge.
      */
     public static final int RESERVE_FOR_OTHERS = 20_000;
 
     /**
-     * The highest revision that a skip may reach. Each new epoch jumps further, so it lands above a
-     * skip that it has lost. Apply depends on it, so it must never change.
+     * The highest revision that {@code SkipRevisions} may reach. A restore or failover jumps
+     * further, so it lands above any skip that it lost. Changing the limit would make replicas
+     * diverge.
      */
     public static final long SKIPPED_REVISION_MAX = 1L << 32;
 
     /**
-     * How many keyspaces there may be. Each takes about 200 bytes of memory. Apply depends on it,
-     * so it must never change.
+     * How many keyspaces there may be. Each takes about 200 bytes of memory. Changing the limit
+     * would make replicas diverge.
      */
     public static final int KEYSPACES_MAX = 10_000;
 
     /**
      * How many keys of a deleted keyspace one entry removes: few enough that writes continue
-     * meanwhile. Apply depends on it, so it must never change.
+     * meanwhile. Changing it would make replicas diverge.
      */
     public static final int REMOVED_KEYS_MAX = 1_000;
 
     /**
      * How many due leases and attached keys one entry expires. That takes some tens of
-     * milliseconds. Apply depends on it, so it must never change.
+     * milliseconds. Changing the limit would make replicas diverge.
      */
     public static final int EXPIRED_KEYS_MAX = 2_000;
 
@@ -269,7 +275,7 @@ public final class Limits {
         return whyInvalidTtl(put.ttlNanos(), TTL_NANOS_MAX);
     }
 
-    /** Leases with higher ids belong to a single key each, and accept no other. */
+    /** Checks a lease id from a client. Higher ids are the private leases of keys with a TTL. */
     private static Optional<String> whyInvalidClientLease(long lease) {
         return lease < 0 || lease > LEASE_ID_MAX
                 ? Optional.of("the id of a lease that clients use is less than 2^62")
@@ -299,7 +305,7 @@ public final class Limits {
         return revision < 1 ? Optional.of("a revision is 1 to 2^63 - 1") : Optional.empty();
     }
 
-    /** Why these cannot be an operation's keys; empty if they can. */
+    /** Why an operation's key or range is invalid; empty if it is valid. */
     static Optional<String> whyInvalid(Keys keys) {
         return switch (keys) {
             case Keys.One one -> whyInvalidKey(one.key());

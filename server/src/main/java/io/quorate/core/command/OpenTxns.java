@@ -8,26 +8,26 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Which of a coordinator's transactions a participant may still need to know. All others up to a
- * number are closed: every group has finished them, or they were aborted. A closed transaction
- * never opens again.
+ * The transactions of one coordinator that a participant may still need to remember. All others up
+ * to {@code through} are closed: finished by every group, or aborted. A closed transaction never
+ * reopens.
  *
- * @param through the last number that the coordinator had given
- * @param open the numbers up to there that were not closed
+ * @param through the last transaction number that the coordinator had assigned
+ * @param open the numbers up to {@code through} that were not closed
  */
 public record OpenTxns(long through, SortedSet<Long> open) {
 
-    /** Nothing is known to be closed. */
+    /** The initial value: no transaction is known to be closed. */
     public static final OpenTxns UNKNOWN = new OpenTxns(0, Collections.emptySortedSet());
 
-    /** Those of a group that has ended. */
+    /** All transactions are closed, as when the coordinator's group no longer exists. */
     public static final OpenTxns NONE = new OpenTxns(Long.MAX_VALUE, Collections.emptySortedSet());
 
     public boolean isClosed(long number) {
         return number <= through && !open.contains(number);
     }
 
-    /** Closed is what either knows to be closed, so it does not matter which is newer. */
+    /** Merges two views, in either order. A transaction is closed if either says so. */
     public OpenTxns merge(OpenTxns other) {
         var left = new TreeSet<>(open);
         left.addAll(other.open);

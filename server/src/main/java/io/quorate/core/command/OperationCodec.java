@@ -24,28 +24,25 @@ final class OperationCodec {
 
     private static final int NO_FLAGS = 0;
 
-    /** Of puts and deletes: the response contains the previous version. */
+    /** A flag of puts and deletes: the response contains the previous version. */
     private static final int PREVIOUS = 1;
 
-    /** Of puts: a lease comes first. */
+    /** A flag of puts: the fields start with a lease id. */
     private static final int LEASE = 2;
 
-    /** Of puts, deletes and transactions, but not within one: a fence comes first. */
+    /** A flag of top-level puts, deletes and transactions: the fields start with a fence. */
     private static final int FENCE = 4;
 
     /**
-     * Of puts: a time to live comes first. Of transactions: a put inside has a time to live, so
-     * nobody has to decode the whole command to know that.
+     * A flag of puts: the fields start with a time to live. On a transaction it means that a put
+     * inside has one, which can then be seen without decoding the command.
      */
     private static final int TTL = 8;
 
-    /** Of reads: an order and a filter come first. */
+    /** A flag of reads: the fields start with a sort order and a filter. */
     private static final int SELECTED = 4;
 
-    /**
-     * Of reads, in place of the lower flags: the content of the response, by its position in the
-     * list.
-     */
+    /** What a read returns. The low bits of its flags are an index into this list. */
     private static final List<Query.Content> CONTENTS =
             List.of(Query.Content.VALUES, Query.Content.KEYS, Query.Content.COUNT);
 
@@ -156,7 +153,7 @@ final class OperationCodec {
         return previous == Previous.WANTED ? PREVIOUS : NO_FLAGS;
     }
 
-    /** Reads a command after its kind. */
+    /** Reads the rest of a write command, whose kind byte has already been read. */
     static Command.Write readWrite(RowReader from, int kind) {
         int flags = from.unsignedByte() & ~CommandCodec.BY_RULES_OF_VERSION_2;
         if ((flags & FENCE) == 0) return change(from, kind, flags);

@@ -38,9 +38,9 @@ public sealed interface Outcome {
     }
 
     /**
-     * A transaction read.
+     * The result of a read within a transaction.
      *
-     * @param revision the one that the transaction found
+     * @param revision the revision at which the transaction read
      * @param found the keys, ascending, up to the limit; none if only their count was wanted
      * @param count how many keys, up to the limit
      * @param more whether the limit left keys out
@@ -57,11 +57,11 @@ public sealed interface Outcome {
      */
     record Txn(long revision, Branch branch, List<Outcome> results) implements Outcome {}
 
-    /** The lists of a transaction. */
+    /** Which of a transaction's two lists of operations was executed. */
     enum Branch {
         /** All compares held. */
         SUCCESS,
-        /** One did not. */
+        /** At least one compare failed. */
         FAILURE
     }
 
@@ -71,10 +71,11 @@ public sealed interface Outcome {
     record Begun(TxnId id) implements Outcome {}
 
     /**
-     * All parts of a transaction across groups are done.
+     * All parts of a transaction across groups took effect.
      *
-     * @param revisions one for each part: the one that it made, or found if it changed nothing
-     * @param results one for each operation, part after part; none if they were not kept
+     * @param revisions for each part, the revision that it created, or the current one if it
+     *     changed nothing
+     * @param results one for each operation, in the order of the parts; none if they were not kept
      */
     record Committed(List<Long> revisions, List<Outcome> results) implements Outcome {
 
@@ -84,10 +85,10 @@ public sealed interface Outcome {
     }
 
     /**
-     * A compare of a transaction across groups did not hold, so no part is done.
+     * A compare of a transaction across groups failed, so no part took effect.
      *
-     * @param compare its position in the part of its group
-     * @param revision at which that group has read
+     * @param compare the compare's index within its group's part
+     * @param revision the revision at which that group read
      */
     record Unmet(GroupId group, int compare, long revision) implements Outcome {}
 
@@ -113,8 +114,8 @@ public sealed interface Outcome {
     /**
      * A keyspace was created, altered or deleted.
      *
-     * @param revision the one that this made
-     * @param keyspace as this left it
+     * @param revision the revision of the change
+     * @param keyspace the keyspace after the change
      */
     record OfKeyspace(long revision, Keyspace keyspace) implements Outcome {}
 

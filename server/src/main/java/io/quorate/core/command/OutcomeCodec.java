@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The encoding in which the table of clients caches outcomes. */
+/** Encodes the outcomes that are cached for retries by exactly-once clients. */
 public final class OutcomeCodec {
 
     private static final int PUT = 1;
@@ -36,7 +36,7 @@ public final class OutcomeCodec {
 
     private OutcomeCodec() {}
 
-    /** As much of an outcome as the table of clients caches. */
+    /** The outcome to cache for retries: this one, or a small substitute if it is too large. */
     public static Outcome cacheable(Outcome outcome) {
         if (encode(outcome).size() <= Limits.OUTCOME_BYTES_MAX) return outcome;
         return outcome instanceof Outcome.Committed committed

@@ -2,8 +2,8 @@ package io.quorate.core.command;
 
 /** Whether a change returns the version that it replaced. */
 public enum Previous {
-    /** It does not return the version. */
+    /** The response omits the previous version. */
     LEFT_OUT,
-    /** It returns the version. */
+    /** The response includes the previous version. */
     WANTED
 }

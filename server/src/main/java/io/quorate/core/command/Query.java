@@ -13,20 +13,20 @@ public record Query(
 
     /** The content of the response for each key. */
     public enum Content {
-        /** Everything. */
+        /** Keys with their metadata and values. */
         VALUES,
-        /** Everything except the value. */
+        /** Keys with their metadata, but no values. */
         KEYS,
-        /** Nothing; only the number of keys. */
+        /** Only the number of keys. */
         COUNT
     }
 
-    /** A query for all keys, in the order of the store. */
+    /** A query without a filter, in ascending key order. */
     public Query(Keys keys, long limit, Content content) {
         this(keys, limit, content, Selection.Filter.ALL, Selection.Order.NATURAL);
     }
 
-    /** Whether the query has to look at all keys before it knows the first. */
+    /** Whether the query needs a sort, and so must read all keys before it returns any. */
     public boolean isSorted() {
         return content != Content.COUNT && order.isSorted();
     }

@@ -54,7 +54,7 @@ public sealed interface Rejection {
     /**
      * Too many keyspaces live outside group 1.
      *
-     * @param max how many may
+     * @param max the limit on such keyspaces
      */
     record TooManyGroups(int max) implements OfKeyspace {}
 
@@ -84,15 +84,15 @@ public sealed interface Rejection {
     record StaleFence(long expected, long found) implements Rejection {}
 
     /**
-     * A transaction across groups has locked one of the command's keys. No client's table records
-     * this.
+     * A transaction across groups has locked one of the command's keys. This rejection is never
+     * cached for retries.
      */
     record KeyLocked() implements Rejection {}
 
     /**
      * A transaction across groups was aborted at its deadline.
      *
-     * @param group the first that had not voted
+     * @param group the first group that had not voted
      */
     record TxnTimedOut(GroupId group) implements Rejection {}
 
@@ -144,17 +144,17 @@ public sealed interface Rejection {
     record TooManyClients(int max) implements Rejection {}
 
     /**
-     * A rejection that concerns users. A client's table records it only as the vote of a
-     * participant.
+     * A rejection about users or permissions. It is cached for retries only if it was a
+     * participant's vote in two-phase commit.
      */
     sealed interface OfUsers extends Rejection {}
 
-    /** The command's user may not do it. */
+    /** The user is not authorized to run the command. */
     record Forbidden(Access why) implements OfUsers {}
 
-    /** The change already took effect, and its user may no longer have the response. */
+    /** The change already took effect, but its user is no longer authorized to see the response. */
     record ResponseWithheld() implements OfUsers {}
 
-    /** A change of users or roles does not fit those that exist. */
+    /** A change of users or roles conflicts with the existing ones. */
     record AccountsUnchanged(AccountRefusal why) implements OfUsers {}
 }

@@ -9,17 +9,18 @@ import io.quorate.core.engine.Members;
 public sealed interface Route {
 
     /**
-     * By a consensus group of its own.
+     * The keyspace has its own consensus group.
      *
-     * @param founders the members with which the group began. Empty in a restored cluster, whose
-     *     first members begin all its groups
+     * @param founders the group's initial members. Empty in a restored cluster, where all groups
+     *     start with the cluster's initial members
      */
     record InGroup(EngineKind engine, Members founders) implements Route {
 
         /**
-         * The members with which a node begins the group; none if it has to wait until it is added.
+         * The initial members with which a node starts the group; none if the node must wait to be
+         * added.
          *
-         * @param ofCluster those with which it began group 1
+         * @param ofCluster the node's initial members of group 1
          */
         public Members firstMembers(NodeId node, Members ofCluster) {
             Members first = founders.isEmpty() ? ofCluster : founders;
@@ -27,6 +28,6 @@ public sealed interface Route {
         }
     }
 
-    /** By quorums, without a leader. */
+    /** The keyspace is replicated by quorums, without a leader. */
     record OnRing(Ring ring) implements Route {}
 }

@@ -23,7 +23,7 @@ public record Selection(
             long minCreateRevision,
             long maxCreateRevision) {
 
-        /** Every key. */
+        /** The filter that accepts every key. */
         public static final Filter ALL = new Filter(0, Long.MAX_VALUE, 0, Long.MAX_VALUE);
 
         public boolean holds(Version version) {
@@ -55,10 +55,10 @@ public record Selection(
         DESCENDING
     }
 
-    /** An order of keys. Keys that are equal in it are in the order of their bytes. */
+    /** A sort order. Ties are broken by the bytes of the keys. */
     public record Order(SortBy by, Direction direction) {
 
-        /** The order of the store. */
+        /** Ascending by key, as the store returns them. */
         public static final Order NATURAL = new Order(SortBy.KEY, Direction.ASCENDING);
 
         public Comparator<KeyVersion> comparator() {
@@ -70,16 +70,16 @@ public record Selection(
             return chosen.thenComparing(SortBy.KEY.comparator);
         }
 
-        /** Whether all keys have to be read before the first is known. */
+        /** Whether this order needs a sort, because it is not the store's own. */
         public boolean isSorted() {
             return !equals(NATURAL);
         }
     }
 
-    /** Which parts of a key a sort keeps. */
+    /** Whether a sort keeps the values of its keys in memory. */
     public enum Retained {
         WHOLE,
-        /** Everything except the value. */
+        /** Keeps each key and its metadata, but not its value. */
         WITHOUT_VALUE
     }
 }

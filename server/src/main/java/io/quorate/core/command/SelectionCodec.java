@@ -15,7 +15,7 @@ import java.util.List;
  */
 final class SelectionCodec {
 
-    /** The position in the list is the code. */
+    /** The sort targets. The log stores positions in this list, so its order must not change. */
     private static final List<SortBy> SORTS =
             List.of(
                     SortBy.KEY,

@@ -3,9 +3,9 @@ package io.quorate.core.command;
 import io.quorate.core.engine.GroupId;
 
 /**
- * Names a transaction across groups.
+ * Identifies a transaction across groups.
  *
- * @param number counts the transactions that the coordinator has begun, from 1
+ * @param number the coordinator's sequence number for the transaction, from 1
  */
 public record TxnId(GroupId coordinator, long number) implements Comparable<TxnId> {
 
@@ -15,7 +15,7 @@ public record TxnId(GroupId coordinator, long number) implements Comparable<TxnI
         return byGroup != 0 ? byGroup : Long.compare(number, other.number);
     }
 
-    /** As operators see it, such as {@code 2-17}. */
+    /** The id as operators see it, such as {@code 2-17}. */
     @Override
     public String toString() {
         return coordinator.value() + "-" + number;

@@ -22,7 +22,7 @@ final class TxnLimits {
         return new TxnLimits().whyInvalidWhole(txn).or(() -> whyTooLong(txn));
     }
 
-    /** The same for a transaction across groups. Its parts share the limits of one transaction. */
+    /** Validates a transaction across groups. Its parts share the limits of one transaction. */
     static Optional<String> whyInvalid(Command.MultiTxn txn) {
         int groups = txn.parts().size();
         if (groups < 1 || groups > Limits.TXN_GROUPS_MAX) {
@@ -41,7 +41,10 @@ final class TxnLimits {
         return whyTooLong(txn);
     }
 
-    /** A vote for yes must hold whatever happens later, and a lease may end. */
+    /**
+     * Why a transaction cannot be a part in two-phase commit. Leases are banned because one may
+     * expire after a yes vote, which must stay valid.
+     */
     private static Optional<String> whyNoPart(Command.Txn txn) {
         if (!txn.failure().isEmpty())
             return Optional.of("a transaction across keyspaces has no else branch");
@@ -80,7 +83,7 @@ final class TxnLimits {
         return Optional.empty();
     }
 
-    /** A key as somebody has typed it if it is printable, or else in hexadecimal. */
+    /** Formats a key for an error message: as text if it is printable, else in hexadecimal. */
     private static String printable(Bytes key) {
         String text = new String(key.toArray(), StandardCharsets.UTF_8);
         if (!text.matches("[^\\p{C}\\p{Zl}\\p{Zp}\\x{FFFD}]+")) return key.toString();

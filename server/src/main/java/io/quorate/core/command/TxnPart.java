@@ -12,12 +12,12 @@ import java.util.stream.Stream;
  */
 public record TxnPart(GroupId group, Command.Txn txn) {
 
-    /** Whether it has a put or a delete. */
+    /** Whether this part has a put or a delete. */
     public boolean writes() {
         return txn.success().stream().anyMatch(Command.Change.class::isInstance);
     }
 
-    /** The keys of its compares and operations. */
+    /** The keys of this part's compares and operations. */
     public Stream<Keys> keys() {
         return Demands.keys(txn);
     }

@@ -14,12 +14,12 @@ import io.quorate.core.Bytes;
 public record Version(
         Bytes value, long modRevision, long createRevision, long version, long lease) {
 
-    /** The same with an empty value. */
+    /** A copy of this version with an empty value. */
     public Version withoutValue() {
         return new Version(Bytes.EMPTY, modRevision, createRevision, version, lease);
     }
 
-    /** The same version with arrays of its own. */
+    /** A copy of this version that shares no byte array with it. */
     public Version copied() {
         var own = Bytes.wrap(value.toArray());
         return new Version(own, modRevision, createRevision, version, lease);

@@ -7,9 +7,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * What a change of the members, or the stop of some, would do to one group or ring.
+ * How a membership change, or stopping some members, would affect one group or ring.
  *
- * @param reason words that can follow the keyspace's name
+ * @param reason a phrase that is printed after the keyspace's name
  */
 public record AvailabilityImpact(boolean isSafe, String reason) {
 

@@ -20,23 +20,19 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * The locations of all keyspaces that do not live in group 1, and the zones and sites of the
- * members.
+ * The locations of all keyspaces outside group 1, and the zones and sites of the members.
  *
  * @param version grows with each change, so that a node can tell the newer of two directories
- * @param last the highest number that a group has ever got
+ * @param last the highest group number ever assigned
  * @param locations ascending by group
  */
 public record Directory(
         long version, GroupId last, List<KeyspaceLocation> locations, Zones zones, Sites sites) {
 
-    /**
-     * The greatest number of locations. A node with its default memory and file descriptors can
-     * hold so many.
-     */
+    /** The most locations: what a node can hold with its default memory and file limits. */
     public static final int LOCATIONS_MAX = 100;
 
-    /** A new epoch skips so many numbers, which the old one may have given in its lost writes. */
+    /** Group numbers that a new epoch skips, because lost writes may have assigned them. */
     private static final int RESTORE_JUMP = 1_000;
 
     /** The directory of a cluster with group 1 alone. */
@@ -63,7 +59,7 @@ public record Directory(
                 .findAny();
     }
 
-    /** Whether a group has existed, and never will again. */
+    /** Whether a group number is retired: no group has it now, and none ever will. */
     public boolean hasEnded(GroupId group) {
         return !group.isFirst() && group.compareTo(last) <= 0 && find(group).isEmpty();
     }
@@ -73,7 +69,7 @@ public record Directory(
         return locations.size() >= LOCATIONS_MAX || last.value() == Integer.MAX_VALUE;
     }
 
-    /** With one more location, which gets the next number. */
+    /** This directory with one more location, which gets the next group number. */
     public Directory with(Keyspace keyspace, Route route) {
         var location = new KeyspaceLocation(new GroupId(last.value() + 1), keyspace, route);
         return new Directory(
@@ -84,7 +80,7 @@ public record Directory(
                 sites);
     }
 
-    /** Without the location of a keyspace; this directory if it has none. */
+    /** This directory without a keyspace's location; unchanged if it has none. */
     public Directory without(int keyspace) {
         List<KeyspaceLocation> left =
                 locations.stream()
@@ -95,7 +91,7 @@ public record Directory(
                 : new Directory(version + 1, last, left, zones, sites);
     }
 
-    /** After the change of a ring; this directory if that has no effect. */
+    /** This directory after a ring change; unchanged if the change has no effect. */
     public Directory after(Command.ChangeRing command, Members cluster) {
         return withEach(
                 location ->
@@ -104,7 +100,7 @@ public record Directory(
                                 : location);
     }
 
-    /** With the new limits and target of a quorum keyspace. */
+    /** This directory with new limits and a new target ring for a quorum keyspace. */
     public Directory altered(Keyspace keyspace, Optional<Ring.Target> target) {
         return withEach(
                 location ->
@@ -118,14 +114,14 @@ public record Directory(
         return next.equals(locations) ? this : new Directory(version + 1, last, next, zones, sites);
     }
 
-    /** With other zones. They move no keyspace. */
+    /** This directory with other zones. No keyspace moves as a result. */
     public Directory withZones(Zones others) {
         return others.equals(zones)
                 ? this
                 : new Directory(version + 1, last, locations, others, sites);
     }
 
-    /** With the next version of the sites; this directory if they are another version. */
+    /** This directory with the given sites; unchanged unless they are the next version. */
     public Directory withSites(Sites next) {
         return next.version() == sites.version() + 1
                 ? new Directory(version + 1, last, locations, zones, next)
@@ -133,18 +129,19 @@ public record Directory(
     }
 
     /**
-     * The epoch in which a group began. A member that comes later must begin it in the same one.
+     * The epoch in which a group was created. A member that joins later must start the group in the
+     * same epoch.
      *
-     * @param epoch that of group 1 with this directory
+     * @param epoch the epoch of group 1 that goes with this directory
      */
     public long firstEpoch(Route.InGroup route, long epoch) {
         return Math.max(route.founders().epoch(), sites.firstEpoch().orElse(epoch));
     }
 
     /**
-     * The directory after a promotion, or of a sole survivor.
+     * The directory after a site promotion, or after recovery from a sole survivor.
      *
-     * @param epoch the one that ends
+     * @param epoch the epoch that ends
      */
     public Directory inNextEpoch(Members members, long epoch) {
         return new Directory(
@@ -156,8 +153,8 @@ public record Directory(
     }
 
     /**
-     * The second step of a promotion, in the same version. A ring without a complete replica among
-     * the members ends, and its keyspace gets an empty one.
+     * The second step of a site promotion: replaces each ring that has no complete replica among
+     * the members with an empty one. The version does not change.
      */
     public Directory withoutLostRings(Members members) {
         List<KeyspaceLocation> next = new ArrayList<>(locations);
@@ -175,8 +172,8 @@ public record Directory(
     }
 
     /**
-     * The directory of a restored cluster. Ids that come back keep their zones until they report
-     * new ones.
+     * The directory of a restored cluster. Members that reuse an old id keep its zone until they
+     * report a new one.
      */
     public Directory restored(long clusterId) {
         return new Directory(
@@ -186,7 +183,7 @@ public record Directory(
                 zones);
     }
 
-    /** Equal directories have equal bytes. */
+    /** Encodes the directory. Equal directories have equal bytes. */
     public Bytes encode() {
         var to = new RowWriter(256).varint(version).varint(last.value()).varint(locations.size());
         for (KeyspaceLocation location : locations) {

@@ -19,15 +19,15 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Decides whether a consensus group keeps its quorum through a stop or a membership change. The
- * measure is a quorum for an election, which is never smaller than one for a write: a group that
- * cannot elect ends with its leader.
+ * Decides whether a consensus group keeps its quorum when nodes stop or the membership changes. It
+ * checks the election quorum, which is never smaller than the write quorum: a group that cannot
+ * elect fails as soon as its leader does.
  *
  * @param voters at least one
- * @param jointVoters the second set of voters while two decide together, else empty
+ * @param jointVoters the second set of voters during joint consensus, else empty
  * @param writeQuorum as in {@link Members}
- * @param up the nodes that respond, and whose disks take writes
- * @param caughtUp those of them that have what the group has committed
+ * @param up the nodes that respond, and whose disks accept writes
+ * @param caughtUp the nodes that are up and have what the group has committed
  */
 public record GroupAvailability(
         SortedSet<NodeId> voters,
@@ -37,7 +37,7 @@ public record GroupAvailability(
         SortedSet<NodeId> up,
         SortedSet<NodeId> caughtUp) {
 
-    /** Safe if the group keeps its quorums without some nodes. */
+    /** The impact of stopping some nodes: safe if the group keeps its quorums. */
     public AvailabilityImpact ofStop(Set<NodeId> stopped) {
         if (Collections.disjoint(allVoters(), stopped))
             return AvailabilityImpact.safe("is not concerned");
@@ -50,8 +50,9 @@ public record GroupAvailability(
     }
 
     /**
-     * Safe if the group has its quorums afterwards. A group that lacks them already must not block
-     * its own repair, so there a change is safe unless it takes away a voter that works.
+     * The impact of a membership change: safe if the group has its quorums afterward. If the group
+     * already lacks them, the change is safe unless it removes a working voter, so that a repair is
+     * not blocked.
      *
      * @param cluster group 1's members before the change
      */
@@ -62,7 +63,7 @@ public record GroupAvailability(
             return new AvailabilityImpact(
                     removed.isEmpty(), "cannot follow, because it " + noElection());
         }
-        // Nobody gets a vote before it has caught up.
+        // New voters count as ready, because they get their vote only after catching up.
         SortedSet<NodeId> ready = without(next, cluster.voters());
         ready.addAll(without(up, allVoters()));
         ready.addAll(caughtUp);
@@ -72,7 +73,7 @@ public record GroupAvailability(
         return new AvailabilityImpact(isNoWorse, shortage.get());
     }
 
-    /** Why the group may not have reached the cluster's members yet. */
+    /** The likely reason why the group's membership does not yet match the cluster's. */
     public String whyBehind(Members cluster) {
         if (!hasLeader) return shortage(up).isPresent() ? noElection() : "has no leader";
         SortedSet<NodeId> newcomers = without(cluster.voters(), voters);

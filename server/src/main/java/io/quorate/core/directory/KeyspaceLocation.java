@@ -22,9 +22,9 @@ import java.util.TreeSet;
 /**
  * Where one keyspace lives.
  *
- * @param group its number in the journal, in messages and in calls; never given twice
- * @param keyspace as it was created. Its group knows its current limits and size. That of a ring
- *     has its current limits
+ * @param group the group's number in the journal, in messages and in requests; never reused
+ * @param keyspace for a consensus group, the keyspace as created, since the group knows its current
+ *     limits and size; for a ring, the keyspace with its current limits
  */
 public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
 
@@ -50,7 +50,7 @@ public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
                 : Optional.empty();
     }
 
-    /** The members on which its ring may lie: the voters, and former ones that have a copy. */
+    /** The members that may hold a replica: the voters, and former voters that have one. */
     public List<NodeId> hosts(Members cluster) {
         var hosts = new TreeSet<>(cluster.voters());
         for (NodeId replica : ring().map(Ring::replicas).orElse(List.of())) {
@@ -60,7 +60,7 @@ public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
         return List.copyOf(hosts);
     }
 
-    /** Where its ring has to move after a switchover; empty if it need not, or cannot now. */
+    /** The ring's new replicas after a switchover; empty if it need not or cannot move now. */
     public Optional<Ring.Target> move(Members cluster, Zones zones) {
         if (!(route instanceof Route.OnRing(Ring ring))
                 || ring.target().isPresent()
@@ -77,7 +77,7 @@ public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
                 : Optional.of(new Ring.Target(ring.settings(), replicas));
     }
 
-    /** Whether it is a ring of which none of these nodes has a complete replica. */
+    /** Whether this is a ring that has no complete replica on any of the given nodes. */
     public boolean isLostWithAllBut(Collection<NodeId> left) {
         return ring().filter(
                         its ->
@@ -86,7 +86,7 @@ public record KeyspaceLocation(GroupId group, Keyspace keyspace, Route route) {
                 .isPresent();
     }
 
-    /** A new ring in place of its lost one. */
+    /** This location with a new, empty ring that replaces the lost one. */
     KeyspaceLocation emptied(GroupId number, Members members, Zones zones) {
         Ring empty = ring().orElseThrow().successor(members.epoch(), members.voters(), zones);
         return new KeyspaceLocation(number, keyspace, new Route.OnRing(empty));

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.function.ToIntFunction;
 
-/** The rule for leader balancing: no voter leads two groups more than another. */
+/** The rule for leader balancing: voters' counts of led groups differ by at most one. */
 public final class LeaderDistribution {
 
     /** One node should transfer the leadership of a group to another. */
@@ -21,7 +21,7 @@ public final class LeaderDistribution {
      * The next move; empty if the leaders are spread evenly. Nodes that know the same leaders find
      * the same move, so only one of them acts.
      *
-     * @param voters those that are up
+     * @param voters the voters that are up
      * @param leaders the leader of each group
      */
     public static Optional<Move> next(SortedSet<NodeId> voters, List<NodeId> leaders) {

@@ -15,11 +15,14 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Computes the membership changes that keep a group in sync with the members of group 1. Its leader
- * may know an old membership of group 1. So it only takes steps that the cluster never takes back:
- * it adds a node, or removes a node that the cluster has removed. A node that is only missing
- * stays. Only a switchover takes votes back, so the group logs its number, and takes no votes from
- * a membership before it. Addresses may go back, but links use those of group 1.
+ * Computes the membership changes that keep a group in sync with the members of group 1. The
+ * group's leader may have a stale view of group 1, so it only takes steps that the cluster never
+ * reverses: it adds a node, or removes one that the cluster has removed. A node that is merely
+ * absent from the view stays.
+ *
+ * <p>Only a switchover demotes voters, so the group logs the switchover's number and ignores the
+ * voters of older memberships. Addresses may revert, which is harmless because connections use
+ * those of group 1.
  */
 public final class MembershipSync {
 
@@ -67,8 +70,9 @@ public final class MembershipSync {
     }
 
     /**
-     * A node that still catches up in group 1 may fail, and the operator may call the change off. A
-     * group that already counted on its vote could be left without a majority.
+     * Whether a node should vote in the group. One that is still catching up in group 1 should not:
+     * it may fail and the operator may cancel the change, which could leave the group without a
+     * majority.
      */
     private static boolean hasVote(Member node, Members cluster) {
         return node.next() == Member.Suffrage.VOTER && !cluster.learners().contains(node.id());

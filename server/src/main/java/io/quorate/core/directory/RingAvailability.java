@@ -17,17 +17,17 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Decides whether a ring stays available through a stop or a membership change. The measure is the
- * keyspace's own R and W.
+ * Decides whether a ring stays available, by the keyspace's own R and W, when nodes stop or the
+ * membership changes.
  *
- * @param up the nodes that respond, and whose disks take writes
- * @param serving those of them that count toward R and W
+ * @param up the nodes that respond, and whose disks accept writes
+ * @param serving the nodes that are up and count toward R and W
  */
 public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId> serving) {
 
     /**
-     * Safe if R and W replicas serve without some nodes, and none of those still transfers its
-     * keys.
+     * The impact of stopping some nodes: safe if enough replicas for R and W remain, and no stopped
+     * node is still handing off its keys.
      */
     public AvailabilityImpact ofStop(Set<NodeId> stopped) {
         if (Collections.disjoint(ring.holders(), stopped))
@@ -45,9 +45,10 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
     }
 
     /**
-     * Safe if R and W replicas serve once the newcomers have joined. A ring that has too few
-     * already must not block its own repair, so there a change is safe unless it leaves fewer.
-     * Giving up W replicas that are down is unsafe, unless W is 1: then it only gives a warning.
+     * The impact of a membership change: safe if enough replicas for R and W serve once the new
+     * ones have joined. If the ring already has too few, the change is safe unless it leaves fewer,
+     * so that a repair is not blocked. Removing W replicas that are down is unsafe; if W is 1, it
+     * only causes a warning.
      *
      * @param cluster group 1's members before the change
      */
@@ -63,14 +64,14 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
                     "is being altered to need "
                             + neededInTheEnd
                             + " replicas; too few voters would be left");
-        // Nobody becomes a voter before it has caught up.
+        // New voters count as present, because they get their vote only after catching up.
         SortedSet<NodeId> present = without(voters, cluster.voters());
         present.addAll(up);
         Ring next = ring.after(new RingChange.Follow(), voters, zones);
         int after = servingInTheEnd(next, present);
         SortedSet<NodeId> lost = lostWith(next, cluster);
         String loss = remark("it loses the writes that only these have", lost);
-        // W=1 promises nothing once a disk is lost, so its owner is warned and not refused.
+        // W=1 promises nothing once a disk is lost, so warn instead of refusing.
         boolean keepsWrites = lost.isEmpty() || ring.settings().w() == 1;
         if (after >= needed())
             return new AvailabilityImpact(keepsWrites, count(after) + pause(next) + loss);
@@ -85,7 +86,10 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
                         + loss);
     }
 
-    /** A newcomer needs every other replica, and every leaver unless some holder has the data. */
+    /**
+     * How many replicas serve after the change. A new one can join only if all others are up, and,
+     * if none serves now, all leaving ones too.
+     */
     private int servingInTheEnd(Ring next, Set<NodeId> present) {
         boolean canJoin =
                 present.containsAll(next.replicas())
@@ -100,9 +104,9 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
     }
 
     /**
-     * A replica that has the data gives up on leaving replicas that do not respond, also if its
-     * disk is full now or it is down for a while. Copies that went with earlier removals count too,
-     * until their successors have joined.
+     * The leaving replicas that are down, if writes would be lost with them. A replica that has the
+     * data stops waiting for them, even if it is itself full or down for now. Replicas removed
+     * earlier count as lost too, until their successors have joined.
      */
     private SortedSet<NodeId> lostWith(Ring next, Members cluster) {
         SortedSet<NodeId> silent = without(next.at(Ring.Stage.LEAVING), up);

@@ -18,7 +18,7 @@ record CallContext(
         sessionWaitNanos = Math.clamp(sessionWaitNanos, 0, RingRequest.SESSION_WAIT_NANOS);
     }
 
-    /** How long it may wait from now on for what its session demands. */
+    /** How much longer the request may wait for the writes that its session must see. */
     long sessionNanosLeft(Timers timers) {
         return Math.min(sessionWaitNanos, nanosLeft(timers));
     }
@@ -31,7 +31,7 @@ record CallContext(
         callback.accept(reply);
     }
 
-    /** That of one step of this request. */
+    /** The context for one step of this request, with its own deadline, session and callback. */
     CallContext with(long stepDeadlineNanos, RingSession stepSession, Consumer<RingReply> then) {
         return new CallContext(quorum, stepDeadlineNanos, stepSession, sessionWaitNanos, then);
     }

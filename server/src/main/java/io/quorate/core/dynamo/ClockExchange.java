@@ -18,12 +18,12 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * The first step of anti-entropy: exchanges clock reports with each other holder, at every tick
- * until the two agree.
+ * The first step of anti-entropy: exchanges clock reports (which writes a replica has seen) with
+ * each peer, at every tick until the two agree.
  */
 final class ClockExchange {
 
-    /** The least time between two comparisons for waiting sessions. */
+    /** The minimum interval between extra clock exchanges, which waiting sessions trigger. */
     private static final long EARLY_EXCHANGE_NANOS = 20_000_000;
 
     private final RingContext ctx;
@@ -32,12 +32,12 @@ final class ClockExchange {
     /** The last report of each member, under the current ring. */
     private final Map<NodeId, ClockReport> reports = new TreeMap<>();
 
-    /** All that each peer has reported since it last joined. */
+    /** The writes that each peer has reported since it last joined, to detect its data loss. */
     private final Map<NodeId, DotSet> reportedDots = new TreeMap<>();
 
     /**
-     * For how many ticks each member has owed a response. A pause of this process is one tick.
-     * Until the ring is synced no reports are sent or accepted, so nobody owes one.
+     * For each member, the ticks since an unanswered request. A pause of this process counts as one
+     * tick. Counting starts once the ring is on disk, because no reports are exchanged earlier.
      */
     private final Map<NodeId, Integer> missedTicks = new TreeMap<>();
 
@@ -50,7 +50,7 @@ final class ClockExchange {
         return Optional.ofNullable(reports.get(member));
     }
 
-    /** Whether each of some members has given a report of which something holds. */
+    /** Whether each of the members has sent a report that satisfies the predicate. */
     boolean allReport(List<NodeId> members, Predicate<ClockReport> holds) {
         return members.stream().allMatch(member -> reportOf(member).filter(holds).isPresent());
     }
@@ -73,7 +73,7 @@ final class ClockExchange {
                 reportedDots.getOrDefault(to, DotSet.NONE));
     }
 
-    /** Asks the holders that differ, and these members in any case. */
+    /** Sends this member's report to each peer that disagrees with it, and to all witnesses. */
     void tick(List<NodeId> witnesses) {
         if (ctx.is(ReplicaCondition.OUTSIDE)) return;
         Set<NodeId> asked = new TreeSet<>(witnesses);
@@ -96,7 +96,7 @@ final class ClockExchange {
                 && its.digest() == ownReport.digest();
     }
 
-    /** Compares with all other holders before the next tick. */
+    /** Schedules an exchange with all peers, without waiting for the next tick. */
     void exchangeSoon() {
         if (earlyExchange.isSet() || ctx.is(ReplicaCondition.OUTSIDE)) return;
         earlyExchange.set(EARLY_EXCHANGE_NANOS, () -> ctx.peers().forEach(this::sendCompare));
@@ -120,12 +120,12 @@ final class ClockExchange {
         return now.covers(earlier) ? now : earlier;
     }
 
-    /** A peer merges all rows, so what it has reported before no longer binds it. */
+    /** Forgets the writes that a peer reported earlier, because it is rebuilding its rows. */
     void onPeerJoining(NodeId peer) {
         reportedDots.remove(peer);
     }
 
-    /** Acts on nothing that a member has reported until it reports again. */
+    /** Discards a member's last report, so that nothing acts on it until a new one arrives. */
     void dropReport(NodeId member) {
         reports.remove(member);
         ctx.scheduleTick();

@@ -10,13 +10,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Closes the gaps that past incarnations and former replicas leave in the clock, so that it keeps
- * one run for each seat, a replica's slot in the ring. A write in a closed gap would count as
- * deleted. So every member must have said, for several ticks in a row, that it has none.
+ * Closes the gaps that past incarnations and former replicas leave in this replica's clock, so that
+ * it keeps one run of dots per seat (replica slot). A write inside a closed gap would count as
+ * deleted. So a gap closes only after every member has reported, for several ticks in a row, that
+ * it has no such write.
  */
 final class ClockGapCloser {
 
-    /** Longer than any request keeps a row in memory. */
+    /** The ticks to wait before closing a gap: longer than any request keeps a row in memory. */
     private static final int QUIET_TICKS = 6;
 
     private final RingContext ctx;
@@ -37,7 +38,7 @@ final class ClockGapCloser {
         this.dotAllocator = dotAllocator;
     }
 
-    /** The members whose reports it waits for. */
+    /** The members that must report before the current gaps can be closed. */
     List<NodeId> witnesses() {
         if (gaps.isEmpty()) return List.of();
         return Stream.concat(ctx.peers().stream(), nonHolders().stream()).toList();

@@ -11,14 +11,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Counters whose siblings are shares: each holds what one incarnation of one replica has counted.
- * Only that incarnation replaces its share, so no increment is in two of them.
+ * Counter CRDTs. Each sibling is a share: the sum that one incarnation of one replica has counted.
+ * Only that incarnation replaces its share, so no increment is counted twice.
  */
 final class Counters {
 
     private Counters() {}
 
-    /** The sum of some shares, which ascend by dot. Of one incarnation only the last counts. */
+    /** Sums shares that are sorted by dot, counting only the latest of each incarnation. */
     static BigInteger sum(List<Sibling> shares) {
         BigInteger sum = BigInteger.ZERO;
         for (int i = 0; i < shares.size(); i++) {
@@ -48,9 +48,9 @@ final class Counters {
     }
 
     /**
-     * The dots of the shares that a write takes into its own. Those of past incarnations and former
-     * seats go too, which keeps a row small. That needs all their writes, and only one taker: their
-     * own seat, or else the lowest one.
+     * The dots of the counter shares that a write folds into its own. To keep rows small, these
+     * include shares of past incarnations and former seats once all their writes are known. Only
+     * one seat may fold each: its own, or else the lowest one.
      *
      * @param seen the clock of the write's coordinator
      */

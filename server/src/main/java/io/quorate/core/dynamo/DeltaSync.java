@@ -14,8 +14,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Anti-entropy by dots: gets the rows of the writes that a peer has reported and this replica
- * lacks. One page is in flight at a time, and the next is asked for when it is synced.
+ * Incremental anti-entropy: pulls the rows of writes that a peer has reported and this replica
+ * lacks. One page is in flight at a time, and the next is requested once that one is on disk.
  */
 final class DeltaSync {
 
@@ -24,7 +24,7 @@ final class DeltaSync {
     private final ClockExchange clockExchange;
     private final Timers.Timer pageTimer;
 
-    /** Writes whose rows were too large. They wait for the next tick, and let the others pass. */
+    /** Writes whose rows were too large to merge. They are skipped until the next tick. */
     private DotSet postponed = DotSet.NONE;
 
     private int turn;
@@ -44,7 +44,7 @@ final class DeltaSync {
         postponed = DotSet.NONE;
     }
 
-    /** Asks the next peer that has something, unless a page is in flight. */
+    /** Requests missing writes from the next peer that has any, unless a page is in flight. */
     void pullIfBehind() {
         if (isBusy() || !ctx.is(ReplicaCondition.SERVING) || !ctx.acceptsEdits()) return;
         List<NodeId> peers = ctx.peers();
@@ -68,7 +68,7 @@ final class DeltaSync {
         pullIfBehind();
     }
 
-    /** A page is valid whenever it arrives, so a late one is merged too. */
+    /** Merges a page of pulled rows. A late page is still valid, so it is merged too. */
     void onMissing(NodeId from, RingMessage.Missing missing) {
         if (!ctx.acceptsRows()) return;
         SortedMap<Bytes, DotSet> writes = new TreeMap<>();

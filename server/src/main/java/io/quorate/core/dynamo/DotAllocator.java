@@ -7,13 +7,16 @@ import io.quorate.core.dynamo.api.NodeClock;
 import java.util.Optional;
 
 /**
- * Allocates this replica's dots. An incarnation is numbered by the second in which it begins, or
- * higher if the replica knows of such an incarnation already. So the wall clock matters only to a
- * disk that has lost data.
+ * Allocates this replica's dots (write ids). An incarnation's number is the second at which it
+ * starts, or higher if the replica already knows of one that high. So uniqueness depends on the
+ * wall clock only after a disk has lost data.
  */
 final class DotAllocator {
 
-    /** The start of 2025. The numbers last until 2091, and then go up by one with each start. */
+    /**
+     * Incarnation numbers count seconds from here, the start of 2025. After 2091 they go up by one
+     * with each start.
+     */
     private static final long FIRST_SECOND = 1_735_689_600;
 
     private static final long BY_CLOCK_MAX = Dot.INCARNATIONS - (1 << 26);
@@ -26,7 +29,7 @@ final class DotAllocator {
         this.ctx = ctx;
     }
 
-    /** The dots that this serving replica will never give again. */
+    /** The dots of this replica's earlier incarnations, which it will never issue again. */
     DotSet retiredDots() {
         renew();
         return DotSet.before(ctx.seat(), incarnation);
@@ -41,8 +44,8 @@ final class DotAllocator {
     }
 
     /**
-     * Whether a restart would begin a later incarnation than that of a dot, and so not give it
-     * again: the disk has a dot of that incarnation, or its second is over.
+     * Whether a restart cannot issue this dot again. That holds once the disk has a dot of the same
+     * incarnation, or the wall clock has passed the incarnation's second.
      */
     boolean isUniqueAfterCrash(Dot dot) {
         return byClock() > dot.incarnation()
@@ -58,7 +61,8 @@ final class DotAllocator {
     }
 
     /**
-     * An incarnation lasts while the clock has exactly those of its dots that this process gave.
+     * Starts a new incarnation, unless the clock's dots of the current one are exactly those that
+     * this process issued.
      */
     private void renew() {
         NodeClock clock = ctx.buffer.clock();

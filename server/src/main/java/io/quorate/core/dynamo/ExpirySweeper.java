@@ -9,15 +9,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Deletes expired values, in the order of the index of times to live. Reads hide them already. A
- * delete cannot be undone, so it waits until the time has surely passed.
+ * Deletes expired values, which reads already hide, in the order of the expiry index. A delete
+ * cannot be undone, so it waits until the expiry has passed even with clock error.
  */
 final class ExpirySweeper {
 
-    /** Each replica waits so much longer than the one before, so that mostly one deletes. */
+    /** Each replica waits this much longer than the previous one, so usually only one deletes. */
     private static final long STAGGER_MILLIS = 2_000;
 
-    /** The longest sleep, because the time may jump. */
+    /** The longest sleep between sweeps. It is bounded because the wall clock may jump. */
     private static final long SLEEP_MILLIS_MAX = 60_000;
 
     private final RingContext ctx;
@@ -26,7 +26,8 @@ final class ExpirySweeper {
     private final Timers.Timer timer;
 
     /**
-     * No entry of the index is lower; empty if it has none. So no scan meets dropped entries twice.
+     * Where the next scan of the expiry index starts, past deleted entries; empty if the index is
+     * empty.
      */
     private Optional<Expiry> next = Optional.of(Expiry.FIRST);
 
@@ -92,7 +93,7 @@ final class ExpirySweeper {
                 });
     }
 
-    /** The entry of a corrupt row outlives that row. */
+    /** Expires a row's values, or drops an index entry that a corrupt row left behind. */
     private void expire(Expiry entry) {
         if (merger.row(entry.key()).expiresMillis() == entry.millis())
             writes.expire(entry.key(), () -> refused = Optional.of(entry));

@@ -13,13 +13,14 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Anti-entropy by keys, a full sync (a "walk" in messages and metrics): merges all rows of one peer
- * in key order, including those that it lacks, and then takes the clock that the peer had at the
- * start. Nothing is overwritten, because this replica may have the only copy of a write.
+ * Full anti-entropy (a "walk" in messages and metrics). Merges every key with one peer in key
+ * order, including keys that the peer lacks, and then adds the clock that the peer had at the
+ * start. Rows are merged, never overwritten, because this replica may have the only copy of a
+ * write.
  */
 final class FullSync {
 
-    /** How often a page is asked for before the full sync is given up. */
+    /** How many times a page is requested before the full sync is abandoned. */
     private static final int TRIES_MAX = 6;
 
     enum End {

@@ -3,15 +3,14 @@ package io.quorate.core.dynamo;
 import io.quorate.core.NodeId;
 
 /**
- * A graceful shutdown. From its beginning on this replica refuses new writes and the reads of
- * others. It is over when the writes that it took are answered, and no member can still send it
- * one.
+ * Tracks a graceful shutdown. Once it begins, this replica refuses new writes and other members'
+ * reads. It ends when all accepted writes are answered, and no member can still forward another.
  */
 final class GracefulShutdown {
 
     /**
-     * How long after a response a write may still come from the member that got it: the time for
-     * which {@link WriteForwarder} trusts a response, and a slow round trip.
+     * How long a member may still forward a write after this replica responded to it: the time for
+     * which {@link WriteForwarder} trusts a response, plus a slow round trip.
      */
     private static final long LINGER_NANOS = 500_000_000;
 
@@ -48,7 +47,7 @@ final class GracefulShutdown {
         openWrites--;
     }
 
-    /** A member was sent a response on which it may send writes. */
+    /** Notes that a member was sent a response, after which it may forward writes here. */
     void onResponseSent(NodeId member) {
         if (member.equals(ctx.self)) return;
         hasResponded = true;

@@ -11,19 +11,19 @@ import java.util.List;
 
 /**
  * The receiving side of hinted handoff. Fetches this replica's hints after anti-entropy, from one
- * member at a time, and at its own pace. A hint is merged like any row, so a late one revives
- * nothing.
+ * member at a time, at a limited rate. A hint is merged like any row, so a late one cannot
+ * resurrect a deleted value.
  */
 final class HintReplay {
 
-    /** About 4 MiB a second. */
+    /** Throttles the replay of hints to about 4 MiB a second. */
     private static final long NANOS_PER_BYTE = 240;
 
     private final RingContext ctx;
     private final RowMerger merger;
     private final DeltaSync deltaSync;
 
-    /** Set as long as a member's hints are being fetched. */
+    /** A timer that is set while a member's hints are being fetched. */
     private final Timers.Timer busy;
 
     HintReplay(RingContext ctx, RowMerger merger, DeltaSync deltaSync) {

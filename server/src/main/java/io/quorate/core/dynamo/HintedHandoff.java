@@ -30,7 +30,7 @@ final class HintedHandoff {
         this.buffer = ctx.buffer;
     }
 
-    /** A hint for which there is no space is dropped. Anti-entropy does its work. */
+    /** Stores a hint. Without space it is dropped, and anti-entropy delivers the write later. */
     void store(NodeId from, RingMessage.KeepHint request) {
         var hint = new Hint(request.hint(), request.key(), request.row(), ctx.wallMillis());
         if (changing.contains(hint.id()) || hint.id().seat() >= ctx.ring().seats().size()) return;
@@ -68,7 +68,10 @@ final class HintedHandoff {
         return ctx.wallMillis() - hint.storedMillis() > HINT_TTL_MILLIS;
     }
 
-    /** Any replica gets the hints of a former one, because they may be the last copies. */
+    /**
+     * The hints to send to a replica: its own, or a former replica's, which may be the last copies
+     * of their writes.
+     */
     private List<Hint> hintsFor(NodeId replica, int countMax) {
         List<Ring.Seat> seats = ctx.ring().seats();
         for (int index = 0; index < seats.size(); index++) {

@@ -10,14 +10,14 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Last writer wins, by a hybrid logical clock (Kulkarni and others, 2014). Reads choose among
- * values. Merges must not: where stamps contradict contexts, two replicas could each drop the
- * other's value. But a delete does not stay in its row, so it takes the earlier values along at
- * once.
+ * Last writer wins, by a hybrid logical clock (Kulkarni and others, 2014). Reads pick the winner;
+ * merges keep all values, because if timestamps contradict causal order, two replicas could each
+ * drop the other's value. Deletes are the exception: a tombstone is pruned later, so it drops
+ * earlier values at once.
  */
 final class LastWriterWins {
 
-    /** A stamp that is further ahead does not pull this clock along. */
+    /** A timestamp more than this far ahead of the wall clock does not advance this clock. */
     private static final long AHEAD_MICROS_MAX = 60_000_000;
 
     private static final Comparator<Sibling> ORDER =
@@ -29,7 +29,7 @@ final class LastWriterWins {
         return ring.settings().conflict() == RingSettings.Conflict.LAST_WRITER_WINS;
     }
 
-    /** A row without the values that are earlier than one of its deletes. */
+    /** The row without the values whose timestamps are older than one of its deletes. */
     static Row withoutDeleted(Ring ring, Row row) {
         if (!appliesTo(ring) || row.siblings().size() < 2) return row;
         return row.siblings().stream()
@@ -39,7 +39,7 @@ final class LastWriterWins {
                 .orElse(row);
     }
 
-    /** The siblings of a row that a read would not choose over this one, and this one. */
+    /** The row with only the siblings that are not newer than {@code last}. */
     static Row upTo(Sibling last, Row row) {
         return row.filter(it -> ORDER.compare(it, last) <= 0);
     }
@@ -54,7 +54,7 @@ final class LastWriterWins {
         return appliesTo(ring) && values.size() > 1 ? List.of(last(values)) : values;
     }
 
-    /** The stamp of a write over a row. */
+    /** The timestamp for a new write: after those in the row, unless they are too far ahead. */
     long stamp(long wallMillis, Row over) {
         long wall = wallMillis * 1_000;
         long stamp = after(lastMicros, wall);

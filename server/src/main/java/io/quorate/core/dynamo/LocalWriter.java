@@ -24,37 +24,43 @@ import java.util.OptionalLong;
 final class LocalWriter {
 
     /**
-     * The most values of one coordinator in a row, for puts without a context. Merges know no such
-     * limit, or repair would stop.
+     * The most siblings that puts without a context may leave in a row, per coordinator. Merges
+     * have no such limit, because it would block repair.
      */
     private static final int SIBLINGS_MAX = 16;
 
     /**
-     * The values that the replicas share among them for writes with a context. Each such writer
-     * adds at most one, and the next write that has read them all replaces them. The rest of what a
-     * row can hold is left for deletes.
+     * The most siblings that writes with a context may leave in a row, split among the replicas.
+     * Each such writer adds at most one, and the next write that has read them all replaces them.
+     * The rest of a row's capacity is kept for deletes.
      */
     private static final int WRITERS_MAX = RowCodec.SIBLINGS_MAX - 128;
 
-    /** What a share has beyond that, so that one value can be as long as the share. */
+    /** Slack added to each replica's byte budget, so that one value can use the whole budget. */
     private static final int SIBLING_OVERHEAD_BYTES = 256;
 
-    /** A chain of puts beside another sibling adds a run to its context with each put. */
+    /**
+     * The most runs in a context returned to a writer. Without a limit, repeated puts next to
+     * another sibling would add one run each.
+     */
     private static final int CHAIN_RUNS_MAX = 128;
 
     sealed interface Result {}
 
     /**
-     * @param row filled, with all siblings. Its context would supersede those that it left out
-     * @param context for the writer's next write
-     * @param sum of a counter
+     * A write that was applied locally.
+     *
+     * @param row the row with its full context and all siblings, since the context would supersede
+     *     any left out
+     * @param context the causal context for the writer's next write
+     * @param sum the counter's value after an increment
      */
     record Written(Dot dot, Row row, DotSet context, int superseded, OptionalLong sum)
             implements Result {}
 
     record Rejected(RingReply.Refused why) implements Result {}
 
-    /** A new sibling, and those that it supersedes beside the write's context. */
+    /** A new sibling, and the dots that it supersedes in addition to the write's context. */
     private record Change(Sibling sibling, DotSet replaced, Runnable whenWritten) {
         Change(Sibling sibling, DotSet replaced) {
             this(sibling, replaced, () -> {});
@@ -73,7 +79,7 @@ final class LocalWriter {
         this.dotAllocator = dotAllocator;
     }
 
-    /** Gives a write its dot, unless it passes a limit. */
+    /** Assigns a dot to a write and applies it, unless it exceeds a limit. */
     Result apply(RingMessage.Coordinate write) {
         return dotAllocator
                 .next()
@@ -83,7 +89,7 @@ final class LocalWriter {
 
     private Result apply(RingMessage.Coordinate write, Dot dot) {
         Row before = merger.row(write.key());
-        // The merge would take the write for superseded, and drop it.
+        // If a context already covers the new dot, the merge would drop the write as superseded.
         if (before.context().covers(dot) || write.observed().context().covers(dot))
             return new Rejected(RingRefusals.FOREIGN_CONTEXT);
         Change change = change(write, dot, before);
@@ -147,7 +153,10 @@ final class LocalWriter {
                 dot, stamp, value, ttlMillis == 0 ? 0 : ctx.time().latestMillis() + ttlMillis);
     }
 
-    /** A delete of a counter leaves of this replica's share only what it has not seen. */
+    /**
+     * For a counter delete: shrinks this replica's share to the increments that the delete has not
+     * seen.
+     */
     private Optional<Change> restOfShare(RingMessage.Coordinate delete, Dot dot, Row before) {
         if (ctx.ring().settings().conflict() != RingSettings.Conflict.COUNTER)
             return Optional.empty();
@@ -181,8 +190,8 @@ final class LocalWriter {
     }
 
     /**
-     * Where the last writer wins, the delete takes the place of the expired write in the order. So
-     * no value that it has beaten shows again, and none that beats it is lost.
+     * Builds the delete of expired values. Under last-writer-wins it takes the expired write's
+     * place in timestamp order, so no older value reappears and no newer one is lost.
      */
     private Change expire(Dot dot, Row before) {
         Row expired = before.filter(value -> value.isExpiredAt(ctx.time().earliestMillis()));
@@ -214,7 +223,10 @@ final class LocalWriter {
         };
     }
 
-    /** By the rows of this replica. Others may take writes meanwhile, and merges know no quota. */
+    /**
+     * Checks the quota against this replica's rows only. The check is approximate: others may
+     * accept writes meanwhile, and merges ignore quotas.
+     */
     private boolean exceedsQuota(Bytes key, Row before, Row after) {
         if (ctx.quota().equals(Quota.NONE)) return false;
         RowTotals now = ctx.buffer.metadata().totals();
@@ -230,8 +242,8 @@ final class LocalWriter {
     }
 
     /**
-     * The values of former replicas count against every coordinator. So does what a replica holds
-     * beyond its share, from a time when the ring had fewer copies.
+     * Whether this coordinator exceeds its share of a row's sibling limits. It is also charged for
+     * former replicas' values, and for what others hold beyond their shares since the ring grew.
      */
     private boolean hasTooManySiblings(Row row, RingMessage.Coordinate write) {
         Ring ring = ctx.ring();
@@ -254,7 +266,9 @@ final class LocalWriter {
         return count > (write.hasContext() ? countShare : SIBLINGS_MAX) || bytes > bytesShare;
     }
 
-    /** Covers no sibling that the writer has not seen. */
+    /**
+     * The context for the writer's next write. It covers no sibling that the writer has not seen.
+     */
     private static DotSet nextContext(Row own, Row after) {
         if (after.siblings().size() == 1) return after.context();
         return own.context().runCount() <= CHAIN_RUNS_MAX ? own.context() : own.dots();

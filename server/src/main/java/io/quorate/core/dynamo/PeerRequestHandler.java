@@ -33,7 +33,10 @@ final class PeerRequestHandler {
         this.shutdown = shutdown;
     }
 
-    /** A joining replica takes the row too, but counts toward W only if it replaces nobody. */
+    /**
+     * Merges a peer's row. A joining replica acknowledges it toward W only if it is an extra
+     * replica, not a replacement.
+     */
     void onMerge(NodeId from, RingMessage.Merge onMerge) {
         if (!ctx.acceptsRows() && !(addsNoValue(onMerge.row()) && ctx.acceptsDeletes())) return;
         RowMerger.Result result = merger.merge(onMerge.key(), onMerge.row(), DotSet.NONE);
@@ -77,7 +80,7 @@ final class PeerRequestHandler {
         ctx.send(from, new RingMessage.Missing(changes, page, wanted.intersect(clock().closed())));
     }
 
-    /** A full sync would spread every vanished row as a delete, so a scrub comes first. */
+    /** Serves a page of a full sync. Scrubs first, since a lost row would spread as a delete. */
     void onFullSync(NodeId from, RingMessage.FullSyncRequest request) {
         if (!ctx.isHealthy() || !ctx.peers().contains(from)) return;
         if (request.from().isEmpty() && !scrubber.isFresh()) {

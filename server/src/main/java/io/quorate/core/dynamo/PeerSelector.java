@@ -8,12 +8,12 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 
-/** The other members, and which of them to ask first. No guarantee depends on this being right. */
+/** Tracks the other members, and picks which to ask first. Correctness does not depend on it. */
 final class PeerSelector {
 
     private final NodeId self;
 
-    /** Those that were slow or suspected, the most recent last. */
+    /** The members that were slow or suspected to be down, the most recent last. */
     private final List<NodeId> suspected = new ArrayList<>();
 
     private List<NodeId> members = List.of();
@@ -46,7 +46,7 @@ final class PeerSelector {
         suspected.add(node);
     }
 
-    /** Without this member. */
+    /** The given nodes, without this member. */
     List<NodeId> others(List<NodeId> nodes) {
         List<NodeId> others = new ArrayList<>(nodes);
         others.remove(self);
@@ -54,7 +54,7 @@ final class PeerSelector {
     }
 
     /**
-     * Those that do not seem dead, this member first. Members differ in their order of the rest.
+     * The nodes not known to be down, this member first. Each member orders the rest differently.
      */
     List<NodeId> alive(List<NodeId> nodes) {
         List<NodeId> alive = new ArrayList<>(nodes);
@@ -64,7 +64,7 @@ final class PeerSelector {
         return alive;
     }
 
-    /** The members that hold nothing of a ring but hints. */
+    /** The members that store no rows of the ring, only hints. */
     List<NodeId> nonHolders(Ring ring) {
         List<NodeId> nonHolders = new ArrayList<>(members);
         nonHolders.removeAll(ring.holders());

@@ -20,19 +20,19 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Coordinates quorum reads: gathers the pages of R replicas, and of more if a session demands it.
- * It needs no rows of its own, so any member can do it.
+ * Coordinates quorum reads: gathers pages of rows from R replicas, or from more if the session's
+ * guarantees require it. It needs no local rows, so any member can coordinate.
  */
 final class ReadCoordinator {
 
-    /** After this time a read asks the other replicas too. */
+    /** The hedging delay: after this time, a read also asks the remaining replicas. */
     private static final long HEDGE_NANOS = 20_000_000;
 
     private final RingContext ctx;
     private final RowReplicator replicator;
     private final Map<Long, Read> reads = new LinkedHashMap<>();
 
-    /** A moving average of the size of pages. A read reserves that much before it asks. */
+    /** A moving average of page sizes. A read reserves this much memory per replica up front. */
     private long averagePageBytes;
 
     ReadCoordinator(RingContext ctx, RowReplicator replicator) {
@@ -54,7 +54,7 @@ final class ReadCoordinator {
         if (read != null) read.onPage(from, response);
     }
 
-    /** Pages that were read under other quorums prove nothing under the new ones. */
+    /** Aborts open reads for a retry: pages read under the old quorums do not satisfy the new. */
     void onSettingsChanged() {
         List.copyOf(reads.values()).forEach(read -> read.refuse(RingRefusals.ALTERED));
     }
@@ -106,7 +106,7 @@ final class ReadCoordinator {
             }
         }
 
-        /** Ensures that so many replicas have been asked. */
+        /** Sends fetches until {@code count} replicas have been asked. */
         void sendFetches(int count) {
             List<NodeId> available = ctx.peerSelector.alive(ctx.ring().readers());
             available.removeAll(declined);

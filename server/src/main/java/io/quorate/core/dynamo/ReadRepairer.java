@@ -22,8 +22,8 @@ import java.util.SortedMap;
 
 /**
  * Read repair: merges the pages of one read, repairs the stale replicas, and responds. A write that
- * only one replica has could be read once and then be gone. So a confirmed read answers when N - R
- * + 1 replicas have what it shows: any R replicas then include one of them.
+ * only one replica has could be read once and then vanish. So a confirmed read responds only when N
+ * - R + 1 replicas have its result: any R replicas then include one of them.
  */
 final class ReadRepairer {
 
@@ -95,7 +95,9 @@ final class ReadRepairer {
         return LastWriterWins.withoutDeleted(ctx.ring(), merged);
     }
 
-    /** Whether a key was deleted, and its tombstone is gone. Only the context tells of that. */
+    /**
+     * Whether a key was deleted and its tombstone pruned, so that only a context shows the delete.
+     */
     private boolean isPruned(Bytes key, Row merged) {
         return merged.siblings().isEmpty()
                 && pages.values().stream().anyMatch(page -> !page.filled(key).values().isEmpty());
@@ -145,7 +147,10 @@ final class ReadRepairer {
         replicator.repair(key, merged, have, goal, this::onRepaired);
     }
 
-    /** Contexts alone do not count: they differ whenever some other key is being written. */
+    /**
+     * What a replica lacks of the merged row, if anything. A difference in context alone is
+     * ignored, because writes to other keys cause those.
+     */
     private Optional<RingReply.Repaired> shortfall(NodeId replica, Bytes key, Row merged) {
         Row its = pages.get(replica).filled(key);
         DotSet lacked = merged.dots().without(its.context());
@@ -159,7 +164,10 @@ final class ReadRepairer {
         countDown();
     }
 
-    /** A gap may be a write that only a dead replica has. Filled gaps keep a token small. */
+    /**
+     * The writes that the session's later reads must see. Filling gaps keeps the token small; a
+     * backup avoids it, since a gap may be a write that only a dead replica has.
+     */
     private DotSet floor() {
         if (!isForBackup) return seen.gapless();
         int runs = callContext.session().read().with(seen).runCount();

@@ -9,13 +9,16 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 
 /**
- * The last increments that this replica has coordinated. A share of a counter is a sum, so a delete
- * that has seen an earlier share cannot take its part out of a later one. With these, the share's
- * owner can. They are only in memory: without them the later share stays whole.
+ * The latest counter increments that this replica coordinated. A share (one replica's part of a
+ * counter) is a sum, so a concurrent delete cannot tell which of its increments it has seen. This
+ * history lets the share's owner work that out. It is kept only in memory; without it, the whole
+ * share survives the delete.
  */
 final class RecentIncrements {
 
-    /** Some thousand increments: a delete comes milliseconds after its read. */
+    /**
+     * Room for a few thousand increments: enough, as a delete follows its read within milliseconds.
+     */
     private static final int BYTES_MAX = 256 << 10;
 
     private static final int INCREMENT_BYTES = 64;
@@ -25,9 +28,7 @@ final class RecentIncrements {
         final Dot dot;
         final long amount;
 
-        /**
-         * Whether its share did not only add to the one before, so that nothing before it is known.
-         */
+        /** Whether history stops here, because the share did not simply add to the previous one. */
         boolean isBase;
 
         Increment(Bytes key, Dot dot, long amount, boolean isBase) {
@@ -38,7 +39,7 @@ final class RecentIncrements {
         }
     }
 
-    /** What a delete leaves of a share. */
+    /** The part of a counter share that survives a delete. */
     static final class Rest {
         private final BigInteger sum;
         private final Optional<Increment> first;
@@ -48,12 +49,12 @@ final class RecentIncrements {
             this.first = first;
         }
 
-        /** Empty if nothing is left. */
+        /** The sum of the surviving increments; empty if there are none. */
         Optional<BigInteger> sum() {
             return first.map(_ -> sum);
         }
 
-        /** The rest is the share now. A delete that has seen less must not bring more back. */
+        /** Records that this remainder is now the share, so a staler delete cannot restore more. */
         void written() {
             first.ifPresent(its -> its.isBase = true);
         }
@@ -64,7 +65,9 @@ final class RecentIncrements {
     private long bytes;
 
     /**
-     * @param replaced the shares that the increment has taken into its own
+     * Records an increment.
+     *
+     * @param replaced the shares that the increment folded into its own
      */
     void add(Bytes key, Dot dot, long amount, DotSet replaced) {
         boolean isBase = replaced.size() == 0 || !DotSet.of(dot).gapless().covers(replaced);
@@ -78,8 +81,8 @@ final class RecentIncrements {
     }
 
     /**
-     * The increments in this replica's share that a delete has not seen. Empty if it has seen none
-     * of the share, or if that is not known.
+     * The increments in this replica's share that a delete has not seen. Empty if the delete saw
+     * none of the share, or if the history cannot tell.
      *
      * @param share the dot of the share, which is of this incarnation
      */
@@ -89,7 +92,8 @@ final class RecentIncrements {
         Optional<Rest> rest = Optional.empty();
         for (Increment each : increments.reversed()) {
             if (!each.key.equals(key)) continue;
-            // If it has seen the last one, the share is what an earlier delete has left.
+            // If the delete saw the latest increment, the share is only an earlier delete's
+            // remainder.
             if (seen.covers(each.dot))
                 return rest.or(() -> Optional.of(new Rest(BigInteger.ZERO, Optional.empty())));
             if (each.isBase || !ofIncarnation.covers(each.dot)) return Optional.empty();

@@ -11,11 +11,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Makes the replicas compare their clocks now, and waits until they agree. Any member can do it.
+ * Runs a requested repair: makes the replicas compare clocks now, and waits until they agree. Any
+ * member can coordinate.
  */
 final class RepairCoordinator {
 
-    /** What an open repair is taken to cost. This also bounds their number. */
+    /** The memory charged for each open repair, which also bounds their number. */
     private static final int REPAIR_BYTES = 256 << 10;
 
     private final RingContext ctx;
@@ -78,7 +79,7 @@ final class RepairCoordinator {
             return new RingReply.Compared(replicas, behind, silent);
         }
 
-        /** Whether another replica has the same writes, and other values. */
+        /** Whether another replica has seen the same writes but has a different digest. */
         private boolean differs(NodeId replica) {
             ClockReport its = reports.get(replica);
             return reports.values().stream()

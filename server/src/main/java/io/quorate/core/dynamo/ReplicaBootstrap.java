@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Bootstraps a replica: decides with which peers it runs a full sync, one at a time. A replica that
- * is new or has lost writes serves when it has run one with every other holder. It then has each
+ * Bootstraps a replica: picks the peers for full syncs, and runs one at a time. A replica that is
+ * new or has lost writes serves only after a full sync with every peer. It then has each
  * acknowledged write of which any copy is left, whatever W that write had.
  */
 final class ReplicaBootstrap {
@@ -24,10 +24,10 @@ final class ReplicaBootstrap {
     private final RowMerger merger;
     private final ClockExchange clockExchange;
 
-    /** The peers with which a full sync has completed since the last loss. */
+    /** The peers with which a full sync has completed since the last data loss. */
     private final Set<NodeId> syncedPeers = new TreeSet<>();
 
-    /** The peers that had the same clock and other values. */
+    /** The peers that reported the same clock but a different digest. */
     private final Set<NodeId> differing = new TreeSet<>();
 
     private Optional<FullSync> fullSync = Optional.empty();
@@ -43,7 +43,7 @@ final class ReplicaBootstrap {
         return fullSync.isPresent();
     }
 
-    /** Whether it has the rows of a replica that served: its own, or those of a peer. */
+    /** Whether this replica is serving, or has fully synced with a peer whose data was complete. */
     boolean hasData() {
         return ctx.is(ReplicaCondition.SERVING) || hasSyncedWithCompletePeer;
     }
@@ -61,7 +61,9 @@ final class ReplicaBootstrap {
         clockExchange.exchangeSoon();
     }
 
-    /** Forgets its full syncs, as it must after a loss, and when it gives up or takes a seat. */
+    /**
+     * Discards all full sync progress. Needed after data loss, or when this member's seat changes.
+     */
     void restart() {
         syncedPeers.clear();
         hasSyncedWithCompletePeer = false;
@@ -81,7 +83,7 @@ final class ReplicaBootstrap {
         }
     }
 
-    /** Ends a full sync that is no longer needed, begins one that is, or begins to serve. */
+    /** Cancels an unneeded full sync, starts a needed one, or starts serving when all are done. */
     void reconcile() {
         fullSync.filter(current -> !needsFullSync(current.peer())).ifPresent(FullSync::giveUp);
         if (isSyncing() || !ctx.acceptsRows()) return;

@@ -24,10 +24,10 @@ final class RequestDispatcher {
     static final long TIMEOUT_NANOS_MAX = 5_000_000_000L;
     private static final long TIMEOUT_NANOS = 1_000_000_000;
 
-    /** A real floor has about one run for each replica. */
+    /** The most runs of dots in a session token. A real one has about one per replica. */
     private static final int FLOOR_RUNS_MAX = 1_024;
 
-    /** What members below {@link ClusterVersion#WITH_HIGHER_LIMITS} take. */
+    /** The largest value that members accept before {@link ClusterVersion#WITH_HIGHER_LIMITS}. */
     private static final int OLD_VALUE_BYTES_MAX = 1 << 20;
 
     private final RingContext ctx;
@@ -170,8 +170,8 @@ final class RequestDispatcher {
     }
 
     /**
-     * The coordinator alone may lack a value, and would then delete nothing. Or it may lack the
-     * delete of a counter, and would count on from its old share.
+     * Reads from a quorum before writing. The coordinator alone may lack a value, and would then
+     * delete nothing; or it may have missed a counter's delete, and would add to the old count.
      */
     private void readAndWrite(RingRequest.Write write, CallContext callContext) {
         Consumer<RingReply> then =

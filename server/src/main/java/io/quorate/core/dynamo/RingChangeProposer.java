@@ -19,7 +19,7 @@ import java.util.TreeMap;
  */
 final class RingChangeProposer {
 
-    /** A removed member that is silent for so many ticks is given up, with what only it has. */
+    /** After this many silent ticks a removed member is dropped, with any writes only it has. */
     private static final int MISSED_TICKS_MAX = 4;
 
     private final RingContext ctx;
@@ -52,7 +52,10 @@ final class RingChangeProposer {
         barrier = new SyncBarrier();
     }
 
-    /** The members that the next step of an alteration adds. Writes would wait for dead ones. */
+    /**
+     * The members that an alteration's next step adds. They must be up, as writes will wait for
+     * them.
+     */
     List<NodeId> newcomers() {
         Ring ring = ctx.ring();
         List<NodeId> added =
@@ -65,7 +68,10 @@ final class RingChangeProposer {
         return added;
     }
 
-    /** Reports are of this version only, and so show all writes of earlier ones. */
+    /**
+     * Whether the alteration may take its next step. All reports are from this ring version, so
+     * they include every write of earlier ones.
+     */
     private boolean mayAdvance() {
         if (!ctx.isRingDurable() || !clockExchange.allReport(ctx.peers(), _ -> true)) return false;
         Map<NodeId, ClockReport> reports = new TreeMap<>();
@@ -87,8 +93,9 @@ final class RingChangeProposer {
     }
 
     /**
-     * A replica without the data gives nobody up: the keyspace would come back empty. Only the
-     * operator may decide that, and the same goes for a leaver that is still a member.
+     * Whether to stop waiting for a silent leaving replica. Never if it is still a member, or if
+     * this replica lacks the data (the keyspace would come back empty): only the operator may
+     * decide those cases.
      */
     private boolean isGivenUp(NodeId leaver) {
         return !ctx.peerSelector.members().contains(leaver)

@@ -26,13 +26,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** What all parts of one member's machine share: its state, its time, and its effects. */
+/** The state, timers and pending effects that all parts of one member's ring machine share. */
 final class RingContext {
 
     /** How often background work runs, as long as there is any. */
     static final long TICK_NANOS = 1_000_000_000;
 
-    /** After this time an idempotent request is sent again. */
+    /** The delay before an unanswered idempotent request is sent again. */
     static final long RESEND_NANOS = 200_000_000;
 
     /** The pause between two pages of local work, in which the loop serves clients. */
@@ -90,17 +90,17 @@ final class RingContext {
         return buffer.durable().ring().version() == ring().version();
     }
 
-    /** This holder's seat. */
+    /** This member's seat (replica slot). Throws if it has none. */
     int seat() {
         return ring().seatOf(self).orElseThrow();
     }
 
-    /** The other holders. */
+    /** The other members that hold rows of this ring. */
     List<NodeId> peers() {
         return peerSelector.others(ring().holders());
     }
 
-    /** A change for the worse counts at once, and one for the better when it is synced. */
+    /** This replica's condition. It worsens at once, but improves only once that is on disk. */
     ReplicaCondition condition() {
         ReplicaCondition buffered = buffer.metadata().condition(self);
         ReplicaCondition durable = buffer.durable().condition(self);
@@ -113,12 +113,12 @@ final class RingContext {
         return condition() == condition;
     }
 
-    /** Whether it is a holder whose rows others may merge. */
+    /** Whether this member holds rows that are not corrupt, so that others may merge them. */
     boolean isHealthy() {
         return !is(ReplicaCondition.DAMAGED) && !is(ReplicaCondition.OUTSIDE);
     }
 
-    /** Whether it is a replica that can merge the rows of others now. */
+    /** Whether this member is a replica that can merge rows from others now. */
     boolean acceptsRows() {
         return acceptsEdits() && (is(ReplicaCondition.SERVING) || is(ReplicaCondition.JOINING));
     }
@@ -127,12 +127,12 @@ final class RingContext {
         return hasSpace && !buffer.isCongested();
     }
 
-    /** Deletes free space, so they may use what a full disk has in reserve. */
+    /** Whether a delete can be stored. Deletes free space, so they may use the disk's reserve. */
     boolean hasSpaceForDeletes() {
         return hasSpace || stored.hasSpaceForDeletes();
     }
 
-    /** Whether it is a replica that can merge a row that brings no new value. */
+    /** Whether this member is a replica that can now merge a row that adds no new value. */
     boolean acceptsDeletes() {
         boolean isReplica = is(ReplicaCondition.SERVING) || is(ReplicaCondition.JOINING);
         return isReplica && !buffer.isCongested() && hasSpaceForDeletes();
@@ -153,8 +153,8 @@ final class RingContext {
     }
 
     /**
-     * What is left of the timeout of a write that this turn has taken in. A write that may have
-     * waited for most of it has nothing left: it would only end as unknown.
+     * A write's remaining timeout after its wait in the queue. Returns 0 if it may have waited more
+     * than half, because its outcome would only be indeterminate.
      */
     long nanosLeftOf(long timeoutNanos) {
         return waitedNanos > timeoutNanos / 2 ? 0 : timeoutNanos - waitedNanos;
@@ -165,14 +165,18 @@ final class RingContext {
     }
 
     /**
-     * Whether this member may send and store what a {@link ClusterVersion} brought. It must read
-     * that in any case: peers learn of a version at other times, and a restart forgets it briefly.
+     * Whether this member may send and store the formats of a {@link ClusterVersion}. It must
+     * always accept them: peers learn of a version at different times, and a restart briefly
+     * forgets it.
      */
     boolean hasVersion(int version) {
         return clusterVersion >= version;
     }
 
-    /** Whether it may use {@link ClusterVersion#WITH_RING_TYPES}. Some rings prove that. */
+    /**
+     * Whether {@link ClusterVersion#WITH_RING_TYPES} is in force. An altered ring, or one of
+     * counters or sets, implies it.
+     */
     boolean hasTypes() {
         return hasVersion(ClusterVersion.WITH_RING_TYPES)
                 || ring().isAltered()
@@ -187,7 +191,7 @@ final class RingContext {
         return quota;
     }
 
-    /** The W of a write. 0 stands for that of the keyspace. */
+    /** The write quorum to use: the requested one, or the keyspace's default for 0. */
     int w(int requested) {
         return requested == 0 ? ring().settings().w() : requested;
     }
@@ -200,7 +204,7 @@ final class RingContext {
         return time.wallMillis();
     }
 
-    /** Counts memory that open requests take, or give back if the number is negative. */
+    /** Accounts for memory that open requests use. A negative number releases it. */
     void reserve(long bytes) {
         reservedBytes += bytes;
         requestMemory.hold(reservedBytes);
@@ -210,7 +214,7 @@ final class RingContext {
         return reservedBytes > requestMemory.capacity();
     }
 
-    /** Works on the first of some items, until that has read a page's worth of stored rows. */
+    /** Processes items in order, and stops once a page's worth of stored rows has been read. */
     <T> void forAPage(Iterable<T> items, Consumer<T> work) {
         long end = stored.bytesRead() + limits.pageBytes();
         for (T item : items) {
@@ -223,7 +227,7 @@ final class RingContext {
         return ++lastId;
     }
 
-    /** Schedules one more tick. An idle ring has none. */
+    /** Schedules the next tick. An idle ring does not tick. */
     void scheduleTick() {
         long now = timers.nowNanos();
         if (!nextTick.isSet()) nextTick.set(Alarm.nextMultiple(now, TICK_NANOS) - now, tick);

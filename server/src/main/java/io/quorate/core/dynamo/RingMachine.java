@@ -53,8 +53,9 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
     private final RepairCoordinator repairs;
 
     /**
-     * @param metadata the metadata of the rows
-     * @param seed differs from start to start, so that no response to an earlier process is taken
+     * @param metadata the stored metadata of the rows
+     * @param seed differs at each start, so that responses meant for an earlier process match no
+     *     request
      */
     public RingMachine(
             NodeId self,
@@ -111,7 +112,7 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
         return ctx.takeEffects();
     }
 
-    /** Work that meets a corrupt row ends there. Whoever waits for it has a deadline. */
+    /** Runs work, and abandons it at a corrupt row. Any request that waits for it times out. */
     private void run(Runnable work) {
         try {
             work.run();
@@ -170,7 +171,7 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
         if (!ring.settings().equals(before.settings())) readCoordinator.onSettingsChanged();
     }
 
-    /** A member that an alteration has taken out of the ring frees its disk. */
+    /** Frees this member's disk space after an alteration has taken it out of the ring. */
     private void dropRowsOfFormerSeat() {
         Ring ring = ctx.ring();
         boolean isDone =
@@ -184,7 +185,10 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
         ctx.log("is no replica any more, and drops its rows");
     }
 
-    /** Rings spread with the messages, so a member needs no directory to learn of a change. */
+    /**
+     * Checks a message's ring version, and dispatches it. Members exchange rings when versions
+     * differ, so they learn of changes without the directory.
+     */
     private void receive(NodeId from, RingEnvelope envelope) {
         RingMessage message = envelope.message();
         int age = Long.compare(ctx.ring().version(), envelope.version());
@@ -215,7 +219,7 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
             case RingMessage.Compare(ClockReport report) -> {
                 onReport(from, report);
                 ctx.send(from, new RingMessage.Compared(clockExchange.ownReport(from)));
-                // Only a repair makes a member outside the ring ask.
+                // A member outside the ring sends a compare only when it coordinates a repair.
                 if (report.condition() == ReplicaCondition.OUTSIDE) clockExchange.exchangeSoon();
             }
             case RingMessage.Compared(ClockReport report) -> {
@@ -245,7 +249,7 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
         deltaSync.pullIfBehind();
     }
 
-    /** Each part that is not done asks for another tick. */
+    /** Runs the background work. Each component with work left schedules another tick. */
     private void tick() {
         changeProposer.reconcile();
         bootstrap.reconcile();
@@ -261,7 +265,7 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
         sweeper.tick();
     }
 
-    /** Says when the next turn is needed, if nothing arrives. */
+    /** Sets the deadline for the next event loop iteration, in case no input arrives. */
     public void arm(Alarm alarm) {
         ctx.timers.arm(alarm);
     }

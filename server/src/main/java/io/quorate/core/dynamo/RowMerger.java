@@ -19,18 +19,21 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Merges rows, and keeps the clock consistent with them: the clock takes a dot only together with
- * the row of its key.
+ * Merges rows into the local store, and keeps the clock consistent with them: a dot is added to the
+ * clock only together with the row of its key.
  */
 final class RowMerger {
 
-    /** A row and some clocks must fit into a message and into a journal batch, both of 8 MiB. */
+    /** The largest row. With a few clocks, it must fit a message and a WAL batch of 8 MiB each. */
     static final int ROW_BYTES_MAX = 7 << 20;
 
     enum Result {
         CHANGED,
         UNCHANGED,
-        /** Nothing was done. Only replicas that wrote apart while others were replaced get here. */
+        /**
+         * The merged row would be too large, so nothing changed. This happens only if partitioned
+         * replicas took writes while others were replaced.
+         */
         TOO_LARGE
     }
 
@@ -46,28 +49,32 @@ final class RowMerger {
         this.buffer = ctx.buffer;
     }
 
-    /** Sets who learns of each new entry of the index of times to live, once it is durable. */
+    /**
+     * Sets the listener for new entries of the expiry index. It is called once they are durable.
+     */
     void onExpiryStored(Consumer<Expiry> listener) {
         expiries = listener;
     }
 
-    /** Begins a count that follows all changes, in place of the one before. */
+    /**
+     * Starts a recount of the row totals that tracks concurrent changes, replacing any earlier one.
+     */
     TotalsRecount recount() {
         recount = new TotalsRecount();
         return recount;
     }
 
     /**
-     * A full sync has merged the keys before this one with a holder that has this clock. A key that
-     * both lack has no row to remember that, and a third replica could bring its deleted value
-     * back.
+     * Records that a full sync has merged the keys before {@code upTo} with a peer that has this
+     * clock. Otherwise a deleted key that has no row on either side could be resurrected by a third
+     * replica.
      */
     void setFullSyncProgress(DotSet clock, Bytes upTo) {
         fullSyncClock = clock;
         fullSyncPosition = upTo;
     }
 
-    /** The buffered row of a key, filled. */
+    /** A key's latest row, including buffered changes, with its full causal context. */
     Row row(Bytes key) {
         return fill(key, buffer.row(key));
     }
@@ -78,9 +85,10 @@ final class RowMerger {
     }
 
     /**
-     * Merges a filled row.
+     * Merges a row that has its full causal context.
      *
-     * @param writes dots of this key whose effect the row has. The clock always takes these
+     * @param writes dots of this key whose effect the row includes. They are always added to the
+     *     clock
      */
     Result merge(Bytes key, Row theirs, DotSet writes) {
         Row before = buffer.row(key);
@@ -91,17 +99,17 @@ final class RowMerger {
         return set(key, before, merged, newDots);
     }
 
-    /** The dots, unless they would add gaps to a clock that has too many. */
+    /** Returns the dots, or none if adding them would give the clock too many gaps. */
     private DotSet withinGapLimit(DotSet dots) {
         DotSet seen = buffer.clock().seen();
         int runsMax = Math.max(seen.runCount(), ctx.limits.gapsMax());
         return seen.with(dots).runCount() <= runsMax ? dots : DotSet.NONE;
     }
 
-    /** Drops some deletes of a row, and the row itself if the clock says all that it says. */
+    /** Prunes the given deletes from a row, and drops the row if the clock makes it redundant. */
     void sweep(Bytes key, DotSet pruned) {
         Row before = buffer.row(key);
-        // An earlier release has stored deletes beside earlier values.
+        // Older releases stored deletes next to the values that they beat; drop those values first.
         Row row = LastWriterWins.withoutDeleted(ctx.ring(), fill(key, before));
         Row swept = row.filter(each -> !each.isDelete() || !pruned.covers(each.dot()));
         set(key, before, swept, DotSet.NONE);
@@ -142,7 +150,7 @@ final class RowMerger {
         return Result.CHANGED;
     }
 
-    /** Whether a row can be sent, journalled and decoded. */
+    /** Whether a row is small enough to be sent, written to the WAL and decoded. */
     static boolean fits(Ring ring, Row row) {
         boolean isSet = ring.settings().conflict() == RingSettings.Conflict.SET;
         return row.bytes() <= ROW_BYTES_MAX
@@ -151,7 +159,7 @@ final class RowMerger {
                 && row.context().runCount() <= RowCodec.RUNS_MAX;
     }
 
-    /** Changes the clock without a row, and drops the changes that it no longer lists. */
+    /** Replaces the clock, and drops the change log entries of dots that it no longer lists. */
     void setClock(NodeClock next) {
         RingMetadata metadata = buffer.metadata();
         if (next.equals(metadata.clock()) || !next.fits()) return;

@@ -17,18 +17,20 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Replicates a row to the replicas that lack it, until enough have synced it or the time is up. */
+/** Sends a row to the replicas that lack it, until enough have fsynced it or time runs out. */
 final class RowReplicator {
 
-    /** What a replication is taken to cost besides its row. */
+    /** The memory charged for each replication, in addition to its key and row. */
     private static final int OVERHEAD_BYTES = 512;
 
     /**
-     * @param copies 0 for the W that the keyspace has when the row is on them
+     * When a replication ends.
+     *
+     * @param copies the copies needed; 0 for the keyspace's W at the time of the check
      */
     record Goal(int copies, RingRequest.QuorumMode quorumMode, long timeoutNanos) {}
 
-    /** Who has synced the row. */
+    /** The replicas and hint holders that have fsynced the row. */
     record Copies(List<NodeId> replicas, List<NodeId> hints, boolean areEnough) {}
 
     private final RingContext ctx;
@@ -38,10 +40,7 @@ final class RowReplicator {
         this.ctx = ctx;
     }
 
-    /**
-     * Replicates the row of a write. This replica is among those that have it, unless its disk is
-     * slow.
-     */
+    /** Replicates a write's row. {@code have} includes this replica, unless its disk is slow. */
     void write(Bytes key, Row row, Dot dot, List<NodeId> have, Goal goal, Consumer<Copies> then) {
         new Replication(key, row, Optional.of(dot), goal, then).begin(have);
     }
@@ -92,7 +91,7 @@ final class RowReplicator {
             completeIfEnough();
         }
 
-        /** Each pause is twice the one before, so that a slow replica is not flooded. */
+        /** Sends the row to the replicas that lack it, and retries with exponential backoff. */
         private void send(Predicate<NodeId> isSilent, long pauseNanos) {
             List<NodeId> lacking = ctx.ring().replicas();
             lacking.removeAll(replicas);
@@ -102,7 +101,7 @@ final class RowReplicator {
             retryTimer.set(pauseNanos, () -> send(_ -> true, 2 * pauseNanos));
         }
 
-        /** Different members stand in for different replicas, as far as there are any. */
+        /** Sends a hint for each silent replica, to different members where possible. */
         private void sendHints(Dot dot, List<NodeId> silent) {
             List<NodeId> holders = hintHolders();
             if (holders.isEmpty()) return;
@@ -118,7 +117,9 @@ final class RowReplicator {
             if (areEnough()) end();
         }
 
-        /** A replica and its successor are one copy, and so are a hint and its holder's row. */
+        /**
+         * Whether the quorum is reached. Former replicas do not count, and no member counts twice.
+         */
         private boolean areEnough() {
             replicas.retainAll(ctx.ring().replicas());
             hints.removeAll(replicas);

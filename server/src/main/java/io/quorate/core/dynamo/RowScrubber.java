@@ -20,24 +20,27 @@ import java.util.TreeMap;
 
 /**
  * Scrubs for corruption: checks all rows against their checksums and totals. Clocks do not reveal
- * corruption, and a row that has vanished reads as deleted. So a corrupt replica gives up its
- * clock, and with it every claim that a key is deleted. It keeps its good rows, which may be the
- * only copies.
+ * corruption, and a lost row looks like a deleted key. So a corrupt replica resets its clock, and
+ * thus no longer claims that any key is deleted. It keeps its intact rows, which may be the only
+ * copies.
  */
 final class RowScrubber {
 
     private static final long PERIOD_NANOS = 6 * 3_600_000_000_000L;
 
     /**
-     * How long the result of a scrub is good enough for a full sync. A requester that has turned to
-     * other peers meanwhile must find it fresh when it comes back.
+     * How long a finished scrub lets this replica serve full syncs without another. It must last
+     * until a requester returns from trying other peers.
      */
     private static final long FRESH_NANOS = 60_000_000_000L;
 
-    /** About 8 MiB a second, for a scrub that nobody waits for. */
+    /** Throttles a background scrub to about 8 MiB a second. */
     private static final long NANOS_PER_BYTE = 120;
 
-    /** Strays come in the order of keys, and so tear the clock into runs. */
+    /**
+     * The most runs to which adopting strays (stored dots that the clock lacks) may grow the clock.
+     * They arrive in key order, which fragments it.
+     */
     private static final int ADOPTED_RUNS_MAX = RowCodec.RUNS_MAX / 4;
 
     private final RingContext ctx;
@@ -50,7 +53,10 @@ final class RowScrubber {
     private final Map<NodeId, Runnable> waiting = new TreeMap<>();
     private Optional<TotalsRecount> recount = Optional.empty();
 
-    /** Whether this scrub also lists the strays, because no peer's clock will bring them. */
+    /**
+     * Whether this scrub also adds strays (stored dots that the clock lacks) to the clock, because
+     * no peer will supply them.
+     */
     private boolean adopts;
 
     RowScrubber(
@@ -71,7 +77,7 @@ final class RowScrubber {
         return fresh.isSet();
     }
 
-    /** Runs an action after a scrub, in place of an earlier one for this peer. */
+    /** Runs an action after a scrub, replacing any action that this peer has waiting. */
     void scrubFor(NodeId peer, Runnable action) {
         waiting.put(peer, action);
         if (recount.isEmpty()) begin();
@@ -83,7 +89,7 @@ final class RowScrubber {
         else if (!next.isSet()) next.set(firstDelayNanos(), this::begin);
     }
 
-    /** Ends the scrub of rows that are about to be removed. */
+    /** Cancels the scrub, because all rows are about to be removed. */
     void cancel() {
         recount = Optional.empty();
         waiting.clear();
@@ -91,7 +97,10 @@ final class RowScrubber {
         fresh.cancel();
     }
 
-    /** Ids begin at random, so the rings of a node do not all scrub at once. */
+    /**
+     * The delay of the first scrub. Ids start at random, so a node's rings scrub at different
+     * times.
+     */
     private long firstDelayNanos() {
         return PERIOD_NANOS - ctx.nextId() % (PERIOD_NANOS / 2);
     }
@@ -117,7 +126,10 @@ final class RowScrubber {
         begin();
     }
 
-    /** A lone replica keeps its clock: it has nobody to mislead, and nobody to learn from. */
+    /**
+     * Starts a scrub. A corrupt replica first resets its clock, unless it has no peers to mislead
+     * or to learn from.
+     */
     private void begin() {
         if (isCorrupt() && !ctx.peers().isEmpty()) merger.setClock(buffer.clock().reset());
         fresh.cancel();
@@ -160,7 +172,7 @@ final class RowScrubber {
     private void end(TotalsRecount count) {
         ctx.count(RingStatus.Count.SCRUBS);
         if (isCorrupt()) {
-            // The repair must not take a row for stored that only the cache still has.
+            // Clear the cache, or the repair would skip rows that are cached but lost on disk.
             ctx.stored.clearCache();
             buffer.change(
                     buffer.metadata()

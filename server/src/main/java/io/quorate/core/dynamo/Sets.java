@@ -11,12 +11,12 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Observed-remove sets whose elements are siblings. A removal supersedes the dots of its element
- * that it has read, so a concurrent addition stays.
+ * Observed-remove sets (OR-sets), stored as one sibling per element. A removal supersedes only the
+ * additions that it has read, so a concurrent addition survives.
  */
 final class Sets {
 
-    /** What each of five replicas adds apart still fits a row when it is merged. */
+    /** The most elements of a set. Five replicas' full sets still fit one row when merged. */
     private static final int ELEMENTS_MAX = 1_000;
 
     private static final int BYTES_MAX = 1 << 20;
@@ -36,7 +36,7 @@ final class Sets {
         return sibling -> sibling.value().filter(element::equals).isPresent();
     }
 
-    /** Each element once, in order, with its longest life. */
+    /** The set as clients see it: each element once, sorted, with its latest expiry. */
     static List<Sibling> visibleValues(List<Sibling> siblings) {
         SortedMap<Bytes, Sibling> elements = new TreeMap<>();
         for (Sibling sibling : siblings) {
@@ -51,7 +51,9 @@ final class Sets {
         return List.copyOf(elements.values());
     }
 
-    /** Whether an addition makes a set grow beyond its limits. A merge may have done that. */
+    /**
+     * Whether an addition grows a set beyond its limits, which a merge may already have exceeded.
+     */
     static boolean isOverfilled(Row before, Row after) {
         List<Sibling> elements = after.values();
         return elements.size() > before.values().size()

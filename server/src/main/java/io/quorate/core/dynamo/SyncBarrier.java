@@ -8,16 +8,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Finds out when each replica has the writes that any of them had at one time. */
+/** Detects when every replica has all writes that any replica had at one point in time. */
 final class SyncBarrier {
 
     private Optional<DotSet> writes = Optional.empty();
 
     /**
-     * The replicas that still lack some. The first reports that show all their writes decide which
-     * are meant.
+     * The replicas that still lack some of the awaited writes. Those writes are fixed by the first
+     * call in which all reports are steady.
      *
-     * @param reports of all replicas
+     * @param reports the latest report of every replica
      */
     List<NodeId> behind(Map<NodeId, ClockReport> reports) {
         if (writes.isEmpty() && reports.values().stream().allMatch(ClockReport::isSteady))

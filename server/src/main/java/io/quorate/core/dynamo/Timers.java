@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 /** The machine's timers, and the work that it has deferred to the end of the step. */
 final class Timers {
 
-    /** One piece of work at most, which can be replaced or cancelled. */
+    /** A timer with at most one pending task, which can be replaced or canceled. */
     final class Timer {
         private final long order = timersCreated++;
         private long dueNanos;
@@ -57,7 +57,7 @@ final class Timers {
         return new Timer();
     }
 
-    /** Runs work in this step, but not inside the caller. */
+    /** Queues work to run later in this step, after the caller has returned. */
     void defer(Runnable work) {
         ready.add(work);
     }

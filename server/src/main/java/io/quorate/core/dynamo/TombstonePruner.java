@@ -9,8 +9,9 @@ import io.quorate.core.dynamo.api.RingMetadata;
 import io.quorate.core.dynamo.api.ScanRange;
 
 /**
- * Garbage-collects tombstones and the change list (the keys of dots), once all replicas have synced
- * the writes or the list takes too much space. A replica that still lacks them needs a full sync.
+ * Garbage-collects tombstones and the change list (the index from dots to keys), once all replicas
+ * have the writes on disk or the list takes too much space. A replica that still lacks them needs a
+ * full sync.
  */
 final class TombstonePruner {
 
@@ -19,7 +20,7 @@ final class TombstonePruner {
     private final ClockExchange clockExchange;
     private final Timers.Timer sweepTimer;
 
-    /** The deletes that the last sweep was to drop. */
+    /** The deletes that the latest sweep set out to drop. */
     private DotSet swept = DotSet.NONE;
 
     TombstonePruner(RingContext ctx, RowMerger merger, ClockExchange clockExchange) {
@@ -52,8 +53,9 @@ final class TombstonePruner {
     }
 
     /**
-     * Where the last writer wins, a delete also beats earlier values that it has not seen. It stays
-     * until none can come: all holders have it, and this one has all that they had by then.
+     * The tombstones that can be dropped. Under last-writer-wins a delete also beats older values
+     * that it has not seen, so it stays until all peers have it and this replica has all their
+     * writes.
      */
     private DotSet unneededDeletes(NodeClock clock) {
         DotSet deletes = clock.pruned();

@@ -4,7 +4,7 @@ import io.quorate.core.Bytes;
 import io.quorate.core.dynamo.api.RowPage;
 import io.quorate.core.dynamo.api.RowTotals;
 
-/** Sums the rows in key order while they change. */
+/** Recomputes the row totals in key order, allowing for concurrent changes. */
 final class TotalsRecount {
 
     private Bytes position = Bytes.EMPTY;
@@ -20,7 +20,7 @@ final class TotalsRecount {
         return totals;
     }
 
-    /** Whether a merge has left a stray since the count began. */
+    /** Whether a merge has stored a dot that the clock lacks (a stray) since the count began. */
     boolean hasStrays() {
         return hasStrays;
     }

@@ -23,15 +23,15 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * The write buffer: the state with all edits, including those that are not synced yet. Later writes
- * build on it. Only the state that is {@linkplain #durable durable} may leave this member.
+ * The write buffer: the state including edits that are not fsynced yet. Later writes build on it.
+ * Only the {@linkplain #durable durable} state may be sent to other members.
  */
 final class WriteBuffer {
 
-    /** What an edit or a waiting action is taken to cost besides its keys and values. */
+    /** The memory charged for each edit or callback, in addition to its keys and values. */
     private static final int OVERHEAD_BYTES = 64;
 
-    /** One journal entry. */
+    /** The edits that form one WAL entry, and the callbacks that wait for it. */
     private static final class Batch {
         private final List<StoreEdit> edits = new ArrayList<>();
         private final List<Runnable> callbacks = new ArrayList<>();
@@ -81,13 +81,13 @@ final class WriteBuffer {
         return metadata().clock();
     }
 
-    /** A row as it will be stored. */
+    /** A key's row, including edits that are not on disk yet. */
     Row row(Bytes key) {
         UnsyncedRow unsynced = rows.get(key);
         return unsynced == null ? stored.row(key) : unsynced.row;
     }
 
-    /** The first rows between two keys as they will be stored. */
+    /** The first page of rows in a key range, including edits that are not on disk yet. */
     RowPage page(Bytes from, Optional<Bytes> to) {
         RowPage page = stored.page(ScanRange.between(from, to), clock().seen());
         ScanRange reached = ScanRange.between(from, page.next().or(() -> to));
@@ -100,7 +100,10 @@ final class WriteBuffer {
         change(next, List.of(), 0);
     }
 
-    /** Makes edits of about this size, which are atomic with their metadata. */
+    /**
+     * Buffers edits, to be persisted atomically with the new metadata. {@code bytes} is their rough
+     * size.
+     */
     void change(RingMetadata next, List<StoreEdit> edits, long bytes) {
         if (isLastOpen && batches.getLast().bytes + bytes > limits.pageBytes()) submitBatch();
         if (!isLastOpen) batches.add(new Batch());
@@ -131,7 +134,9 @@ final class WriteBuffer {
         memory.hold(unsyncedBytes);
     }
 
-    /** Removes all rows. Until that is durable the store still shows them, so nothing may merge. */
+    /**
+     * Removes all rows. Merges are blocked until that is durable, since the store still has them.
+     */
     void clear() {
         change(metadata().withoutRows(), List.of(new StoreEdit.DropAllRows()), 0);
         isClearing = true;
@@ -142,7 +147,7 @@ final class WriteBuffer {
         return isClearing || unsyncedBytes > memory.capacity();
     }
 
-    /** Sends the open edits to the journal. */
+    /** Submits the open batch of edits to the write-ahead log. */
     void submitBatch() {
         if (isLastOpen) effects.accept(new RingEffect.Persist(batches.getLast().edits, metadata()));
         isLastOpen = false;

@@ -23,16 +23,19 @@ import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
- * Coordinates writes (Dynamo, section 4.5): admits one, gives it a dot, fsyncs it, and only then
- * sends its row to the other replicas. If the disk takes too long, the row goes out unsynced, and
- * the others' copies make up W. Otherwise one hung disk would fail all writes that it had taken.
+ * Coordinates writes (Dynamo, section 4.5): admits a write, assigns its dot, fsyncs it, and only
+ * then sends its row to the other replicas. If the fsync takes too long, the row is sent anyway,
+ * and the other replicas alone make up W. Otherwise one hung disk would fail every write that it
+ * had accepted.
  */
 final class WriteCoordinator {
 
-    /** What a waiting write is taken to cost besides its message. This also bounds their number. */
+    /**
+     * The memory charged for each waiting write beyond its message. It also bounds their number.
+     */
     private static final int WAITING_BYTES = 8 << 10;
 
-    /** A write waits for this disk for half of its time, within these bounds. */
+    /** A write waits for the local fsync for half its remaining timeout, within these bounds. */
     private static final long DISK_WAIT_NANOS_MIN = 100_000_000;
 
     private static final long DISK_WAIT_NANOS_MAX = 500_000_000;
@@ -103,9 +106,9 @@ final class WriteCoordinator {
     }
 
     /**
-     * Deletes the expired values of a key, by a write like any other. It must have some.
+     * Deletes a key's expired values with an ordinary write. The key must have at least one.
      *
-     * @param refused runs at once if this replica takes no write now
+     * @param refused runs at once if this replica cannot accept a write now
      */
     void expire(Bytes key, Runnable refused) {
         long timeout = RequestDispatcher.TIMEOUT_NANOS_MAX;
@@ -178,7 +181,7 @@ final class WriteCoordinator {
         one.sessionTimer.cancel();
     }
 
-    /** Goes on with the writes whose demands the clock now covers. */
+    /** Resumes the waiting writes whose session dependencies have now arrived. */
     void onClockAdvanced() {
         for (WaitingWrite one : List.copyOf(waiting)) {
             if (isBehind(one.write)) continue;
@@ -217,7 +220,7 @@ final class WriteCoordinator {
         }
     }
 
-    /** Earlier writes go first, because a row's context covers their dots. */
+    /** Replicates writes in order up to {@code last}, since a row's context covers earlier dots. */
     private void replicateUpTo(UnsyncedWrite last, List<NodeId> have) {
 
         while (!unsynced.isEmpty() && unsynced.element().number <= last.number) {
@@ -265,14 +268,14 @@ final class WriteCoordinator {
                         + " of "
                         + ctx.w(write.w())
                         + " replicas took the write in time";
-        // The context of a write that no disk has would make its readers wait for a lost dot.
+        // No receipt if no disk has the write: its context would make readers wait for a lost dot.
         return new RingReply.Unknown(
                 why, Optional.of(receipt).filter(_ -> !copies.replicas().isEmpty()));
     }
 
     /**
-     * Adds a dot to a session's floor. The earlier incarnations of this seat go in too, so that the
-     * floor does not grow by a run with each restart, unless that could hide a lost write in it.
+     * Adds a write's dot to the session. Also adds this seat's earlier incarnations, so that the
+     * token does not grow with each restart, unless that could hide a lost write.
      */
     private RingSession sessionAfter(RingSession session, Dot dot) {
         NodeClock clock = ctx.buffer.durable().clock();

@@ -22,17 +22,16 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Forwards a write to its coordinator: this member if it can, or else another replica. Once a
- * replica has been sent the write, silence is no reason to try the next one, because the write
- * would get two dots. So a write goes only to a replica that has just answered, if need be to a
- * probe.
+ * Forwards a write to its coordinator: this member if possible, or else another replica. After a
+ * timeout the write cannot be retried elsewhere, because it could be applied twice. So it goes only
+ * to a replica that has just responded, if necessary to a probe.
  */
 final class WriteForwarder {
 
     /** For this long after a response, a replica is sent writes without a probe. */
     private static final long TRUST_NANOS = 100_000_000;
 
-    /** After this time the other replicas are probed too. */
+    /** The hedging delay: if the first replica has not responded by then, all are probed. */
     private static final long HEDGE_NANOS = 20_000_000;
 
     /** How long the delete of a counter waits for each further replica. */
@@ -48,7 +47,9 @@ final class WriteForwarder {
     }
 
     /**
-     * @param observed the write's context, and the siblings of it that are to stay
+     * Forwards a write.
+     *
+     * @param observed the write's causal context, and the siblings in it that must survive
      */
     void begin(RingRequest.Write write, Row observed, CallContext callContext) {
         List<NodeId> replicas = ctx.peerSelector.alive(ctx.ring().replicas());
@@ -74,9 +75,9 @@ final class WriteForwarder {
     }
 
     /**
-     * Repeats the delete of a counter at each other replica. Only a share's owner can take out of
-     * it what the delete has seen ({@link RecentIncrements}). The delete is done already, so a
-     * replica that fails or is slow is left out.
+     * Repeats a counter's delete at each other replica, because only the owner of a share can
+     * subtract the increments that the delete has seen ({@link RecentIncrements}). The delete has
+     * already succeeded, so a failed or slow replica is skipped.
      */
     private void repeatAt(
             List<NodeId> others,
@@ -109,7 +110,7 @@ final class WriteForwarder {
                 .next();
     }
 
-    /** Takes a replica's response to a read, and tells whether that read was a probe. */
+    /** Handles a replica's read response. Returns whether that read was a probe. */
     boolean onFetched(NodeId from, long id) {
         Attempt attempt = probing.get(id);
         if (attempt != null && attempt.candidates.contains(from)) {
@@ -165,7 +166,8 @@ final class WriteForwarder {
         private long probeId;
 
         /**
-         * @param candidates the replicas to try, from which it removes each that it has tried
+         * @param candidates the replicas to try. The attempt removes each from this list as it
+         *     tries it
          */
         Attempt(
                 RingRequest.Write write,
@@ -178,7 +180,9 @@ final class WriteForwarder {
             this.callContext = callContext;
         }
 
-        /** Whether the reason lies with the replica, and not with the write. */
+        /**
+         * Whether the refusal is specific to that replica, so that another may accept the write.
+         */
         boolean mayTryAnother(RingReply.Refused why) {
             return switch (why.reason()) {
                 case TOO_FEW_REPLICAS, OVERLOADED, NO_SPACE, SHUTTING_DOWN -> true;
@@ -195,7 +199,7 @@ final class WriteForwarder {
             };
         }
 
-        /** Keeps the refusal that says the most, in case no other replica takes the write. */
+        /** Tries the next replica, and keeps the most informative refusal in case all refuse. */
         void refused(RingReply.Refused why) {
             if (refusal.isEmpty() || !why.equals(RingRefusals.NOT_SERVING))
                 refusal = Optional.of(why);
@@ -213,7 +217,9 @@ final class WriteForwarder {
                     refusal.orElseGet(() -> RingRefusals.tooFew(0, callContext.quorum())));
         }
 
-        /** A probe is a read of no keys. It may take half of the time that is left. */
+        /**
+         * Finds a responsive replica with an empty read, using at most half of the remaining time.
+         */
         private void probe() {
             probeId = ctx.nextId();
             probing.put(probeId, this);
@@ -246,7 +252,10 @@ final class WriteForwarder {
             deadline.cancel();
         }
 
-        /** The coordinator gets nine tenths of the time, so that its receipt is back in time. */
+        /**
+         * Sends the write, with 90% of the remaining timeout so that the response can return in
+         * time.
+         */
         void send(NodeId to) {
             long left = callContext.nanosLeft(ctx.timers);
             if (left == 0) {

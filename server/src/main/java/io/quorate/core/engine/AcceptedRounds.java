@@ -4,17 +4,17 @@ import java.util.Collections;
 import java.util.SortedMap;
 
 /**
- * What a journal knows about its entries beyond their ids, for an engine that accepts them in any
- * order and more than once.
+ * Which journal entries are committed, and in which rounds the others were accepted. Paxos needs
+ * this, because it accepts entries in any order and more than once.
  *
- * @param learned the index of the last {@link JournalRecord.Learned}, above which no entry is
- *     {@link SkippedEntries}. Without such a record, that of the last {@link
- *     JournalRecord.Committed}
+ * @param learned the index of the last {@link JournalRecord.Learned}, or without one, of the last
+ *     {@link JournalRecord.Committed}. No entry above a Learned record is among the {@link
+ *     SkippedEntries}
  * @param rounds by index, the rounds of later entries that were {@link JournalRecord.Reaccepted}
  */
 public record AcceptedRounds(long learned, SortedMap<Long, Long> rounds) {
 
-    /** Of a journal without such records. */
+    /** For a journal without Learned, Committed or Reaccepted records. */
     public static final AcceptedRounds NONE = new AcceptedRounds(0, Collections.emptySortedMap());
 
     /** The round in which an entry was last accepted. */

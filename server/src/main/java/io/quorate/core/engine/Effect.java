@@ -4,10 +4,10 @@ import io.quorate.core.NodeId;
 
 import java.util.List;
 
-/** What an engine asks its driver to do. The driver does effects in the order they come. */
+/** An action that an engine asks its driver to carry out. Order must be preserved. */
 public sealed interface Effect {
 
-    /** Send this message now. It promises nothing about this node's disk. */
+    /** Send this message now, without waiting for any write to be durable. */
     record Send(NodeId to, PeerMessage message) implements Effect {}
 
     /**
@@ -77,10 +77,7 @@ public sealed interface Effect {
      */
     record FetchEntries(long ticket, long from, long to, int bytesMax) implements Effect {}
 
-    /**
-     * No member will need entries up to this index again, so this node need not keep them for
-     * others.
-     */
+    /** No member will need entries up to this index again, so they may be discarded. */
     record Released(long index) implements Effect {}
 
     /**

@@ -22,8 +22,8 @@ import io.quorate.core.Machine;
 public interface Engine extends Machine<Input, Effect> {
 
     /**
-     * Within this time an engine passes a new commit index to its disk. After a restart it applies
-     * the entries up to there without asking anybody.
+     * The longest time before an engine writes a new commit index to disk. After a restart, it
+     * applies the entries up to that index without contacting other members.
      */
     long COMMIT_RECORD_NANOS_MAX = 1_000_000_000L;
 

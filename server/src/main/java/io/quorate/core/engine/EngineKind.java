@@ -9,12 +9,12 @@ public enum EngineKind {
     RAFT,
     PAXOS;
 
-    /** Its name in settings, on the wire and on the disk. */
+    /** The engine's name in settings, on the wire and on disk. */
     public String word() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** What its papers call the number of a leadership. */
+    /** The word that the engine's papers use for a round: "term" or "ballot". */
     public String roundWord() {
         return switch (this) {
             case RAFT -> "term";

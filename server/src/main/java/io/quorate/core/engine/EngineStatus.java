@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * A copy of what an engine knows at one moment.
+ * A copy of an engine's state at one moment.
  *
  * @param role the node's role
  * @param round its term or ballot round
@@ -14,12 +14,12 @@ import java.util.SortedMap;
  * @param commitIndex the highest index that it knows to be committed
  * @param lastIndex the last index of its log, durable or not. Under Paxos the log ends at its first
  *     gap
- * @param lastTerm the highest term, or origin, in that log. Of two logs, that with the higher one
- *     is newer, and only if these are equal the longer one
+ * @param lastTerm the highest term in that log (under Paxos, the highest origin round). Logs are
+ *     compared by this first, then by length
  * @param matchIndexes on a leader: the highest index known to be durable on each other member
  * @param members the membership in force
  * @param membersIndex the index of that membership's entry; 0 if the group began with it
- * @param openSlots under Paxos: what it has accepted and not learned
+ * @param openSlots under Paxos: the slots that are accepted but not yet known to be chosen
  */
 public record EngineStatus(
         Role role,

@@ -14,16 +14,16 @@ public interface EngineView {
     /** The engine's role. */
     EngineStatus.Role role();
 
-    /** Its term or ballot round. */
+    /** The engine's current term or ballot round. */
     long round();
 
     /** The leader that the engine knows, which may be the engine's own node. */
     Optional<NodeId> leader();
 
-    /** The highest index that it knows to be committed. */
+    /** The highest index that the engine knows to be committed. */
     long commitIndex();
 
-    /** The index of its last entry, committed or not. */
+    /** The index of the engine's last log entry, committed or not. */
     long lastIndex();
 
     /** The membership in force. The same object is returned until the members change. */

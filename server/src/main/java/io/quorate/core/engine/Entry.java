@@ -13,11 +13,11 @@ public record Entry(LogId id, Kind kind, Bytes payload) {
 
     /** What an entry carries. A node that reads an unknown kind stops: it never skips an entry. */
     public enum Kind {
-        /** Nothing: a leader's first entry in its term, or the filling of a gap. */
+        /** No payload: a leader's first entry in its term, or an entry that fills a gap. */
         NO_OP,
         /** A command for the state machine. */
         COMMAND,
-        /** The {@link Members} of the group, in force from when its engine says so. */
+        /** The {@link Members} of the group. The engine decides when they take effect. */
         MEMBERSHIP
     }
 

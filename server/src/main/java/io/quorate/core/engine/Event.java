@@ -16,7 +16,7 @@ public sealed interface Event {
     /** This node began to ask for votes or promises. */
     record CampaignBegan(long round, String why) implements Event {
 
-        /** The reason if the election timeout has passed. */
+        /** The reason given when the election timeout has expired. */
         public static final String TIMED_OUT = "no leader was heard of";
     }
 

@@ -11,8 +11,8 @@ import java.util.OptionalLong;
 
 /**
  * A follower's side of ReadIndex (Raft thesis 6.4): the reads that wait for an index from the
- * leader. Each request has its own context, so a response to an earlier request never counts for
- * it, even if that was before a restart. The engine sends and receives the messages.
+ * leader. Each request has a unique id (its context), so it never accepts the response to an
+ * earlier request, even one from before a restart. The engine sends and receives the messages.
  */
 public final class FollowerReads {
 
@@ -27,7 +27,7 @@ public final class FollowerReads {
 
     /**
      * @param readsMax how many reads may wait
-     * @param firstContext a random number, new at each start
+     * @param firstContext seeds the request ids; random, and new at each start
      */
     public FollowerReads(int readsMax, long firstContext) {
         this.readsMax = readsMax;
@@ -62,9 +62,9 @@ public final class FollowerReads {
     }
 
     /**
-     * Takes a leader's response.
+     * Handles a leader's response.
      *
-     * @param index empty if the leader could confirm none
+     * @param index the read index; empty if the leader could not confirm one
      */
     public void receive(NodeId from, long context, OptionalLong index) {
         for (Iterator<PendingRequest> each = pending.iterator(); each.hasNext(); ) {

@@ -7,20 +7,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Puts a membership into one node's log without a quorum, for an operator who knows better. */
+/** Forces a membership into one node's log without a quorum, for disaster recovery. */
 public final class ForcedMembership {
 
     private ForcedMembership() {}
 
     /**
-     * The journal records that end the log with a membership, in a new term. It is committed, and
-     * so is the log before it.
+     * The journal records that end the log with a membership entry in a new term, and commit the
+     * whole log.
      *
-     * @param index that of the membership's entry. Entries from there on are dropped
+     * @param index the index of the membership entry. Existing entries from there on are dropped
      */
     public static List<JournalRecord> records(
             NodeId self, EngineKind engine, RecoveredState found, Members members, long index) {
-        // A snapshot can be durable before the term that came with it.
+        // Check the log's terms too: a snapshot can be durable before its term is.
         long term =
                 1
                         + Stream.of(

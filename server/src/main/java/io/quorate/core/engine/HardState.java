@@ -18,7 +18,7 @@ public record HardState(long round, Optional<NodeId> node, long leasePromiseNano
     /** A node that has promised nothing yet. */
     public static final HardState NONE = new HardState(0, Optional.empty());
 
-    /** The promise of a node that never promised to hold back its vote for a time. */
+    /** The hard state of a node that never granted a leader lease. */
     public HardState(long round, Optional<NodeId> node) {
         this(round, node, 0);
     }

@@ -13,16 +13,14 @@ import java.util.TreeMap;
  */
 public final class Incarnations {
 
-    /**
-     * The most nodes that are remembered: every member, and as many that may still become members.
-     */
+    /** The most nodes remembered: all members, plus as many prospective ones. */
     static final int NODES_MAX = 2 * Members.MEMBERS_MAX;
 
     private final TreeMap<NodeId, Long> met = new TreeMap<>();
 
     /**
-     * A node introduced itself. If there are too many, nodes that are no members are dropped. If
-     * one of them becomes a member, it introduces itself again.
+     * Records a node's incarnation. If the table is full, non-members are dropped; one that later
+     * becomes a member reports its incarnation again.
      */
     public void met(NodeId node, long incarnation, Members members) {
         if (met.size() >= NODES_MAX) met.keySet().retainAll(members.ids());

@@ -9,7 +9,7 @@ import java.util.SortedSet;
 /** An input to an engine. */
 public sealed interface Input {
 
-    /** Time has passed. The driver sends this by {@link Engine#wakeNanos}. */
+    /** Time has passed. The driver sends this when {@link Engine#wakeNanos} is reached. */
     record Tick() implements Input {}
 
     /** A peer's message arrived. The network may lose, delay, repeat and reorder messages. */
@@ -52,8 +52,8 @@ public sealed interface Input {
     /**
      * The response to {@link Effect.SendSnapshot}.
      *
-     * @param base up to this entry the member's state machine has applied everything, durably;
-     *     empty if the snapshot did not get there: the engine may ask again
+     * @param base the last entry that the member has durably applied; empty if the transfer failed,
+     *     in which case the engine may ask again
      */
     record SnapshotEnded(NodeId to, Optional<LogId> base) implements Input {}
 
@@ -69,9 +69,9 @@ public sealed interface Input {
     record SnapshotInstalled(LogId base, Members members) implements Input {}
 
     /**
-     * A peer introduced itself. This node also reports itself once, when it starts.
+     * A peer has connected and identified itself. At startup, this node also reports itself.
      *
-     * @param incarnation of its data directory, never 0
+     * @param incarnation the id of the node's data directory, never 0
      */
     record NodeIdentified(NodeId node, long incarnation) implements Input {}
 
@@ -79,20 +79,20 @@ public sealed interface Input {
     record ConnectionClosed(NodeId peer) implements Input {}
 
     /**
-     * A caller wants another membership; the engine chooses the steps. It responds with {@link
+     * A caller requests a membership change; the engine chooses the steps. It responds with {@link
      * Effect.Reconfigured} or {@link Effect.RefuseRequest}. If only {@link Effect.LeadershipEnded}
      * comes, the outcome is unknown.
      *
-     * @param request names the caller's request in the response, from the numbers of proposals
+     * @param request the request id, from the same sequence as those of proposals
      */
     record Reconfigure(long request, TargetMembership target) implements Input {}
 
     /**
-     * A caller wants another leader. The engine responds with {@link Effect.Transferred} or {@link
-     * Effect.RefuseRequest}.
+     * A caller requests a leadership transfer. The engine responds with {@link Effect.Transferred}
+     * or {@link Effect.RefuseRequest}.
      *
-     * @param request names the caller's request in the response, from the numbers of proposals
-     * @param to the voter that is to lead; if none is named, the one whose log is longest
+     * @param request the request id, from the same sequence as those of proposals
+     * @param to the voter that is to lead; if empty, the one whose log is longest
      */
     record TransferLeadership(long request, Optional<NodeId> to) implements Input {}
 
@@ -111,19 +111,19 @@ public sealed interface Input {
 
     /**
      * The group has just been created, so there is no leader to wait for. The node campaigns soon,
-     * unless a lease may bind it.
+     * unless it may have granted a leader lease that still holds.
      */
     record GroupCreated() implements Input {}
 
     /**
-     * Other members wait for what is committed. A leader tells them in its next turn, and not some
-     * milliseconds later.
+     * Other members are waiting for the commit index, so a leader sends it in its next turn,
+     * without the usual delay of a few milliseconds.
      */
     record AnnounceCommit() implements Input {}
 
     /**
-     * From now on, silence counts as a failure only so much later than the election timeout. This
-     * holds for the timers that run too. Leases keep their time.
+     * Sets the slack: extra time after the election timeout before silence counts as a failure. It
+     * applies to running timers too, but not to leases.
      */
     record TimeoutSlack(long nanos) implements Input {}
 

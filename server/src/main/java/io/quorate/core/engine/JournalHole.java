@@ -1,10 +1,10 @@
 package io.quorate.core.engine;
 
 /**
- * A gap that corruption has left in a node's journal: the journal lost records from the middle on.
- * Those records may have held any promise and any acknowledged entry. So until the engine has
- * recovered them, the node must neither vote nor lead.
+ * A gap that corruption has left in a node's journal: all records from some point on are lost. They
+ * may have held any promise and any acknowledged entry, so the node must neither vote nor lead
+ * until the engine has recovered them.
  *
- * @param round nothing that was lost was promised or acknowledged in a later round than this
+ * @param round the highest round in which a lost promise or acknowledgement can have been made
  */
 public record JournalHole(long round) {}

@@ -32,23 +32,23 @@ public sealed interface JournalRecord {
     record Rebased(LogId base) implements JournalRecord {}
 
     /**
-     * The entries between two indexes, both included, were accepted in a later round than that of
-     * their ids. This holds for each until it is written again.
+     * The entries between two indexes, both included, were accepted again in a later round than the
+     * one in their ids (Paxos). Overwriting an entry cancels this for it.
      */
     record Reaccepted(long first, long last, long round) implements JournalRecord {}
 
-    /** The entries that were written last at all indexes up to this one are committed. */
+    /** Paxos' commit index: at each index up to it, the entry written last is committed. */
     record Learned(long index) implements JournalRecord {}
 
     /**
-     * The same for an engine whose log has no gaps, and which is safe without this record. It only
-     * lets a restarted node apply its entries before it hears from a leader.
+     * Raft's commit index. Safety does not depend on this record: it only lets a restarted node
+     * apply its entries before it hears from a leader.
      */
     record Committed(long index) implements JournalRecord {}
 
     /**
-     * Removes every entry up to an index, which the state machine durably contains. They may differ
-     * from the committed ones. Later entries stay.
+     * Removes every entry up to an index that the state machine has durably applied, since those
+     * entries may differ from the committed ones. Later entries stay.
      */
     record Superseded(long index) implements JournalRecord {}
 

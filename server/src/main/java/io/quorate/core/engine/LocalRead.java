@@ -14,7 +14,7 @@ public record LocalRead(long ticket, Consumer<Effect> effects) implements ReadRo
         else refuse(new Refusal.NotConfirmed());
     }
 
-    /** Ends the reads without an index. */
+    /** Fails the reads with a refusal. */
     public void refuse(Refusal why) {
         effects.accept(new Effect.RefuseRead(ticket, why));
     }

@@ -6,7 +6,7 @@ package io.quorate.core.engine;
  */
 public record LogId(long term, long index) implements Comparable<LogId> {
 
-    /** Before the first entry, which has index 1. */
+    /** The position before the first entry, which has index 1. */
     public static final LogId NONE = new LogId(0, 0);
 
     /**

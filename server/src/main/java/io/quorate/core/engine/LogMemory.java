@@ -13,9 +13,7 @@ import io.quorate.core.PeerBudgetShares;
  */
 public record LogMemory(BudgetShare unapplied, BudgetShare cached, PeerBudgetShares inflight) {
 
-    /**
-     * For an engine outside a node. One group with a stalled store leaves memory for the others.
-     */
+    /** Budgets for a standalone engine. One stalled group cannot use up all of the memory. */
     public static LogMemory defaults() {
         return new LogMemory(
                 BudgetShare.of(80L << 20),
@@ -23,7 +21,7 @@ public record LogMemory(BudgetShare unapplied, BudgetShare cached, PeerBudgetSha
                 PeerBudgetShares.of(8L << 20));
     }
 
-    /** For another engine of the same node. */
+    /** Empty shares of the same budgets, for another engine of the same node. */
     public LogMemory newShares() {
         return new LogMemory(unapplied.newShare(), cached.newShare(), inflight.newShares());
     }

@@ -21,11 +21,11 @@ public record Member(
 
     /** Whether a member votes, only receives the log, or has left. */
     public enum Suffrage {
-        /** It votes, and quorums count it. */
+        /** The member votes, and counts toward quorums. */
         VOTER,
-        /** It receives the log, but no quorum counts it. */
+        /** The member receives the log, but counts toward no quorum. */
         LEARNER,
-        /** It is no longer a member. */
+        /** The node is no longer a member. */
         GONE
     }
 
@@ -46,13 +46,13 @@ public record Member(
         }
     }
 
-    /** Whether a text can be an address here. */
+    /** Whether a text is short enough for an address, and printable ASCII without spaces. */
     static boolean isAddress(String text) {
         return text.length() <= ADDRESS_CHARACTERS_MAX
                 && text.chars().allMatch(c -> c > ' ' && c < 0x7F);
     }
 
-    /** A member that no leader has met yet, and whose suffrage does not change. */
+    /** A member whose incarnation is not known yet, and whose suffrage is not changing. */
     static Member withoutIncarnation(NodeId id, String address, Suffrage suffrage) {
         return new Member(id, address, OptionalLong.empty(), suffrage, suffrage);
     }

@@ -31,9 +31,10 @@ import java.util.function.Predicate;
  * @param removed ids that never come back, in the order of their removal
  * @param writeQuorum how many voters must hold an entry, if fewer than a majority; else {@link
  *     #MAJORITY}
- * @param switchovers how often the votes have moved to another site. It tells the newer of two
- *     memberships that give the same node a vote and none
- * @param epoch the one that the last promotion or sole survivor has begun; 0 if there was none
+ * @param switchovers how often the votes have moved to another site. If two memberships disagree on
+ *     whether a node votes, this shows which is newer
+ * @param epoch the epoch begun by the last site promotion or sole-survivor recovery; 0 if there was
+ *     none
  */
 public record Members(
         Phase phase,
@@ -57,20 +58,20 @@ public record Members(
     public static final int MEMBERS_MAX = 32;
 
     /**
-     * The most removed ids that a membership remembers. Beyond this it drops the oldest one; that
-     * node's incarnation still keeps it out.
+     * The most removed ids that a membership remembers. Beyond this the oldest is dropped; that
+     * node is still rejected because of its incarnation.
      */
     public static final int REMOVED_MAX = 1_024;
 
-    /** The write quorum that is a majority, however many voters there are. */
+    /** The write quorum value that stands for a majority, however many voters there are. */
     public static final int MAJORITY = 0;
 
     /** No members: the membership of a node that waits to be added. */
     public static final Members NONE = new Members(Phase.SETTLED, List.of(), List.of());
 
     /**
-     * @throws IllegalArgumentException if the members are not ascending, too many, removed before,
-     *     or without a voter, or a change is noted that is not under way
+     * @throws IllegalArgumentException if the members are unsorted, too many, already removed or
+     *     without a voter, or if a suffrage changes in a settled membership
      */
     public Members {
         members = List.copyOf(members);
@@ -94,12 +95,12 @@ public record Members(
         require(members.isEmpty() ? phase == Phase.SETTLED : hasVoters, "there is no voter");
     }
 
-    /** Members whose votes have never moved to another site. */
+    /** A membership that has had no switchover and no site promotion. */
     public Members(Phase phase, List<Member> members, List<NodeId> removed, int writeQuorum) {
         this(phase, members, removed, writeQuorum, 0, 0);
     }
 
-    /** Members that write to a majority. */
+    /** A membership whose write quorum is a majority. */
     public Members(Phase phase, List<Member> members, List<NodeId> removed) {
         this(phase, members, removed, MAJORITY);
     }
@@ -135,14 +136,14 @@ public record Members(
         return settled(noAddress, learning);
     }
 
-    /** The first membership of a group that begins on these members. */
+    /** The initial membership of a new group that is created on these members. */
     public Members founders() {
         TargetMembership now = target();
         List<Member> first = settled(now.voters(), now.learners()).members;
         return new Members(Phase.SETTLED, first, List.of(), MAJORITY, switchovers, epoch);
     }
 
-    /** The members after a promotion: some of these are the voters, and all others are removed. */
+    /** The membership after a site promotion: the given voters stay, all others are removed. */
     public Members promoted(Collection<NodeId> voters, long nextEpoch) {
         var addresses = new TreeMap<NodeId, String>();
         for (NodeId voter : voters) addresses.put(voter, find(voter).orElseThrow().address());
@@ -151,7 +152,7 @@ public record Members(
                 Phase.SETTLED, left.members, left.removed, MAJORITY, switchovers + 1, nextEpoch);
     }
 
-    /** These members as the first ones of an epoch. */
+    /** This membership with another epoch. */
     public Members inEpoch(long next) {
         return new Members(phase, members, removed, writeQuorum, switchovers, next);
     }
@@ -167,7 +168,7 @@ public record Members(
                 .isPresent();
     }
 
-    /** Whether this node is the only voter. */
+    /** Whether the given node is the only voter. */
     public boolean isOnlyVoter(NodeId node) {
         return voters().size() == 1 && voters().contains(node);
     }
@@ -313,7 +314,7 @@ public record Members(
         return with(known);
     }
 
-    /** A loop, because a leader asks in every turn. */
+    /** Uses a loop instead of a stream, because a leader calls this in every turn. */
     private boolean hasNewIncarnations(SortedMap<NodeId, Long> incarnations) {
         for (Member member : members) {
             if (hasNewIncarnation(member, incarnations)) return true;
@@ -335,7 +336,7 @@ public record Members(
         return MembersCodec.decode(entry.payload());
     }
 
-    /** The bytes of this membership: the same for equal ones. */
+    /** Encodes this membership. Equal memberships have equal bytes. */
     public Bytes encode() {
         return MembersCodec.encode(this);
     }

@@ -37,7 +37,7 @@ public final class MembersCodec {
 
     private MembersCodec() {}
 
-    /** Equal memberships have equal bytes. */
+    /** Encodes a membership. Equal memberships have equal bytes. */
     public static Bytes encode(Members members) {
         byte format = format(members);
         int size = HEAD_BYTES;

@@ -31,13 +31,13 @@ public sealed interface MembershipChange {
     /** Peers reach these members at other addresses from now on. */
     record Readdress(SortedMap<NodeId, String> addresses) implements MembershipChange {}
 
-    /** So many voters must hold an entry from now on, or {@link Members#MAJORITY}. */
+    /** Sets how many voters must hold an entry to commit it, or {@link Members#MAJORITY}. */
     record WriteQuorum(int voters) implements MembershipChange {}
 
     /**
      * These members become the voters as soon as they have caught up, and all others learners.
      *
-     * @param number counts the cluster's switchovers. An earlier one never follows a later one
+     * @param number the switchover's sequence number; an outdated one is refused
      */
     record Switchover(SortedSet<NodeId> voters, long number) implements MembershipChange {}
 
@@ -102,8 +102,7 @@ public sealed interface MembershipChange {
                                 ? firstUnknown(members, before, ids)
                                 : Optional.of(new Refusal.ChangeInProgress());
                     }
-                    // A caller who asks again must not mistake a change under way for a completed
-                    // one.
+                    // Refuse a retry, so that the caller does not take the pending change for done.
                     case WriteQuorum(int size) ->
                             members.isChanging() && size == before.writeQuorum()
                                     ? Optional.of(new Refusal.ChangeInProgress())
@@ -118,7 +117,7 @@ public sealed interface MembershipChange {
                 };
         if (invalid.isPresent()) return new Result.Invalid(invalid.get());
         int writeQuorum = this instanceof WriteQuorum(int size) ? size : before.writeQuorum();
-        // A voter that was to leave loses its vote. Other groups follow that only as a switchover.
+        // Demoting a leaving voter counts as a switchover, or other groups would not follow.
         boolean takesVotes =
                 members.voters().stream()
                         .anyMatch(

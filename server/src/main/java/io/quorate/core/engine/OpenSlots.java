@@ -1,13 +1,13 @@
 package io.quorate.core.engine;
 
 /**
- * What a node holds above its committed entries, under an engine that accepts them in any order.
+ * Counts a Paxos node's slots above its commit index, where there may be gaps.
  *
- * @param accepted the slots in which it holds a value
- * @param missing the slots below the last of those in which it holds none
+ * @param accepted the number of slots in which it holds a value
+ * @param missing the number of empty slots below the last accepted one
  */
 public record OpenSlots(long accepted, long missing) {
 
-    /** Also that of an engine whose log grows in order. */
+    /** No open slots, as is always the case under Raft. */
     public static final OpenSlots NONE = new OpenSlots(0, 0);
 }

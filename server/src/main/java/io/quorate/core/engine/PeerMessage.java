@@ -3,12 +3,12 @@ package io.quorate.core.engine;
 /** A message between engines of the same kind. Each kind has its own sealed set of messages. */
 public interface PeerMessage {
 
-    /** About how many bytes it takes on the wire. Queues of unsent messages are limited by this. */
+    /** The message's approximate size on the wire, which is used to limit send queues. */
     int bytes();
 
     /**
-     * Whether a receiver of this message does not need an earlier one. So messages that wait for a
-     * disk do not pile up, however long the disk stalls.
+     * Whether this message makes an earlier one unnecessary. Dropping that one keeps messages from
+     * piling up while they wait for a stalled disk.
      */
     default boolean replaces(PeerMessage earlier) {
         return false;

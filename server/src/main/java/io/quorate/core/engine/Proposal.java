@@ -5,7 +5,7 @@ import io.quorate.core.Bytes;
 /**
  * A command that a caller wants in the log.
  *
- * @param request names the caller's request in responses; unique in this process
+ * @param request the request id, which responses repeat; unique in this process
  * @param command the command in the state machine's encoding
  */
 public record Proposal(long request, Bytes command) {}

@@ -16,18 +16,19 @@ import java.util.function.LongPredicate;
  */
 public final class ReadRounds {
 
-    /** Somebody who waits for a read index, at this node or at another. */
+    /** A local or remote caller that waits for a read index. */
     public interface Reader {
 
         /**
-         * Called once.
+         * Delivers the read index, exactly once.
          *
-         * @param index what the reader must have applied; empty if none can be confirmed
+         * @param index the index that must be applied before the read; empty if none can be
+         *     confirmed
          */
         void respond(OptionalLong index);
     }
 
-    /** The leader's lease, which the echoes of rounds extend. */
+    /** The leader's lease, which is extended when followers acknowledge a read round. */
     public interface Lease {
 
         /** Whether no other node can lead now. */
@@ -36,7 +37,7 @@ public final class ReadRounds {
         /** Whether a round without reads should begin, so that the lease does not expire. */
         boolean isRoundDue();
 
-        /** A round begins now. */
+        /** Records that a read round begins now. */
         void roundBegins(long round);
     }
 
@@ -52,7 +53,7 @@ public final class ReadRounds {
 
     /**
      * @param readsMax how many readers may wait
-     * @param roundsMax with so many rounds under way, later reads wait and share the next
+     * @param roundsMax the most rounds in flight; later reads wait and share the next round
      */
     public ReadRounds(Lease lease, int readsMax, int roundsMax) {
         this.lease = lease;
@@ -60,7 +61,7 @@ public final class ReadRounds {
         this.roundsMax = roundsMax;
     }
 
-    /** The number that the leader's messages carry; 0 before the first round of a leadership. */
+    /** The read round number that the leader's messages carry; 0 before the first round. */
     public long lastRound() {
         return lastRound;
     }
@@ -95,9 +96,8 @@ public final class ReadRounds {
     public void beginRound(long commitIndex) {
         if (arrived.isEmpty()) return;
         if (lease.isHeld()) {
-            // The reads arrived before the time of this turn was taken, and no other node leads at
-            // that time. So even if this process pauses from here on, its response was current at
-            // some time after each read had arrived.
+            // The lease held when this turn read the clock, which was after the reads arrived. So
+            // the response is linearizable even if this process pauses from here on.
             respond(arrived, OptionalLong.of(commitIndex));
         } else if (rounds.size() < roundsMax) {
             rounds.add(new Round(++lastRound, commitIndex, arrived));
@@ -126,8 +126,8 @@ public final class ReadRounds {
     }
 
     /**
-     * The leader has stepped down, so no waiting read can be confirmed any more. The numbers go on:
-     * if it resumes its ballot, followers still echo the old ones.
+     * Fails all waiting reads, because the leader has stepped down. Round numbers are not reset: if
+     * the leader resumes its ballot, followers still echo the old ones.
      */
     public void end() {
         for (Round round : rounds) respond(round.readers(), OptionalLong.empty());
@@ -136,7 +136,7 @@ public final class ReadRounds {
         arrived.clear();
     }
 
-    /** Begins the numbers again, for a leadership whose followers know none. */
+    /** Resets the round numbers, for a new leadership whose followers have seen none. */
     public void renumber() {
         lastRound = 0;
     }

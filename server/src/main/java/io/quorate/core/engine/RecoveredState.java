@@ -35,14 +35,12 @@ public record RecoveredState(
     public static final RecoveredState NOTHING =
             new RecoveredState(HardState.NONE, LogId.NONE, List.of());
 
-    /**
-     * The data of a journal that no snapshot has overtaken. {@link #withMembers} adds the members.
-     */
+    /** A state whose tail follows its base. {@link #withMembers} adds the members. */
     public RecoveredState(HardState hardState, LogId base, List<Entry> tail) {
         this(hardState, base, tail, true);
     }
 
-    /** The data of a journal that a snapshot may have overtaken. */
+    /** A state whose tail may not follow its base, because a snapshot was installed. */
     public RecoveredState(HardState hardState, LogId base, List<Entry> tail, boolean tailFollows) {
         this(
                 hardState,
@@ -55,25 +53,25 @@ public record RecoveredState(
                 AcceptedRounds.NONE);
     }
 
-    /** The same with these members at the base. */
+    /** A copy with this membership at the base. */
     public RecoveredState withMembers(Members atBase) {
         return new RecoveredState(
                 hardState, base, atBase, skipped, tail, tailFollows, hole, acceptedRounds);
     }
 
-    /** The same with this hole in the journal, or with none. */
+    /** A copy with this hole in the journal, or with none. */
     public RecoveredState withHole(Optional<JournalHole> lost) {
         return new RecoveredState(
                 hardState, base, members, skipped, tail, tailFollows, lost, acceptedRounds);
     }
 
-    /** The same with skipped entries between the base and the tail. */
+    /** A copy with these skipped entries between the base and the tail. */
     public RecoveredState withSkipped(SkippedEntries more) {
         return new RecoveredState(
                 hardState, base, members, more, tail, tailFollows, hole, acceptedRounds);
     }
 
-    /** The same with what the journal knows about its entries. */
+    /** A copy with this commit index and these accepted rounds. */
     public RecoveredState with(AcceptedRounds known) {
         return new RecoveredState(
                 hardState, base, members, skipped, tail, tailFollows, hole, known);

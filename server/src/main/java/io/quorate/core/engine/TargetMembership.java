@@ -89,7 +89,7 @@ public record TargetMembership(
                 : Optional.empty();
     }
 
-    /** With a write quorum of one, no election could follow the loss of any voter. */
+    /** Requires at least two voters: with a write quorum of one, an election needs them all. */
     private boolean hasValidWriteQuorum() {
         return writeQuorum == Members.MAJORITY
                 || (writeQuorum >= 2 && writeQuorum <= voters.size() / 2 + 1);

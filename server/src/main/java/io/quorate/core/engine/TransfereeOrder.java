@@ -5,9 +5,9 @@ import io.quorate.core.NodeId;
 import java.util.Comparator;
 
 /**
- * The order in which a leader chooses among equally good targets of a leadership transfer: by their
- * ids, beginning after the one that it has chosen last. So a leadership that some nodes cannot use
- * reaches all the others, even if one of those nodes can only transfer it back.
+ * The order in which a leader chooses among equally good targets of a leadership transfer:
+ * round-robin by id, starting after its last choice. Leadership thus reaches every node, even if
+ * one target keeps transferring it back.
  */
 public final class TransfereeOrder implements Comparator<NodeId> {
 
@@ -17,7 +17,7 @@ public final class TransfereeOrder implements Comparator<NodeId> {
         this.last = self;
     }
 
-    /** The leader has chosen this transferee itself. */
+    /** Records the leader's own choice of a target, after which the order then starts. */
     public void chose(NodeId transferee) {
         last = transferee;
     }

@@ -34,20 +34,20 @@ final class Acceptor {
         this.storage = storage;
         this.stickiness = stickiness;
         promised = new Ballot(recovered.hardState().round(), recovered.hardState().node());
-        // What was lost may have promised any round up to that of the hole, to anybody.
+        // The lost records may have promised any round up to the hole's, to any node.
         long lostRound = recovered.hole().map(JournalHole::round).orElse(-1L);
         if (lostRound >= promised.round()) promised = new Ballot(lostRound, Optional.empty());
         for (Entry value : recovered.tail()) {
             open.put(new StoredValue(value, recovered.acceptedRounds().roundOf(value), 0));
-            // A learned value whose mark a crash has lost is a vote, and none lies above the
-            // promise.
+            // A crash may have lost the record that this value is chosen. It then counts as a vote,
+            // and the promise must be at least as high as every vote.
             if (value.index() > recovered.acceptedRounds().learned()
                     && value.term() > promised.round())
                 promised = new Ballot(value.term(), Optional.empty());
         }
     }
 
-    /** A longer lease than before must be on the disk before the first is granted. */
+    /** Persists the lease duration if it has grown, before any such lease is granted. */
     void start() {
         if (stickiness.grantsLongerLeases()) recordPromise();
     }
@@ -60,7 +60,7 @@ final class Acceptor {
         return storage.isDurable(promiseTicket);
     }
 
-    /** Takes part in no lower ballot from now on. */
+    /** Promises to take part in no lower ballot, and persists the promise. */
     void promise(Ballot ballot) {
         if (ballot.equals(promised)) return;
         InvariantViolation.require(
@@ -82,9 +82,10 @@ final class Acceptor {
     /**
      * Votes for the values of consecutive slots, in the promised ballot.
      *
-     * <p>A written value counts as accepted in its origin, until the record after it names the
-     * round. So a held value is never written again: a crash between the two records would lower a
-     * vote on which a choice may rest.
+     * <p>A written value counts as accepted in the round that first proposed it, until a second
+     * record names the actual round. A value that is already stored is therefore never rewritten: a
+     * crash between the two records would lower the round of a vote that may have helped to choose
+     * it.
      */
     void accept(List<Entry> values) {
         long round = promised.round();
@@ -104,9 +105,9 @@ final class Acceptor {
     }
 
     /**
-     * Drops the last votes, if they are of earlier ballots and lie where the promised ballot's
-     * phase 1 found none. No choice can rest on them. In a quiet group, nothing would ever replace
-     * them, and they would keep the whole journal from being trimmed.
+     * Drops trailing votes of earlier ballots, in slots where the promised ballot's phase 1 found
+     * nothing. They cannot have helped to choose a value. In an idle group they would never be
+     * overwritten, and would keep the journal from being trimmed.
      */
     void dropStaleVotes(long opening) {
         long from = 0;

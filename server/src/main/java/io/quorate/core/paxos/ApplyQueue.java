@@ -17,7 +17,7 @@ import java.util.List;
  */
 final class ApplyQueue {
 
-    /** One apply has at most this many bytes, or a single value. */
+    /** The size limit of one apply batch. A single value may exceed it. */
     private static final int APPLY_BYTES_MAX = 4 << 20;
 
     private final PaxosContext context;
@@ -27,7 +27,7 @@ final class ApplyQueue {
     private long applied;
     private boolean isStateDiscarded;
 
-    /** The read of the journal that brings the next values; 0 if there is none. */
+    /** The ticket of the pending journal read for the next values; 0 if there is none. */
     private long fetchTicket;
 
     ApplyQueue(PaxosContext context, Learner learner, LogId base) {
@@ -46,7 +46,7 @@ final class ApplyQueue {
         applying.removeThrough(slot);
     }
 
-    /** The bytes that wait in the state machine. */
+    /** The bytes passed to the state machine but not yet applied. */
     long backlogBytes() {
         return applying.bytes();
     }
@@ -55,7 +55,7 @@ final class ApplyQueue {
         return backlogBytes() > context.withinShare(context.bounds.backlogBytesMax());
     }
 
-    /** Nothing is applied until a snapshot comes. The node goes on accepting and learning. */
+    /** Stops applying until a snapshot is installed. The node still accepts and learns. */
     void stateDiscarded() {
         isStateDiscarded = true;
         fetchTicket = 0;

@@ -17,7 +17,7 @@ import java.util.List;
 /** Handles the Poll, Prepare and Accept messages of other proposers. */
 record BallotHandler(Roles roles, Proposer proposer, Follower follower) {
 
-    /** The largest chunk of a promise. */
+    /** The size limit of one Promise message. A larger promise is sent in chunks. */
     private static final int CHUNK_BYTES_MAX = 64 << 10;
 
     void receive(NodeId from, Poll poll) {
@@ -33,7 +33,7 @@ record BallotHandler(Roles roles, Proposer proposer, Follower follower) {
                                 roles.learner().learned()));
     }
 
-    /** Phase 1b. */
+    /** Phase 1b: promises the ballot and reports this node's votes, if allowed. */
     void receive(NodeId from, Prepare prepare) {
         var ballot = new Ballot(prepare.round(), from);
         if (!Synod.mayPromise(promised(), ballot)) {
@@ -41,7 +41,7 @@ record BallotHandler(Roles roles, Proposer proposer, Follower follower) {
             return;
         }
         if (roles.repair().isUnderWay()) return;
-        // A leadership transfer ends the lease of its own ballot, and not that of a later one.
+        // A transfer overrides the lease of the ballot that hands over, but not of a later one.
         boolean isTransferee =
                 prepare.transferRound() > 0 && prepare.transferRound() >= promised().round();
         if (!ballot.equals(promised()) && !isTransferee && isStickyAgainst(from)) return;
@@ -49,7 +49,7 @@ record BallotHandler(Roles roles, Proposer proposer, Follower follower) {
         roles.storage().sendOnceDurable(from, promiseChunk(prepare));
     }
 
-    /** Phase 2b. To accept in a ballot is to promise it too. */
+    /** Phase 2b: accepts the values, if allowed. Accepting a ballot also promises it. */
     void receive(NodeId from, Accept accept) {
         var ballot = new Ballot(accept.round(), from);
         if (!Synod.mayAccept(promised(), ballot)) {

@@ -24,12 +24,15 @@ final class CatchUpClient {
     private record Source(NodeId id, long learned, long heardAtNanos) {}
 
     /**
+     * A pending request for a chunk.
+     *
      * @param sinceNanos when the chunk was first requested, unless that request was lost
-     * @param dueNanos whatever comes from the source after this time has overtaken the chunk
+     * @param dueNanos if another message from the source arrives after this time, the chunk counts
+     *     as lost
      */
     private record Request(NodeId to, long first, long sinceNanos, long dueNanos) {}
 
-    /** Lost requests make the wait grow up to so many heartbeats. */
+    /** The longest backoff after lost requests, in heartbeats. */
     private static final int BACKOFF_HEARTBEATS_MAX = 16;
 
     /** The longest wait for a chunk, however slow the last one was. */
@@ -50,13 +53,13 @@ final class CatchUpClient {
         learner = roles.learner();
     }
 
-    /** A node has reported how far it has learned. A source that is still of use stays. */
+    /** Handles a node's reported commit index. Switches source only if there is no usable one. */
     void learnedReported(NodeId node, long learned) {
         if (isSource(node) || (learned > learner.learned() && !hasSource()))
             source = Optional.of(new Source(node, learned, context.nowNanos()));
     }
 
-    /** What was in flight from this node is lost. */
+    /** Forgets the source and the pending request if the source's connection has closed. */
     void connectionClosed(NodeId node) {
         if (!isSource(node)) return;
         source = Optional.empty();
@@ -76,7 +79,7 @@ final class CatchUpClient {
         return isBehindSource() && !context.isDue(source.get().heardAtNanos() + silenceNanosMax);
     }
 
-    /** A chunk with new values has arrived. */
+    /** Adapts the timeout to how long the chunk that has just arrived took. */
     void chunkReceived() {
         request.ifPresent(
                 it ->
@@ -97,7 +100,10 @@ final class CatchUpClient {
     }
 
     /**
-     * @param lastLacking the slot after which the node expects to hold the chosen values already
+     * Requests the next chunk if one is due.
+     *
+     * @param lastLacking the last slot to request; the node expects to have the later values
+     *     already
      */
     void turnEnds(LongSupplier lastLacking) {
         long next = learner.learned() + 1;

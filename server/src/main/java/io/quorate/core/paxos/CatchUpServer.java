@@ -23,7 +23,7 @@ final class CatchUpServer {
     /** How long to wait after a snapshot has failed, because one of the disks may be full. */
     private static final long SNAPSHOT_RETRY_NANOS = 1_000_000_000;
 
-    /** A response holds the in-flight limit of a member divided by this. */
+    /** A chunk's size is the in-flight byte limit per member divided by this. */
     private static final int CHUNKS_IN_FLIGHT = 8;
 
     private final PaxosContext context;
@@ -77,7 +77,7 @@ final class CatchUpServer {
         if (snapshotsInFlight.add(requester)) context.emit(new Effect.SendSnapshot(requester));
     }
 
-    /** Requests from before the end of a snapshot may still arrive, and must not begin another. */
+    /** Pauses snapshots to this node, so that its delayed requests do not start another. */
     void snapshotEnded(NodeId requester, Optional<LogId> base) {
         if (!snapshotsInFlight.remove(requester)) return;
         long pause = base.isPresent() ? context.config.heartbeatNanos() : SNAPSHOT_RETRY_NANOS;

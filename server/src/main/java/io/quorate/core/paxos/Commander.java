@@ -18,10 +18,10 @@ import java.util.TreeMap;
  * Phase 2 of one ballot, for many slots at once (the commanders of "Paxos Made Moderately
  * Complex"). Acceptors take the slots in any order, and each slot may have another quorum.
  *
- * <p>A membership is a stop sign. It is proposed only when all slots below it are chosen, and
- * nothing above it is proposed until it is chosen itself. It takes a write quorum of the old voters
- * and one of the new. So no lower ballot can pass phase 1 with the new voters, and the ballot that
- * first proposed the membership may go on without another phase 1.
+ * <p>A membership entry is a barrier (a "stop sign"). It is proposed only when all slots below it
+ * are chosen, and nothing above it is proposed until it is chosen itself. Choosing it needs a write
+ * quorum of the old voters and one of the new. So no lower ballot can pass phase 1 with the new
+ * voters, and the ballot that first proposed the membership may continue without another phase 1.
  */
 final class Commander {
 
@@ -56,7 +56,7 @@ final class Commander {
         return placed;
     }
 
-    /** The last slot whose value acceptors may get. */
+    /** The last slot whose value may be sent to acceptors. */
     long proposed() {
         return proposed;
     }
@@ -71,7 +71,7 @@ final class Commander {
         return window.bytes();
     }
 
-    /** Takes the value of the slot after {@link #placed}. */
+    /** Queues a value for the slot after {@link #placed}. */
     void place(Entry value) {
         placed = value.index();
         waiting.add(value);
@@ -80,9 +80,10 @@ final class Commander {
     }
 
     /**
-     * Phase 2a. The node's own acceptor comes first, and its votes are what the others are sent.
+     * Phase 2a: proposes the queued values. The local acceptor accepts them first, and the others
+     * are sent what it holds.
      *
-     * @param limit no later slot is proposed yet
+     * @param limit the last slot that may be proposed now
      */
     void propose(long limit) {
         long last = Math.min(limit, stopSign.map(this::lastBefore).orElse(placed));

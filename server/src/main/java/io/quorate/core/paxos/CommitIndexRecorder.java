@@ -7,9 +7,9 @@ import io.quorate.core.engine.JournalRecord;
 import java.util.ArrayDeque;
 
 /**
- * Keeps the commit index on the disk: a mark of how far this node has learned. Without it, a
- * restarted node would have to ask the voters of old memberships, who may be gone. The mark travels
- * with other records, and gets a write of its own only after a membership or in a quiet time.
+ * Persists the commit index, up to which this node has learned. Without it, a restarted node would
+ * have to ask the voters of old memberships, who may be gone. The record is piggybacked on other
+ * writes, and is written alone only after a membership change or when the group is idle.
  */
 final class CommitIndexRecorder {
 
@@ -30,17 +30,17 @@ final class CommitIndexRecorder {
         durable = learner.learned();
     }
 
-    /** The first mark also tells the journal that this group's entries may have gaps. */
+    /** Writes the first record, which also tells the journal that this log may have gaps. */
     void start() {
         record();
     }
 
-    /** The mark once all that was recorded so far is durable. */
+    /** The last commit index passed to the journal, durable or not. */
     long recorded() {
         return recorded;
     }
 
-    /** The mark that a crash would leave. */
+    /** The last commit index that is durable. */
     long durable() {
         return durable;
     }

@@ -18,7 +18,7 @@ import java.util.Optional;
  */
 final class Follower {
 
-    /** A node that lags may wait long for a snapshot, so its window is divided by this. */
+    /** A lagging node divides its window by this, because it may wait long for a snapshot. */
     private static final int LAGGING_DIVISOR = 16;
 
     final FollowerReads reads;
@@ -28,7 +28,7 @@ final class Follower {
     private final Learner learner;
     private Optional<NodeId> leader = Optional.empty();
 
-    // What is known of the last ballot whose values have come.
+    // The state of the last ballot from which this node has received an Accept.
     private long round;
     private SlotRangeSet accepted = new SlotRangeSet();
 
@@ -98,9 +98,7 @@ final class Follower {
         accepted.add(open.first(), open.last());
     }
 
-    /**
-     * The next slot is accepted even if the window is full, because only it can empty the window.
-     */
+    /** Whether the window has room. The next slot always fits: only it can drain the window. */
     private boolean hasCapacityFor(SlotRange slots) {
         if (roles.isCongested() || slots.last() - learner.learned() > PaxosConfig.AHEAD_SLOTS_MAX)
             return false;
@@ -110,7 +108,7 @@ final class Follower {
         return slots.first() == learner.learned() + 1 || acceptor.open.bytes() < capacity;
     }
 
-    /** Learns what the leader has called chosen, as far as this node has the leader's values. */
+    /** Learns the slots that the leader reports as chosen, if this node has their values. */
     void learn() {
         learner.learnAccepted(round, chosen);
         accepted.removeThrough(learner.learned());
@@ -118,7 +116,7 @@ final class Follower {
             roles.repair().learnedThrough(new LogId(round, opening));
     }
 
-    /** A read round asks nothing of the disk, so its echo does not wait behind the votes. */
+    /** Acknowledges the turn's messages. A read round is echoed without waiting for the disk. */
     void respond() {
         if (!isResponseDue) return;
         isResponseDue = false;

@@ -24,7 +24,7 @@ final class Inflight {
     private final NodeId acceptor;
     private final SlotRangeSet accepted = new SlotRangeSet();
 
-    /** In the order in which they were sent. */
+    /** The unacknowledged batches, in the order in which they were sent. */
     private final List<Batch> inflight = new ArrayList<>();
 
     private final PriorityQueue<SlotRange> lost =
@@ -38,9 +38,7 @@ final class Inflight {
      */
     private long timeoutAtNanos;
 
-    /**
-     * After a timeout, one batch is sent at a time until one arrives. The link may only be slow.
-     */
+    /** Set after a timeout: send one batch at a time until one arrives, as the link may be slow. */
     private boolean isProbing;
 
     Inflight(PaxosContext context, NodeId acceptor) {
@@ -52,12 +50,15 @@ final class Inflight {
         return bytes;
     }
 
-    /** The last slot up to which it has accepted all from this one on. */
+    /** The end of the contiguous run of accepted slots that starts at this slot. */
     long acceptedFrom(long slot) {
         return accepted.contiguousThrough(slot);
     }
 
-    /** Handles an acknowledgement. A batch that a later one has overtaken counts as lost, once. */
+    /**
+     * Handles an acknowledgement. If a later batch is acknowledged first, the earlier one counts as
+     * lost, unless it was already a retransmission.
+     */
     void acknowledged(Accepted response) {
         for (SlotRange range : response.slots())
             accepted.add(Math.max(1, range.first()), Math.min(range.last(), sent));
@@ -76,7 +77,7 @@ final class Inflight {
             bytes -= inflight.remove(i).bytes();
             if (i == 0) restartTimer();
         }
-        // A slow link is silent while it carries a batch. Only a response without it shows a loss.
+        // Check the timeout only on a response: silence may just mean a slow link.
         if (context.isDue(timeoutAtNanos)) markAllLost();
     }
 
@@ -93,8 +94,8 @@ final class Inflight {
     }
 
     /**
-     * The next values to send, lost ones first; none if nothing may leave. A slot that is chosen
-     * meanwhile is left out: the acceptor asks for it at its own pace.
+     * The next values to send, lost ones first; empty if the window allows none. Slots chosen in
+     * the meantime are left out: the acceptor requests them at its own pace.
      */
     List<Entry> nextBatch(SlotWindow open, long chosen, long proposed) {
         if (isProbing && !inflight.isEmpty()) return List.of();

@@ -9,13 +9,14 @@ import io.quorate.core.engine.RecoveredState;
 import java.util.Optional;
 
 /**
- * The repair of an acceptor whose journal lost records to corruption. The acceptor may have lost
- * votes, so it responds to no prepare. It accepts only in ballots above the hole's round, in which
- * it cannot have promised anything.
+ * The repair of an acceptor whose journal lost records to corruption (a hole). The acceptor may
+ * have lost votes, so it responds to no Prepare. It accepts only in ballots above the hole's round,
+ * in which it cannot have promised anything.
  *
- * <p>The leader of such a ballot ran phase 1 without this node, so every choice that rests on a
- * lost vote lies below its opening. The node is repaired once it has learned all slots up to there.
- * To accept a later slot is not enough, because that says nothing of the slots before it.
+ * <p>The leader of such a ballot ran phase 1 without this node, so every value chosen with a lost
+ * vote lies below the leader's opening no-op. The node is repaired once it has learned all slots up
+ * to there. Accepting a later slot is not enough, because that says nothing about the slots before
+ * it.
  */
 final class JournalRepair {
 
@@ -25,7 +26,7 @@ final class JournalRepair {
     private Optional<JournalHole> hole;
     private LogId reached;
 
-    /** The write that ends the repair; 0 until it is made. */
+    /** The ticket of the write that ends the repair; 0 until that write is issued. */
     private long ticket;
 
     JournalRepair(
@@ -48,7 +49,7 @@ final class JournalRepair {
         return hole.isPresent();
     }
 
-    /** The node has learned all slots up to the opening of the leader that it follows. */
+    /** Ends the repair, now that all slots up to the leader's opening no-op are learned. */
     void learnedThrough(LogId opening) {
         if (hole.isEmpty() || ticket != 0) return;
         reached = opening;

@@ -5,12 +5,12 @@ import io.quorate.core.paxos.message.PaxosMessage.Accepted;
 
 /**
  * A leader's lease (the master lease of "Paxos Made Live"). While enough acceptors have promised to
- * ignore other proposers, reads need no messages. The leader counts each promise from before it
- * asked for it, less the drift that two clocks may have.
+ * ignore other proposers, reads need no messages. The leader times each promise from before it sent
+ * the request, and subtracts the possible clock drift.
  */
 final class LeaderLease implements ReadRounds.Lease {
 
-    /** Responses to older read rounds than the last so many extend no lease. */
+    /** How many read rounds are remembered. Responses to older ones do not extend the lease. */
     private static final int ROUNDS_MAX = 64;
 
     private final PaxosContext context;
@@ -25,7 +25,7 @@ final class LeaderLease implements ReadRounds.Lease {
         isOn = context.config.leaseNanos() > 0;
     }
 
-    /** A transferee may begin its ballot at any later time, and acceptors do not ignore it. */
+    /** Gives up the lease for a transfer, whose target may start a ballot at any later time. */
     void disable() {
         isOn = false;
     }
@@ -52,7 +52,7 @@ final class LeaderLease implements ReadRounds.Lease {
         peer.grantsLeaseUntil(beganAtNanos[indexOf(round)] + counted);
     }
 
-    /** It is counted anew each time, by the members of that moment. */
+    /** Whether the lease holds now. Each call checks it against the current membership. */
     @Override
     public boolean isHeld() {
         return isOn && peers.blockElections(Progress::grantsLease);

@@ -5,8 +5,8 @@ import io.quorate.core.NodeId;
 import java.util.Optional;
 
 /**
- * Leader stickiness: decides which proposers this node ignores. To ignore one is always safe. It
- * keeps a live leader from being disturbed, and it is what a leader's lease rests on ("Paxos Made
+ * Leader stickiness: decides which proposers this node ignores. Ignoring one is always safe.
+ * Stickiness keeps a live leader from being disrupted, and leader leases depend on it ("Paxos Made
  * Live", master leases).
  */
 final class LeaderStickiness {
@@ -20,7 +20,7 @@ final class LeaderStickiness {
     private long heardAtNanos;
     private boolean isConnected;
 
-    /** Until then another node than the last leader may hold a lease. */
+    /** When the leases granted to nodes other than the last leader expire. */
     private long formerLeasesEndNanos;
 
     LeaderStickiness(PaxosContext context, long earlierLeaseNanos) {
@@ -28,7 +28,7 @@ final class LeaderStickiness {
         this.earlierLeaseNanos = earlierLeaseNanos;
     }
 
-    /** The node does not know when it last granted a lease, so it counts from now. */
+    /** Assumes that a lease was granted just now, as the time of the last one is not stored. */
     void start() {
         formerLeasesEndNanos = context.nowNanos() + earlierLeaseNanos;
     }
@@ -37,7 +37,7 @@ final class LeaderStickiness {
         return context.config.leaseNanos() > earlierLeaseNanos;
     }
 
-    /** The time that the next start has to wait. */
+    /** The lease duration to persist, which the node must wait out after a restart. */
     long longestLeaseNanos() {
         return Math.max(
                 context.config.leaseNanos(),
@@ -53,7 +53,7 @@ final class LeaderStickiness {
         isConnected = true;
     }
 
-    /** The leader is not worth waiting for any more. Its lease still holds. */
+    /** Stops sticking to the leader. A lease already granted to it still holds. */
     void leaderIsGone() {
         isConnected = false;
     }
@@ -66,7 +66,10 @@ final class LeaderStickiness {
                 : formerLeasesEndNanos;
     }
 
-    /** A leader that asks for a new ballot has given up its old one, and with it its lease. */
+    /**
+     * Whether to ignore a proposer. The last leader's own lease does not block it: by asking for a
+     * new ballot, it gives that lease up.
+     */
     boolean ignores(NodeId proposer) {
         if (isLastLeader(proposer)) return !context.isDue(formerLeasesEndNanos);
         return !context.isDue(leasesEndNanos()) || (isConnected && context.isRecent(heardAtNanos));

@@ -19,24 +19,24 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A ballot that has passed phase 1. It proposes again what phase 1 found, then a no-op, its
- * opening, and then commands. If phase 1 found a membership, the ballot has no opening. It only
+ * A ballot that has passed phase 1. It proposes again what phase 1 found, then a no-op (its
+ * "opening"), and then commands. If phase 1 found a membership, the ballot has no opening: it only
  * gets that membership chosen, and the new members decide about the next ballot.
  *
- * <p>Commands get their slots at once, but are proposed only when the opening is chosen. So the
- * opening of every later leader lies above this one, and makes {@code NoOpFiller}s of the commands
- * that it did not find. Otherwise a third leader could find the opening and its commands above the
- * second one's writes, and they would undo those.
+ * <p>Commands get their slots at once, but are proposed only when the opening is chosen. So every
+ * later leader's opening lies above this one, and turns the commands that it did not find into
+ * {@code NoOpFiller}s. Otherwise a third leader could find this opening and its commands above the
+ * second leader's writes, and the old commands would undo those writes.
  */
 final class Leadership {
 
-    /** A leader waits this many timeouts for its own disk. */
+    /** A leader steps down if its disk stalls for this many election timeouts. */
     private static final int DISK_TIMEOUTS = 2;
 
-    /** How long a ballot without an opening may keep the others from leading. */
+    /** How many timeouts a ballot may last if it only completes a membership change. */
     private static final int FINISHING_TIMEOUTS = 16;
 
-    /** With so many read rounds under way, later reads wait and share the next. */
+    /** The most read rounds in flight. Later reads wait and share the next round. */
     private static final int READ_ROUNDS_MAX = 8;
 
     final ProgressTracker peers;
@@ -74,22 +74,22 @@ final class Leadership {
         return opening > 0;
     }
 
-    /** Whether the leader has learned all that may be chosen from before it led. */
+    /** Whether the leader has learned every value that may have been chosen before it led. */
     boolean hasBegun() {
         return isOpen() && learner.learned() >= lastInDoubt;
     }
 
-    /** Whether a ballot without an opening has done its work. */
+    /** Whether a ballot that only completes a membership change has got that change chosen. */
     boolean isFinished() {
         return !isOpen() && commander.stopSign().isEmpty();
     }
 
-    /** Whether the node's own removal has a slot, so that it would not see later slots chosen. */
+    /** Whether this node's removal has a slot, after which it would not see slots chosen. */
     boolean isLeaving() {
         return !commander.stopSign().orElse(learner.configuration()).allowsLeader(context.self);
     }
 
-    /** Gives commands their slots. Returns those from the first on that exceed the limits. */
+    /** Assigns slots to commands until a limit is reached, and returns the remaining ones. */
     List<Proposal> take(List<Proposal> proposals) {
         var first = new LogId(commander.round, commander.placed() + 1);
         var requests = new ArrayList<Long>(proposals.size());
@@ -119,17 +119,19 @@ final class Leadership {
     }
 
     /**
-     * Whether this ballot may go on after the node has learned a value from another. Its acceptors
-     * take its votes for chosen up to what it has learned, so it must have proposed that value.
+     * Whether this ballot may continue after the node has learned a value from a peer. The ballot
+     * must have proposed the same value, because its acceptors treat their votes as chosen up to
+     * the leader's commit index.
      */
     boolean agreesWith(Entry chosen) {
         return chosen.index() < opening && roles.acceptor().open.find(chosen.id()).isPresent();
     }
 
     /**
-     * Whether this ballot does without an acceptor that refuses it. With a small write quorum, it
-     * may work where no next ballot could pass phase 1. An acceptor that refuses counts for that
-     * only if it polls. One that is repairing its journal does not, and would promise nothing.
+     * Whether to keep leading although an acceptor has refused this ballot. With a small write
+     * quorum, this ballot may still commit when no new one could pass phase 1. A refusing acceptor
+     * counts toward a new phase 1 only if it sends pre-vote polls. One that is repairing its
+     * journal sends none, and would promise nothing.
      */
     boolean survivesRefusalBy(NodeId refuser) {
         Set<NodeId> willing = peers.selfAnd(Progress::isRecentlyActive);
@@ -139,7 +141,7 @@ final class Leadership {
         return !learner.quorums().isQuorum(Purpose.ELECT, willing);
     }
 
-    /** Why the others would do better with another leader. */
+    /** Why this leader should step down; empty if it should continue. */
     Optional<String> whyStepDown() {
         if (!commander.decide(peers.selfAnd(Progress::mayBeActive)))
             return Optional.of("no quorum answers");
@@ -164,8 +166,8 @@ final class Leadership {
     }
 
     /**
-     * Only for a leader that has learned all that earlier ballots may have chosen. Rounds that end
-     * make way for the next, and a leader that needs no echo confirms its new round at once.
+     * Serves reads; the leader must have learned all that earlier ballots may have chosen. It
+     * confirms twice: to make room for a new round, and in case that round needs no echo.
      */
     private void serveReads() {
         reads.confirm(this::isEchoed);
@@ -174,7 +176,10 @@ final class Leadership {
         reads.renewLease();
     }
 
-    /** Enough echoes prove that no higher ballot had passed phase 1 when the round began. */
+    /**
+     * Whether enough peers echoed a round to prove that no higher ballot had passed phase 1 when it
+     * began.
+     */
     private boolean isEchoed(long readRound) {
         return peers.blockElections(peer -> peer.confirmedRound() >= readRound);
     }
@@ -203,7 +208,7 @@ final class Leadership {
                         learner.durableOnAll()));
     }
 
-    /** Lets a peer begin a ballot that no acceptor ignores. */
+    /** Tells the transfer target to begin a ballot that bypasses leader stickiness. */
     void sendTakeOver(Progress transferee) {
         lease.disable();
         sendAccept(transferee, List.of());
@@ -224,7 +229,7 @@ final class Leadership {
         context.emit(new Effect.LeadershipEnded());
     }
 
-    /** Goes on after {@link #end}, with these acceptors, which have promised no later ballot. */
+    /** Resumes leading after {@link #end}, with acceptors that promised no later ballot. */
     void resume(Set<NodeId> acceptors) {
         lastInDoubt = commander.placed();
         for (NodeId id : acceptors) peers.find(id).ifPresent(Progress::markActive);

@@ -22,7 +22,7 @@ import java.util.Optional;
  */
 final class LeadershipTransfer {
 
-    /** The leader waits a timeout divided by this until its commands are applied. */
+    /** A transfer waits a timeout divided by this for pending commands to be applied. */
     private static final int APPLY_WAIT_DIVISOR = 4;
 
     private enum Stage {
@@ -84,7 +84,7 @@ final class LeadershipTransfer {
         return Optional.of(new InvalidChange(problem, to));
     }
 
-    /** With a small write quorum, a leader may work where its transferee could not pass phase 1. */
+    /** Whether an election quorum is up. A leader with a small write quorum may lack one. */
     private boolean couldElect(Leadership leadership) {
         return roles.learner()
                 .quorums()
@@ -105,9 +105,9 @@ final class LeadershipTransfer {
     }
 
     /**
-     * A transferee that is far behind gets no TakeOver, because nobody would lead while it catches
-     * up. Unless the caller has named it, a better one takes its place once it has had time to
-     * respond: a new leader has had no responses yet.
+     * Sends TakeOver once the target has caught up, since nobody would lead in between. Unless the
+     * caller named the target, a lagging one is replaced by a better one. That waits a moment,
+     * because a new leader has had no responses yet.
      */
     void sendTakeOverWhenDue(Leadership leadership) {
         if (stage != Stage.DRAINING) return;

@@ -16,12 +16,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The learner: it knows the chosen value of every slot up to one, and so the membership that
- * decides the next. The newest values are in memory, and older ones in the journal.
+ * The learner: it knows the chosen values of a prefix of the log, and so the membership that
+ * decides the next slot. The newest values are in memory, and older ones in the journal.
  */
 final class Learner {
 
-    /** So long after a slot was chosen, an idle member is notified of it. */
+    /** The delay after which an idle member is told that a slot was chosen. */
     private static final long NOTICE_NANOS = 5_000_000;
 
     /** The newest chosen values, without a gap. */
@@ -60,14 +60,14 @@ final class Learner {
         if (recovered.acceptedRounds().learned() < base) supersede(base);
     }
 
-    /** All slots up to this one are chosen, and their values are here. */
+    /** The commit index: this node knows the chosen values of all slots up to it. */
     long learned() {
         return learned;
     }
 
     /**
-     * When an idle member is told what was learned. The clients of a chosen value often write again
-     * before, which takes the news along.
+     * When to send the commit index to idle members. Clients often write again before then, and the
+     * index is piggybacked on that write.
      */
     long noticeNanos() {
         return noticeNanos;
@@ -77,7 +77,7 @@ final class Learner {
         noticeNanos = context.nowNanos();
     }
 
-    /** The last learned slot, with the highest origin up to there. */
+    /** The last learned slot, and the highest round that first proposed a learned value. */
     LogId last() {
         return new LogId(highestOrigin, learned);
     }
@@ -106,9 +106,7 @@ final class Learner {
         return configuration.quorums();
     }
 
-    /**
-     * Learns the next slots up to a last one, as long as this node has accepted them in a round.
-     */
+    /** Learns the next slots up to {@code last}, while they were accepted in this round. */
     void learnAccepted(long round, long last) {
         while (learned < last) {
             Optional<StoredValue> next = open.at(learned + 1);
@@ -140,9 +138,10 @@ final class Learner {
     }
 
     /**
-     * Learns all slots up to the end of a snapshot. Votes above it stay: choices may rest on them.
+     * Learns all slots up to the end of a snapshot. Votes above it are kept, because they may have
+     * helped to choose a value.
      *
-     * @param members empty if the group still has its first ones
+     * @param members empty if the group still has its initial membership
      */
     void learnSnapshot(LogId end, Members members) {
         long base = end.index();
@@ -154,7 +153,8 @@ final class Learner {
         supersede(base);
         if (members.isEmpty()) return;
         if (!members.equals(members())) context.note(new Event.MembersChanged(base, members));
-        // Equal members may have changed and changed back, so no promise from before counts.
+        // Always use the new slot, which voids older promises: the members may have changed and
+        // changed back.
         configuration = new Configuration(base, members);
     }
 

@@ -21,14 +21,12 @@ import io.quorate.core.paxos.synod.NoOpFiller;
 
 import java.util.List;
 
-/**
- * Finds messages that no correct node sends. What passes overflows no number and bounds all work.
- */
+/** Rejects messages that no correct node sends, to prevent overflows and unbounded work. */
 final class MessageValidator {
 
     private static final long NUMBER_MAX = 1L << 62;
 
-    /** No series of ballots makes the round jump further than this. */
+    /** The largest accepted jump in the round number. Real ballots never get that far. */
     private static final long ROUND_JUMP_MAX = 1L << 36;
 
     private MessageValidator() {}
@@ -67,7 +65,8 @@ final class MessageValidator {
     }
 
     /**
-     * A crash may take back some of what an acceptor had learned, so it may be twice as far ahead.
+     * Checks that a promise's votes ascend and are not too far ahead. The limit is doubled, because
+     * a crash may set back the acceptor's commit index.
      */
     private static boolean hasValidRuns(Promise promise) {
         long last = Math.max(promise.learned(), promise.from() - 1);

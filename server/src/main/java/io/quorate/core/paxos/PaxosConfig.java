@@ -3,10 +3,10 @@ package io.quorate.core.paxos;
 /**
  * Times and limits of a Paxos engine. Times are in nanoseconds.
  *
- * @param timeoutNanos T: a node waits for its leader between T and 2 T; a leader that hears from no
- *     quorum for T steps down; an acceptor that has heard from a leader ignores other proposers for
- *     T
- * @param heartbeatNanos the longest time in which a leader sends a member nothing
+ * @param timeoutNanos the election timeout T: a node waits for its leader between T and 2 T; a
+ *     leader that hears from no quorum for T steps down; an acceptor that has heard from a leader
+ *     ignores other proposers for T
+ * @param heartbeatNanos the heartbeat interval
  * @param leaseNanos for how long each response to a leader promises to ignore other proposers,
  *     whatever happens; 0 for no leases
  */
@@ -33,28 +33,28 @@ public record PaxosConfig(long timeoutNanos, long heartbeatNanos, long leaseNano
             long cacheBytesMax,
             int readsWaitingMax) {
 
-        /** For a cluster in one local network. */
+        /** The default limits, for a cluster in one local network. */
         public static final Bounds DEFAULTS =
                 new Bounds(512, 8 << 20, 1 << 20, 32L << 20, 100_000, 16L << 20, 16_384);
 
         /**
-         * What an acceptor holds for its open slots, for its disk, and for its state machine, each.
+         * The limit on each of an acceptor's backlogs: unchosen, unwritten and unapplied values.
          */
         long backlogBytesMax() {
             return 2 * windowBytesMax;
         }
     }
 
-    /** Leases are safe while no member's clock strays further from the true rate than this. */
+    /** The largest clock rate error, in percent, under which leases are safe. */
     static final int DRIFT_PERCENT = 5;
 
-    /** Values are sent again if a response that comes this much later still lacks them. */
+    /** The retransmission timeout: values are resent if a later response still lacks them. */
     static final long RETRANSMIT_NANOS = 200_000_000;
 
     /** The largest command, which fits into a message and into a batch of the journal. */
     static final int VALUE_BYTES_MAX = 3 << 20;
 
-    /** How far beyond its learned slots a node accepts. This bounds the work of phase 1. */
+    /** How many slots beyond its commit index a node accepts. Bounds the work of phase 1. */
     static final int AHEAD_SLOTS_MAX = 1 << 18;
 
     /**

@@ -71,7 +71,7 @@ final class PaxosContext {
         return Alarm.nextMultiple(nanos, config.heartbeatNanos());
     }
 
-    /** A limit on values that are not applied, or less if other groups have taken the memory. */
+    /** Caps a limit on unapplied bytes at the memory that the other groups have left. */
     long withinShare(long bytes) {
         return Math.min(bytes, memory.unapplied().capacity());
     }
@@ -94,7 +94,7 @@ final class PaxosContext {
         return lastFetch;
     }
 
-    /** The effects of this step. */
+    /** Returns the effects of this step, and clears the buffer. */
     List<Effect> drain() {
         if (effects.isEmpty()) return List.of();
         List<Effect> drained = effects;

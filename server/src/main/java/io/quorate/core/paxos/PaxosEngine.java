@@ -203,7 +203,10 @@ public final class PaxosEngine implements Engine {
         }
     }
 
-    /** A removed node may still learn of its removal, and transfer leadership. */
+    /**
+     * Whether a removed node is refused this message. The others let it learn of its removal and
+     * transfer leadership.
+     */
     private static boolean isOnlyForMembers(PaxosMessage message) {
         return message instanceof Poll
                 || message instanceof Prepare

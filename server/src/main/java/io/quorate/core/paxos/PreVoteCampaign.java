@@ -13,11 +13,12 @@ import java.util.random.RandomGenerator;
 
 /**
  * Decides when this node begins a ballot. It first polls the voters, like Raft's pre-vote, so a
- * node that could not win disturbs nobody. Random, growing waits end duels between proposers.
+ * node that could not win disrupts nobody. Randomized exponential backoff ends duels between
+ * proposers.
  */
 final class PreVoteCampaign {
 
-    /** The wait after the first failure is the timeout halved so often. It doubles with each. */
+    /** The first backoff is the timeout halved this many times. Each failure doubles it. */
     private static final int HALVINGS = 2;
 
     /** The range of the wait after the leader's connection has closed. */
@@ -25,7 +26,7 @@ final class PreVoteCampaign {
 
     private static final long SOON_NANOS_MAX = 50_000_000;
 
-    /** Within so many timeouts, the others have tried to replace a leader that has resigned. */
+    /** How many timeouts a resigned leader waits, so that the others can campaign first. */
     private static final int RESIGNED_TIMEOUTS = 4;
 
     private final PaxosContext context;
@@ -40,7 +41,7 @@ final class PreVoteCampaign {
 
     private long deadlineNanos;
 
-    /** The wait that the timeout slack lengthens in proportion; 0 if it does not apply. */
+    /** The current wait, to which the timeout slack is scaled; 0 if no slack applies. */
     private long waitNanos;
 
     private String why = "";
@@ -77,15 +78,13 @@ final class PreVoteCampaign {
         deadlineNanos = context.nowNanos();
     }
 
-    /** Sets the time after which the current attempt gives way to the next. */
+    /** Sets the deadline of the current attempt, with exponential backoff. */
     void backOff() {
         waitAtLeast(
                 context.config.timeoutNanos() >> Math.clamp(HALVINGS + 1L - failures, 0, HALVINGS));
     }
 
-    /**
-     * A ballot runs, or has come a step further. It writes to disks, so it gets a whole timeout.
-     */
+    /** Gives a ballot that began or progressed a full timeout, since it waits for disks. */
     void awaitBallot() {
         willing.clear();
         waitAtLeast(context.config.timeoutNanos());
@@ -106,7 +105,9 @@ final class PreVoteCampaign {
     }
 
     /**
-     * @param round the one that the node expects to take
+     * Starts a pre-vote.
+     *
+     * @param round the round that this node expects to use
      */
     void poll(long round) {
         context.note(new Event.CampaignBegan(round, why));
@@ -136,7 +137,10 @@ final class PreVoteCampaign {
         return voters;
     }
 
-    /** A voter that has learned more counts once this node has caught up, as it does in phase 1. */
+    /**
+     * Whether a quorum is willing. As in phase 1, a voter that has learned more than this node
+     * counts only once this node has caught up.
+     */
     boolean isWon() {
         if (!isPolling()) return false;
         var voters = new TreeSet<>(willing.keySet());

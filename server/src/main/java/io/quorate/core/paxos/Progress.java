@@ -21,7 +21,7 @@ final class Progress {
     private long sentLearned = -1;
     private long sentRound;
 
-    /** What was chosen at a time. When the member has learned it, the next goal is set. */
+    /** The catch-up target: a past commit index, renewed each time the member reaches it. */
     private long goal;
 
     private long goalSetNanos;
@@ -55,12 +55,12 @@ final class Progress {
         return !context.isDue(heardAtNanos + context.config.timeoutNanos());
     }
 
-    /** The same with the timeout's slack, for a leader that would give up without it. */
+    /** Whether the member responded within the timeout plus slack; used before stepping down. */
     boolean mayBeActive() {
         return context.isRecent(heardAtNanos);
     }
 
-    /** It has asked for a ballot. Without a leader it will ask again within two timeouts. */
+    /** Records the member's pre-vote poll. Without a leader, it repeats within two timeouts. */
     void polled() {
         pollsUntilNanos = context.inTimeouts(2);
     }
@@ -69,14 +69,12 @@ final class Progress {
         return !context.isDue(pollsUntilNanos);
     }
 
-    /**
-     * Whether it learns what is chosen within a timeout, so that as a voter it would delay nobody.
-     */
+    /** Whether the member learns chosen values within a timeout, as a new voter must. */
     boolean keepsUp() {
         return hasReachedGoal && !lags();
     }
 
-    /** Whether it is known to take longer. A new leader does not know that of anybody. */
+    /** Whether the member is known to lag by over a timeout. False for all at a new leader. */
     boolean lags() {
         return wasLate || !context.isRecent(goalSetNanos);
     }
@@ -114,7 +112,7 @@ final class Progress {
         sentRound = message.readRound();
     }
 
-    /** A new read round and a new membership are sent at once. */
+    /** Whether to send a heartbeat now. A new read round or membership triggers one at once. */
     boolean isHeartbeatDue(Learner learner, long readRound) {
         return sentRound < readRound
                 || sentLearned < learner.configuration().slot()

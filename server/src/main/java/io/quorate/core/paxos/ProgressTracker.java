@@ -31,7 +31,7 @@ final class ProgressTracker {
         followMembers();
     }
 
-    /** The membership has changed. */
+    /** Starts tracking new members after a membership change. */
     void followMembers() {
         for (NodeId id : learner.members().ids()) {
             if (!id.equals(context.self))
@@ -70,14 +70,14 @@ final class ProgressTracker {
         return nodes;
     }
 
-    /** The same with this node. */
+    /** This node and the peers that meet a condition, in a new set. */
     Set<NodeId> selfAnd(Predicate<Progress> holds) {
         Set<NodeId> nodes = where(holds);
         nodes.add(context.self);
         return nodes;
     }
 
-    /** Whether every phase 1 needs this node or a peer that meets a condition. */
+    /** Whether this node and the peers that meet a condition overlap every election quorum. */
     boolean blockElections(Predicate<Progress> holds) {
         return learner.quorums().isQuorum(Purpose.READ, selfAnd(holds));
     }

@@ -23,12 +23,12 @@ import java.util.random.RandomGenerator;
 /**
  * The proposer. It has at most one ballot, which a {@link PreVoteCampaign} begins, a {@link Scout}
  * takes through phase 1, and a {@link Leadership} uses until a higher ballot comes. Any voter may
- * lead, whatever it holds.
+ * lead, even with an incomplete log.
  *
- * <p>With a small write quorum, a ballot may work where no other could pass phase 1. So a leader
- * that steps down keeps its ballot. If its next poll is not won, but finds a write quorum that has
- * promised no later one, it leads in that ballot again. That needs no phase 1: to the acceptors the
- * proposer was only slow.
+ * <p>With a small write quorum, a ballot may still commit when no new one could pass phase 1. So a
+ * leader that steps down keeps its ballot. If its next pre-vote fails, but finds a write quorum
+ * that has promised no later ballot, it resumes the old one. That needs no phase 1: to the
+ * acceptors, the proposer was only slow.
  */
 final class Proposer {
 
@@ -75,7 +75,7 @@ final class Proposer {
         return leading().isPresent() ? Optional.of(context.self) : follower.leader();
     }
 
-    /** Gives up whatever ballot it has, and waits for a timeout. */
+    /** Gives up the current ballot, if any, and resets the election timer. */
     void abandonBallot(String why) {
         leadership.ifPresent(ended -> ended.end(why));
         leadership = Optional.empty();
@@ -85,7 +85,7 @@ final class Proposer {
         campaign.resetTimer();
     }
 
-    /** Stops leading, but keeps a ballot that no other may be able to replace. */
+    /** Stops leading. With a small write quorum, keeps the ballot so that it can be resumed. */
     void stepDown(String why) {
         Optional<Leadership> resumable =
                 leading().filter(_ -> Quorums.isFlexible(roles.learner().members()));
@@ -95,7 +95,7 @@ final class Proposer {
 
     /** Resumes the suspended ballot if the poll that has just failed shows that it still works. */
     private boolean tryResume() {
-        // What the node has learned from others meanwhile may not be what this ballot proposed.
+        // Do not resume if values were learned meanwhile: they may differ from this ballot's.
         suspended = suspended.filter(it -> it.learned() == roles.learner().learned());
         if (suspended.isEmpty() || !campaign.isPolling() || !mayLead()) return false;
         Leadership ballot = suspended.get().ballot();
@@ -108,7 +108,7 @@ final class Proposer {
         return true;
     }
 
-    /** Gives up its ballot, and asks at once for another. Voters with a live leader say no. */
+    /** Gives up the ballot and campaigns at once. Voters with a live leader will refuse. */
     private void startOver(String why) {
         abandonBallot(why);
         campaign.beginAtOnce(why);
@@ -176,7 +176,7 @@ final class Proposer {
         if (ballot.isFinished()) startOver("the members have changed");
     }
 
-    /** A leader that has applied its own removal has responded to all its callers, and leaves. */
+    /** Steps down once the leader has applied its own removal, and so answered all callers. */
     void applied(long slot) {
         if (leadership.isEmpty()) return;
         Leadership ballot = leadership.get();
@@ -203,12 +203,12 @@ final class Proposer {
         beginSoon("the leader's connection closed");
     }
 
-    /** Stops waiting for a leader, unless one may hold a lease. */
+    /** Campaigns soon, unless a lease that this node has granted may still hold. */
     void beginSoon(String why) {
         if (context.isDue(roles.stickiness().leasesEndNanos())) campaign.beginSoon(why);
     }
 
-    /** The node is about to learn values from another. */
+    /** Called before learning values from a peer. Abandons a ballot that disagrees with them. */
     void learns(List<Entry> chosen) {
         if (isInPhase2() && !chosen.stream().allMatch(leadership.get()::agreesWith))
             startOver("another ballot has chosen its slots");
@@ -235,7 +235,10 @@ final class Proposer {
         leadership.ifPresent(it -> it.receive(from, response));
     }
 
-    /** A leader's acceptors may still stick to it. A duelling proposer lets the other finish. */
+    /**
+     * Handles a refusal. A deposed leader campaigns at once, as its acceptors may still stick to
+     * it. A proposer in phase 1 backs off, to let its rival finish.
+     */
     void receive(NodeId from, Refused refused) {
         highestRound = Math.max(highestRound, refused.promised());
         if (refused.round() != roles.acceptor().promised().round()) return;

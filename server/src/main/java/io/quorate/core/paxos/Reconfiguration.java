@@ -15,14 +15,14 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Membership changes, on the leader. New voters first catch up as learners. Then one value switches
- * the voters, and leaves the old ones as learners. A last one lets those go. The members say how
- * far a change is, so the next leader continues it.
+ * Membership changes, on the leader. New voters first catch up as learners. Then one entry switches
+ * the voters, and keeps the old ones as learners. A last entry removes those. The membership
+ * records the progress of a change, so the next leader continues it.
  *
- * <p>Each step waits until a write quorum has durably learned the one before. From then on every
- * phase 1 meets a node that knows of it, so the voters before it are never needed again. And a
- * write quorum then holds the whole log, which the old quorums alone may have chosen. So every
- * change of the voters or of the write quorum has that last step, and is done only with it.
+ * <p>Each step waits until a write quorum has durably learned the previous one. From then on every
+ * phase 1 reaches a node that knows that step, so the earlier voters are never needed again. A new
+ * write quorum then also holds the whole log, which only old quorums may have chosen. So every
+ * change of the voters or of the write quorum is complete only after that last entry.
  */
 final class Reconfiguration {
 
@@ -37,12 +37,10 @@ final class Reconfiguration {
     /** The request that waits for its first step. */
     private Optional<PendingChange> pending = Optional.empty();
 
-    /** The response that waits until that step is chosen. */
+    /** The response to send once the request's first step is chosen. */
     private Optional<Effect.Reconfigured> response = Optional.empty();
 
-    /**
-     * Whether the response is for a change of the write quorum, and so waits until that is done.
-     */
+    /** Whether the write quorum is changing, so that the response awaits the whole change. */
     private boolean changesWriteQuorum;
 
     Reconfiguration(Roles roles, ProgressTracker peers, Commander commander) {
@@ -70,7 +68,7 @@ final class Reconfiguration {
         Optional<Refusal> invalid = target.whyNotFrom(learner.members());
         if (invalid.isPresent()) return invalid;
         Members begun = learner.members().towards(target);
-        // The first step may keep the voters that are gone, on the way to removing them.
+        // The first step may keep dead voters, so only require that it makes nothing worse.
         boolean isNoWorse = couldElect(firstStep(begun)) || !couldElect(learner.members());
         boolean keepsQuorum =
                 isNoWorse
@@ -86,7 +84,7 @@ final class Reconfiguration {
         return Quorums.of(members).isQuorum(Purpose.ELECT, up);
     }
 
-    /** A member that lags takes few values, so writes that need it would stop. */
+    /** Whether a write quorum is not lagging. Writes that need a lagging member would stall. */
     private boolean couldWrite(Members members) {
         return Quorums.of(members).isQuorum(Purpose.COMMIT, peers.selfAnd(peer -> !peer.lags()));
     }
@@ -95,7 +93,7 @@ final class Reconfiguration {
         return members.writeQuorum() != learner.members().writeQuorum();
     }
 
-    /** The leadership has ended, and its callers were notified that the outcome is unknown. */
+    /** Drops pending requests when leadership ends. Their callers get an unknown outcome. */
     void end() {
         pending = Optional.empty();
         response = Optional.empty();
@@ -110,7 +108,7 @@ final class Reconfiguration {
         response = Optional.empty();
     }
 
-    /** Takes the next step, if there is one and the last is safe. */
+    /** Proposes the next step of a change, once the previous one is durable on a quorum. */
     void advance() {
         if (commander.stopSign().isPresent()) return;
         Optional<Members> next = nextStep(learner.members());

@@ -3,8 +3,8 @@ package io.quorate.core.paxos;
 import io.quorate.core.Alarm;
 
 /**
- * Exponential backoff for requests that may be lost. It waits twice as long as the last one took,
- * and twice as long again after each repetition, so a slow link is not flooded.
+ * Exponential backoff for requests that may be lost. The first timeout is twice the last request's
+ * duration, and each retry doubles it, so a slow link is not flooded.
  */
 final class RetryBackoff {
 
@@ -20,13 +20,13 @@ final class RetryBackoff {
         this.context = context;
     }
 
-    /** The request is over, and the next may leave at once. */
+    /** Ends the pending request, so that the next may be sent at once. */
     void reset() {
         if (isPending) waitNanos = context.nowNanos() - firstSentNanos;
         isPending = false;
     }
 
-    /** Whether a request may leave now. If so, it counts as sent. */
+    /** Whether a request may be sent now. If so, it is recorded as sent. */
     boolean attempt() {
         if (isPending && !context.isDue(dueNanos)) return false;
         if (!isPending) firstSentNanos = context.nowNanos();

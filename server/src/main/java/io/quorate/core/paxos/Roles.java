@@ -35,7 +35,7 @@ record Roles(
                 new Incarnations());
     }
 
-    /** Called once, when the time is known. */
+    /** Starts the parts. Called once, in the first step, when the clock is available. */
     void start() {
         stickiness.start();
         acceptor.start();

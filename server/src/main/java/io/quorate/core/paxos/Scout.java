@@ -28,9 +28,9 @@ import java.util.TreeMap;
 
 /**
  * Phase 1 of one ballot, for all slots that this node has not learned (the scout of "Paxos Made
- * Moderately Complex"). It collects the promises of a quorum, and then the values that they bind
- * the proposer to. If the holder of such a value goes away, the ballot runs out of time, and the
- * next one has a quorum without that holder.
+ * Moderately Complex"). It collects the promises of a quorum, and then fetches the values that the
+ * proposer must propose again. If the holder of such a value fails, the ballot times out, and the
+ * next one finds a quorum without that holder.
  */
 final class Scout {
 
@@ -43,7 +43,7 @@ final class Scout {
     private final RetryBackoff retry;
     private final TreeMap<NodeId, PromiseAssembler> reports = new TreeMap<>();
 
-    /** The reports that count. Once there is a quorum, later promises change nothing. */
+    /** The promises that form the quorum. Once it is complete, later ones are ignored. */
     private final TreeMap<NodeId, PromiseAssembler> quorum = new TreeMap<>();
 
     /** What the proposer must propose, for the slots after the learned ones. */
@@ -52,7 +52,10 @@ final class Scout {
     /** The last response with values that this node lacks. */
     private List<Entry> fetched = List.of();
 
-    /** The node's own promise is durable before a prepare leaves, so no restart repeats a round. */
+    /**
+     * Promises the ballot locally. That is durable before any Prepare is sent, so a restarted node
+     * never reuses a round.
+     */
     Scout(Roles roles, Ballot ballot, long transferRound) {
         this.roles = roles;
         this.ballot = ballot;
@@ -69,7 +72,7 @@ final class Scout {
         receive(context.self, new Promise(ballot.round(), from, from - 1, own, false));
     }
 
-    /** Whether the node has learned of other members than those that this ballot has asked. */
+    /** Whether the node has learned of a new membership since this ballot began. */
     boolean isOutdated() {
         return learner.configuration().slot() != configuration.slot();
     }
@@ -99,10 +102,10 @@ final class Scout {
     }
 
     /**
-     * Goes on as far as it can.
+     * Advances phase 1 as far as possible.
      *
-     * @return at the end of phase 1, the values that the proposer must propose. They stop at a
-     *     membership, because this quorum knows nothing about the slots above one
+     * @return once phase 1 is complete, the values that the proposer must propose. They end at the
+     *     first membership entry, because this quorum knows nothing about the slots above it
      */
     Optional<List<Entry>> advance() {
         if (!roles.acceptor().isPromiseDurable()) return Optional.empty();

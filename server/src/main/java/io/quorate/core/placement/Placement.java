@@ -11,22 +11,22 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Zone-aware replica placement: chooses the nodes for a keyspace's copies. Each copy goes to a zone
- * with the fewest copies so far.
+ * Zone-aware replica placement: chooses the nodes for a keyspace's replicas. Each replica goes to a
+ * zone with the fewest replicas so far.
  *
  * <p>Nodes are in a fixed cyclic order, and a seed only says where to begin. So all keyspaces
- * together use few different sets of nodes, and nodes that fail at once seldom hold all copies of
- * one (Cidon and others, Copysets, 2013).
+ * together use few different sets of nodes, and nodes that fail together seldom hold all replicas
+ * of a keyspace (Cidon and others, Copysets, 2013).
  *
  * @param seed any number; different ones spread the keyspaces over the nodes
  */
 public record Placement(Zones zones, int seed) {
 
     /**
-     * The nodes to add; fewer if too few are free.
+     * Chooses the nodes for additional replicas; fewer than needed if too few are free.
      *
-     * @param copies how many there should be in all
-     * @param holders the nodes that keep their copies
+     * @param copies the total number of replicas wanted
+     * @param holders the nodes that keep their replicas
      * @param free the other nodes that may get one
      */
     public List<NodeId> add(int copies, Collection<NodeId> holders, Collection<NodeId> free) {
@@ -44,7 +44,7 @@ public record Placement(Zones zones, int seed) {
         return added;
     }
 
-    /** One part of the seed rotates the zones, and the other rotates the nodes within each zone. */
+    /** Orders the nodes by zone. The seed rotates the zones, and the nodes within each. */
     private List<NodeId> inOrder(Collection<NodeId> nodes) {
         var byZone = new TreeMap<String, List<NodeId>>();
         for (NodeId node : new TreeSet<>(nodes)) {

@@ -16,9 +16,9 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * The sites of the members, once any member names one. A majority of a site decides on its
- * promotion. So a site changes by one member at a time, and the majorities before and after a
- * change meet.
+ * The site of each member, recorded once any member names one. Promoting a site needs a majority of
+ * its members. A site therefore changes by one member at a time, so that its majorities before and
+ * after a change overlap.
  *
  * @param version grows by one with each change
  * @param timeoutNanos a node serves only while a majority of each site has answered it within this
@@ -72,16 +72,16 @@ public record Sites(
     }
 
     /**
-     * The next step towards the sites that the members want; empty if there is none now.
+     * The next step toward the members' configured sites; empty if there is none now.
      *
      * @param wanted the site of each member
-     * @param hasStored whether a node has this version on its disk. A site changes again only when
-     *     its majority has, and takes in only such a node
+     * @param hasStored whether a node has this version on its disk. A site changes again only once
+     *     a majority of it has, and admits only nodes that have
      */
     public Optional<Sites> next(
             Map<NodeId, String> wanted, long wantedTimeoutNanos, Predicate<NodeId> hasStored) {
         Set<String> changeable = names();
-        // A removed node takes part in no promotion, and may never answer again.
+        // Count removed nodes as done: they join no promotion, and may never respond again.
         changeable.removeIf(
                 site -> !isMajority(site, hasStored.or(node -> !wanted.containsKey(node))));
         Predicate<String> mayChange = site -> changeable.contains(site) || members(site).isEmpty();
@@ -102,7 +102,7 @@ public record Sites(
         return Optional.of(new Sites(version + 1, next, wantedTimeoutNanos, firstEpoch));
     }
 
-    /** After a promotion in an epoch, which leaves these members. */
+    /** The sites after a promotion that ends an epoch and keeps only these members. */
     public Sites promoted(Set<NodeId> members, long epoch) {
         var left = new TreeMap<>(byNode);
         left.keySet().retainAll(members);

@@ -25,7 +25,7 @@ public record Zones(SortedMap<NodeId, String> byNode) {
         byNode = Collections.unmodifiableSortedMap(new TreeMap<>(byNode));
     }
 
-    /** Whether a node may call its zone so. The rules are those of ids, and empty means none. */
+    /** Whether a zone name is valid: empty for no zone, or formed like a node id. */
     public static boolean isName(String zone) {
         return zone.isEmpty() || NodeId.isValid(zone);
     }

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Keeps a recent commitIndex on the disk. Raft is safe without it (Figure 2). But a server that
+ * Keeps a recent commitIndex on the disk. Raft is safe without it (Figure 2), but a server that
  * restarts without a majority could not tell which of its entries it may apply.
  *
- * <p>Nothing waits for the record. A busy server adds it to a write that it makes anyway. A quiet
- * one writes it once, at a time that all groups of the node share, and then stays idle.
+ * <p>Nothing waits for the record. A busy server piggybacks it on another write. An idle one writes
+ * it once, at the same time as the node's other groups.
  */
 final class CommitIndexRecorder {
 

@@ -16,12 +16,10 @@ import java.util.List;
  */
 final class CommitTracker {
 
-    /**
-     * One apply has at most this many bytes, or a single entry. This is the state machine's batch.
-     */
+    /** The size limit of one batch for the state machine. A single entry may exceed it. */
     static final int APPLY_BYTES_MAX = 4 << 20;
 
-    /** Only a new member asks for entries that all hold, so an idle group keeps few of them. */
+    /** The cache limit for entries that all members hold, which only a new member needs. */
     private static final int HELD_BY_ALL_BYTES_MAX = 32 << 10;
 
     private final RaftState state;
@@ -31,13 +29,10 @@ final class CommitTracker {
     private long releasedIndex;
     private boolean isStateDiscarded;
 
-    /**
-     * The ticket under which the journal reads the next entries for the state machine; 0 if it
-     * reads none.
-     */
+    /** The ticket of the pending journal read of entries to apply; 0 if there is none. */
     private long fetchTicket;
 
-    /** The memory for the chunk that is read or applied, which is not in the log. */
+    /** The memory reserved for entries that are being read from the journal or applied. */
     private int fetchedBytes;
 
     CommitTracker(RaftState state) {
@@ -161,7 +156,7 @@ final class CommitTracker {
         }
         if (isStateDiscarded) state.log.unload(withinShare(state.config.bounds().cacheBytesMax()));
         shareMemory();
-        // The last of them is kept, because a leader that continues after it needs its term.
+        // Keep the last such entry: a leader needs its term as prevLogTerm.
         if (heldByAll - 1 > releasedIndex) {
             releasedIndex = heldByAll - 1;
             state.effects.add(new Effect.Released(releasedIndex));
@@ -179,7 +174,7 @@ final class CommitTracker {
         state.memory.unapplied().hold(state.log.unappliedBytes() + fetchedBytes);
     }
 
-    /** The next chunk is read from the journal as soon as the last one is applied. */
+    /** Wakes at once to read the next chunk from the journal if the last one is applied. */
     void arm(Alarm alarm) {
         boolean hasMore = applyingIndex < Math.min(state.commitIndex(), state.log.durableIndex());
         if (hasMore && !isStateDiscarded && mayFetch()) alarm.atOnce();

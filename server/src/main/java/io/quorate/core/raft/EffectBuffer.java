@@ -57,7 +57,7 @@ final class EffectBuffer {
     long flush(long nowNanos, List<JournalRecord> records) {
         if (!records.isEmpty()) {
             lastTicket++;
-            // A leader that only waits to record its commitIndex can do all its work.
+            // A write of only the commitIndex blocks no work, so it never counts as a stall.
             if (!records.stream().allMatch(JournalRecord.Committed.class::isInstance)) {
                 outstanding.add(new Outstanding(lastTicket, nowNanos));
             }
@@ -73,7 +73,7 @@ final class EffectBuffer {
         return lastTicket;
     }
 
-    /** Everything up to this ticket is durable. */
+    /** Records that everything up to this ticket is durable. */
     void persisted(long ticket) {
         InvariantViolation.require(
                 ticket >= persistedTicket && ticket <= lastTicket,
@@ -101,7 +101,7 @@ final class EffectBuffer {
         return oldest != null && nowNanos - oldest.sinceNanos() > forNanos;
     }
 
-    /** The effects of this step. */
+    /** Returns the effects of this step, and clears the buffer. */
     List<Effect> drain() {
         if (effects.isEmpty()) return List.of();
         List<Effect> drained = effects;

@@ -31,8 +31,8 @@ final class Election {
     private static final int ATTEMPTS_SHORTER = 2;
 
     /**
-     * How many election timeouts a node that has resigned does not campaign. The others wait one
-     * timeout for the leader that they had, and up to two between attempts.
+     * How many election timeouts a resigned leader waits before it campaigns. The others need one
+     * timeout to give up on it, and up to two between attempts.
      */
     private static final int RESIGNED_TIMEOUTS = 4;
 
@@ -68,8 +68,8 @@ final class Election {
     }
 
     /**
-     * The server starts. It does not know when it last made a promise for a lease, so it waits as
-     * if that had been just now.
+     * Starts the election timer. The time of the last lease promise is not stored, so the server
+     * acts as if it had just made one.
      */
     void start() {
         leaderHeardAtNanos = state.nowNanos();
@@ -84,10 +84,7 @@ final class Election {
         why = Event.CampaignBegan.TIMED_OUT;
     }
 
-    /**
-     * Gives the others the time that they need to elect one of them, because this node has
-     * resigned.
-     */
+    /** Delays this node's campaign after it has resigned, so that another can be elected. */
     void deferCampaign() {
         deadlineNanos = state.nowNanos() + RESIGNED_TIMEOUTS * state.config.electionTimeoutNanos();
     }
@@ -102,8 +99,8 @@ final class Election {
     }
 
     /**
-     * Stops waiting for a leader, so this node votes again and campaigns soon. It keeps its
-     * promises for leases.
+     * Stops waiting for a leader, so this node votes again and campaigns soon, unless a lease
+     * promise still binds it.
      */
     void campaignSoon(String reason) {
         slackQuarters = 0;
@@ -115,7 +112,7 @@ final class Election {
         why = reason;
     }
 
-    /** A node that has stopped leading has no leader to wait for. */
+    /** Forgets the live leader, after this node has stepped down or entered a new term. */
     void clearLeader() {
         state.blocksElection = false;
         isLeaderLive = false;
@@ -145,8 +142,8 @@ final class Election {
     }
 
     /**
-     * Whether it is time to campaign. A learner campaigns only if it blocks an election, and a node
-     * whose disk stalls never does.
+     * Whether it is time to campaign. A learner campaigns only if its newer log keeps others from
+     * being elected, and a node whose disk stalls never does.
      */
     boolean isDue() {
         return !state.isLeader()
@@ -155,7 +152,7 @@ final class Election {
                 && mayCampaign();
     }
 
-    /** A server that does not lead wakes to campaign, or to clear a silent leader. */
+    /** Sets a non-leader's alarm: to campaign, or to forget a silent leader. */
     void arm(Alarm alarm) {
         if (!isOverdue()) alarm.at(dueNanos());
         else if (isDue() || state.leader().isPresent()) alarm.atOnce();
@@ -227,7 +224,7 @@ final class Election {
                 .toList();
     }
 
-    /** Repeats a split vote soon. After more failures the waits get longer. */
+    /** Sets the election timer: short at first, to retry a split vote soon, then longer. */
     private void waitForVotes(int attempt) {
         int halvings = Math.max(0, ATTEMPTS_SHORTER - attempt);
         long timeout = state.config.electionTimeoutNanos() >> halvings;
@@ -303,12 +300,12 @@ final class Election {
         return request.isTransfer() || !isSticky();
     }
 
-    /** Whether a leader may rely on this server's promise, whatever has happened since. */
+    /** Whether a leader may still hold a lease from this server, even from before a restart. */
     private boolean isBoundByLease() {
         return hasPromised() || state.leasePromise.binds(state.nowNanos());
     }
 
-    /** With leases on, a leader relies on this server as soon as the server has heard from it. */
+    /** Whether leases are on and a leader was heard from within the election timeout. */
     private boolean hasPromised() {
         return state.config.isLeaseOn() && isLeaderRecent(0);
     }
@@ -319,6 +316,8 @@ final class Election {
     }
 
     /**
+     * Counts a pre-vote.
+     *
      * @return whether a campaign would succeed
      */
     boolean receive(NodeId from, PreVoteReply reply) {
@@ -330,6 +329,8 @@ final class Election {
     }
 
     /**
+     * Counts a vote.
+     *
      * @return whether this node is elected
      */
     boolean receive(NodeId from, RequestVoteReply reply) {

@@ -74,8 +74,8 @@ final class Follower {
 
     /**
      * Responds to an old leader with the current term (Figure 2, receiver rule 1). The response
-     * repeats no round, because the sender may by now lead again in this very term, and count its
-     * rounds anew after a restart.
+     * echoes no read round: the sender may have restarted and become leader of the current term,
+     * with new round numbers.
      */
     void rejectStaleTerm(NodeId from) {
         state.effects.send(
@@ -127,7 +127,7 @@ final class Follower {
         return verified;
     }
 
-    /** If a message begins before the commitIndex, all committed entries agree. */
+    /** The commitIndex if the message begins below it, as committed entries match; else 0. */
     private long committedMatch(AppendEntries message) {
         return message.prevLog().index() < state.commitIndex() ? state.commitIndex() : 0;
     }
@@ -159,10 +159,9 @@ final class Follower {
     }
 
     /**
-     * Responds to the turn's messages once everything that the response claims is durable. A round
-     * of read confirmation only asks whether the leader still leads, so it does not wait for the
-     * disk. If a claim has to wait, the round is acknowledged before it, with what is already
-     * durable.
+     * Responds to the turn's messages once the acknowledged entries are durable. A read round only
+     * confirms leadership, so it does not wait for the disk: it gets an earlier response with the
+     * index that is already durable.
      */
     void turnEnds() {
         if (waiting.isEmpty()) return;
@@ -186,8 +185,8 @@ final class Follower {
     }
 
     /**
-     * With leases on, the response says for how long this server elects nobody, counted from the
-     * message. {@link Election} keeps this promise.
+     * A success response. With leases on, it promises to elect nobody for an election timeout from
+     * the message's arrival. {@link Election} keeps this promise.
      */
     private AppendEntriesReply success(Acknowledgement claim, long matchIndex) {
         var reply = AppendEntriesReply.success(claim.term(), matchIndex, claim.round());

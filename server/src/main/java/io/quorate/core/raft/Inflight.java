@@ -23,7 +23,7 @@ final class Inflight {
         return count == 0;
     }
 
-    /** Whether another message may leave. One is always allowed if none is in flight. */
+    /** Whether another message may be sent. One is always allowed if none is in flight. */
     boolean hasCapacity() {
         return count == 0 || (count < sizes.length && bytes < bytesMax);
     }

@@ -36,9 +36,9 @@ final class JournalRepair {
     }
 
     /**
-     * Checks how far the log reaches.
+     * Ends the repair if the durable log has an entry of a term after the hole.
      *
-     * @return whether the server has just recovered
+     * @return whether the repair has just ended
      */
     boolean tryComplete() {
         if (hole.isEmpty() || log.durableLast().term() <= hole.get().round()) return false;

@@ -16,8 +16,8 @@ import io.quorate.core.engine.ReadRounds;
 final class LeaderLease implements ReadRounds.Lease {
 
     /**
-     * How many rounds are remembered with their beginnings. Responses to older ones do not extend
-     * the lease.
+     * How many read rounds' start times are kept. Responses to older rounds do not extend the
+     * lease.
      */
     private static final int ROUNDS_MAX = 64;
 
@@ -33,7 +33,7 @@ final class LeaderLease implements ReadRounds.Lease {
         this.transfer = transfer;
     }
 
-    /** A leadership begins. */
+    /** Resets the lease when this node becomes leader. */
     void begin() {
         lastRound = 0;
     }

@@ -24,9 +24,7 @@ import java.util.Optional;
  */
 final class LeadershipTransfer {
 
-    /**
-     * A transfer waits an election timeout divided by this for entries that are not applied yet.
-     */
+    /** A transfer waits an election timeout divided by this for entries to be applied. */
     private static final int APPLY_WAIT_DIVISOR = 4;
 
     private record ActiveTransfer(
@@ -37,8 +35,8 @@ final class LeadershipTransfer {
             boolean isTimeoutNowSent) {
 
         /**
-         * The target may campaign late on a busy machine. If the leader had taken writes by then,
-         * the target would depose it and lose the election. So the leader waits for the slack too.
+         * Extends the deadline by the slack. A busy target may campaign late; if the leader had
+         * resumed writes by then, the target would depose it and lose the election.
          */
         ActiveTransfer withTimeoutNowSent(long slackNanos) {
             return new ActiveTransfer(
@@ -102,7 +100,7 @@ final class LeadershipTransfer {
                 new InvalidChange(isLearner ? Problem.NOT_A_VOTER : Problem.NOT_A_MEMBER, to));
     }
 
-    /** The voter that is up and fit, remains a voter, and has the most of the log. */
+    /** The voter that is up and healthy, remains a voter, and has the most of the log. */
     private Optional<NodeId> mostUpToDate() {
         Optional<Progress> best = Optional.empty();
         for (Progress follower : replication.followers()) {
@@ -131,8 +129,8 @@ final class LeadershipTransfer {
     }
 
     /**
-     * Whether another node may be elected in this term despite its leader. A node that was told to
-     * campaign may do so at any later time, even if the leader has stopped waiting for it.
+     * Whether TimeoutNow was sent in this term. Its receiver may campaign and win at any later
+     * time, even after the leader has given up on the transfer.
      */
     boolean sentTimeoutNowIn(long term) {
         return timeoutNowTerm == term;
@@ -197,7 +195,7 @@ final class LeadershipTransfer {
         mostUpToDate().ifPresent(this::sendTimeoutNow);
     }
 
-    /** The leadership has ended, by this transfer or for another reason. */
+    /** Called when leadership ends. An active transfer then waits to learn the next leader. */
     void end() {
         if (active.isEmpty()) return;
         long deadline = state.nowNanos() + 2 * state.config.electionTimeoutNanos();
@@ -205,7 +203,7 @@ final class LeadershipTransfer {
         active = Optional.empty();
     }
 
-    /** A node leads in a later term. */
+    /** Completes the awaited transfer, now that the next leader is known. */
     void leaderKnown(NodeId leader) {
         if (awaiting.isEmpty()) return;
         long request = awaiting.get().request();

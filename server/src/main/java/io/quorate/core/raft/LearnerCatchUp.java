@@ -23,7 +23,7 @@ final class LearnerCatchUp {
         this.state = state;
     }
 
-    /** A leadership or a change begins. Nothing is known about any learner. */
+    /** Forgets all learners' progress, when a leadership or a membership change begins. */
     void begin() {
         rounds.clear();
     }

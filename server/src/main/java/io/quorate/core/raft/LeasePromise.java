@@ -25,7 +25,7 @@ final class LeasePromise {
         startedAtNanos = nowNanos;
     }
 
-    /** Whether new promises are longer than the durable time. */
+    /** Whether the configured promise is longer than the persisted one. */
     boolean isLonger() {
         return ownNanos > earlierNanos;
     }
@@ -39,7 +39,7 @@ final class LeasePromise {
         return startedAtNanos + earlierNanos;
     }
 
-    /** The time that the next start has to know. */
+    /** The promise duration to persist, which the server must wait out after a restart. */
     long longestNanos(long nowNanos) {
         return binds(nowNanos) ? Math.max(earlierNanos, ownNanos) : ownNanos;
     }

@@ -22,8 +22,8 @@ final class MembershipHistory {
     private final ArrayDeque<Known> known = new ArrayDeque<>();
 
     /**
-     * @param index the index up to which the log agrees with this membership: that of its entry, or
-     *     the base
+     * @param index the index of the membership's entry, or the last applied index if the membership
+     *     comes from the state machine
      */
     MembershipHistory(long index, Members members) {
         known.add(new Known(index, members, Quorums.of(members)));

@@ -22,7 +22,7 @@ final class Progress {
         SNAPSHOT
     }
 
-    /** No fetch from the journal is under way. */
+    /** The ticket value that means that no journal read is pending. */
     static final long NO_TICKET = 0;
 
     private static final int SLOW_START_BYTES = 1 << 10;
@@ -34,24 +34,25 @@ final class Progress {
     private long matchIndex;
 
     /**
-     * The size of a message doubles with each acknowledgement. Heartbeats wait behind entries, so a
-     * large first message on a slow link would end each leadership before it has achieved anything.
+     * The message size limit, which doubles with each acknowledgement (slow start). Heartbeats wait
+     * behind entries, so on a slow link a large first message would cost every new leader its
+     * leadership.
      */
     private int messageBytes = SLOW_START_BYTES;
 
-    /** Since when the messages in flight have had neither an acknowledgement nor a loss check. */
+    /** When the retransmission timer of the messages in flight was last restarted. */
     private long waitingSinceNanos;
 
     private LogId lastSentEntry = LogId.NONE;
 
-    /** Whether a loss check has followed the last entries. Earlier checks say nothing of them. */
+    /** Whether a loss check (an empty AppendEntries) was sent after the latest entries. */
     private boolean isCheckingLoss;
 
     private long heardAtNanos;
     private long sentAtNanos;
     private long sentCommit;
 
-    /** As much of that as the messages have proven to be in the follower's log. */
+    /** The part of the sent commitIndex that the follower can verify against its own log. */
     private long provenCommit;
 
     private long sentRound;
@@ -60,10 +61,7 @@ final class Progress {
     /** The follower elects nobody until this time on this server's clock. */
     private long promisedUntilNanos;
 
-    /**
-     * The last entry that was read from the journal for this follower. It is the prev of the next
-     * one.
-     */
+    /** The last entry read from the journal for this follower: the next message's prevLog. */
     private LogId fetchedLast = LogId.NONE;
 
     private long fetchTicket = NO_TICKET;
@@ -107,7 +105,7 @@ final class Progress {
         return sentRound;
     }
 
-    /** Whether it has an entry up to some index, and cannot know yet that this is committed. */
+    /** Whether the follower holds entries up to an index without knowing them committed. */
     boolean missesCommit(long index) {
         return provenCommit < Math.min(index, matchIndex());
     }
@@ -153,14 +151,14 @@ final class Progress {
         if (!inflight.isEmpty()) alarm.at(waitingSinceNanos + nanos + 1);
     }
 
-    /** A message leaves for the follower, with or without entries. */
+    /** Records that a message was sent to the follower, with or without entries. */
     void sent(long nowNanos, long commit, long round) {
         sentAtNanos = nowNanos;
         sentCommit = commit;
         sentRound = round;
     }
 
-    /** Entries up to this one leave for the follower. */
+    /** Records that the entries up to this one were sent to the follower. */
     void sentEntries(long nowNanos, LogId last, int bytes) {
         lastSentEntry = last;
         isCheckingLoss = false;
@@ -187,9 +185,9 @@ final class Progress {
     }
 
     /**
-     * The follower's log is durable and agrees up to this index. matchIndex never falls. A probe
-     * has succeeded when everything that it carried is matched. If a follower that gets a snapshot
-     * matches more than before, it has the snapshot or does not need it.
+     * Records that the follower's log is durable and matches up to this index. matchIndex never
+     * falls. A probe succeeds once all of its entries match. If a follower that is being sent a
+     * snapshot advances, it has the snapshot or does not need it.
      */
     void matched(long nowNanos, long index) {
         if (index <= matchIndex) return;

@@ -39,8 +39,7 @@ final class ProposalAppender {
             return;
         }
         if (!state.isVoter()) {
-            // This node leads only until its own removal is committed, so it might lose what it
-            // accepts.
+            // This leader is being removed, and might lose commands that it accepted now.
             refuse(proposals, new Refusal.NotLeader(Optional.empty()));
             return;
         }
@@ -59,8 +58,8 @@ final class ProposalAppender {
     }
 
     /**
-     * A command over the limit could never be sent. Callers limit their commands far below it, so
-     * it needs no refusal of its own.
+     * Whether a command fits the limits. An oversized one, which could never be sent, is refused as
+     * overload too: callers have far lower size limits, so it needs no error of its own.
      */
     private boolean hasCapacityFor(Proposal proposal) {
         int bytes = proposal.command().size();

@@ -8,15 +8,15 @@ import java.util.concurrent.TimeUnit;
  * @param electionTimeoutNanos T: a follower waits for its leader between T and 2 T, at random; a
  *     leader that hears from no quorum for T steps down; a server that has heard from a leader
  *     gives no vote for T
- * @param heartbeatNanos the longest time in which a leader sends a follower nothing. Heartbeats
- *     leave at its multiples on the node's clock
- * @param commitNoticeNanos so long after a commit, a leader tells an idle follower of it
+ * @param heartbeatNanos the heartbeat interval. Heartbeats are sent at its multiples on the node's
+ *     clock
+ * @param commitNoticeNanos the delay after which a leader tells an idle follower of a commit
  * @param retransmitNanos after this long without an acknowledgement, a leader checks whether
  *     entries were lost
  * @param closedDelayMinNanos when the connection from the leader closes, a node asks for pre-votes
  *     after a random delay of at least this
  * @param closedDelayMaxNanos the greatest such delay
- * @param bounds limits on what it holds and sends
+ * @param bounds limits on what the engine holds and sends
  * @param readLease whether a leader serves reads under a lease, and a follower promises it one
  */
 public record RaftConfig(
@@ -33,7 +33,7 @@ public record RaftConfig(
     public enum ReadLease {
         /** A round of messages confirms every read. */
         OFF,
-        /** No round is needed while a quorum has promised to elect nobody. */
+        /** Reads need no round of messages while a quorum has promised to elect nobody. */
         ON
     }
 
@@ -85,8 +85,8 @@ public record RaftConfig(
     public static final int DRIFT_PERCENT = 5;
 
     /**
-     * No series of elections makes a term jump further than this: with one every 300 ms it would
-     * take 40 years.
+     * The largest accepted jump in the term. With an election every 300 ms, a real cluster would
+     * need 40 years to get that far.
      */
     public static final long TERM_JUMP_MAX = 1L << 32;
 
@@ -123,7 +123,7 @@ public record RaftConfig(
                 ReadLease.OFF);
     }
 
-    /** The same with another election timeout and heartbeat. */
+    /** A copy with another election timeout and heartbeat interval. */
     public RaftConfig withTimes(long electionTimeout, long heartbeat) {
         return new RaftConfig(
                 electionTimeout,
@@ -149,7 +149,7 @@ public record RaftConfig(
                 readLease);
     }
 
-    /** The same with reads under a lease, or without. */
+    /** A copy with lease reads turned on or off. */
     public RaftConfig with(ReadLease lease) {
         return new RaftConfig(
                 electionTimeoutNanos,

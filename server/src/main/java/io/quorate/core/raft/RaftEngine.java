@@ -42,7 +42,7 @@ import java.util.random.RandomGenerator;
  */
 public final class RaftEngine implements Engine {
 
-    /** A leader waits this many election timeouts for its own disk. */
+    /** A leader steps down if its disk stalls for this many election timeouts. */
     private static final int DISK_TIMEOUTS = 2;
 
     private final RaftState state;
@@ -58,7 +58,7 @@ public final class RaftEngine implements Engine {
     private final ProposalAppender appender;
     private boolean isStarted;
 
-    /** The only engine of its node. */
+    /** Creates a standalone engine, with the default memory budgets. */
     public RaftEngine(
             RaftConfig config, NodeId self, RecoveredState recovered, RandomGenerator random) {
         this(config, self, recovered, random, LogMemory.defaults());
@@ -171,8 +171,8 @@ public final class RaftEngine implements Engine {
     }
 
     /**
-     * Clears a leader that this node has not heard from. A node that never campaigns would
-     * otherwise send its callers to that leader for ever.
+     * Forgets a leader that has gone silent. A node that never campaigns would otherwise redirect
+     * its callers to that leader forever.
      */
     private void clearSilentLeader() {
         if (state.isLeader() || state.leader().isEmpty()) return;

@@ -13,12 +13,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The log (Figure 2). Its newest part is in memory, from the entry after {@link #base} on. It knows
- * which entries were passed to the disk, which are durable, and which are applied. Applied entries
- * may leave the memory from the front. So may durable ones while nothing can be applied.
+ * The log (Figure 2). Its newest part is in memory, from the entry after {@link #base} on. It
+ * tracks which entries were submitted to the disk, which are durable, and which are applied.
+ * Applied entries may be evicted from memory, oldest first; so may durable ones while nothing can
+ * be applied.
  *
- * <p>The entries are in a circular buffer, in which an index has the slot {@code index & mask}. So
- * an entry needs no allocation.
+ * <p>The entries are in a circular buffer, in which an index has the slot {@code index & mask}, so
+ * appending allocates nothing.
  */
 final class RaftLog {
 
@@ -186,7 +187,7 @@ final class RaftLog {
         clampPendingWrites(from - 1);
     }
 
-    /** Earlier persists beyond an index do not belong to the log any more. */
+    /** Caps pending writes at an index, so that removed entries never count as durable. */
     private void clampPendingWrites(long index) {
         var clamped = new ArrayDeque<PendingWrite>(pendingWrites.size());
         for (PendingWrite write : pendingWrites) {
@@ -210,7 +211,7 @@ final class RaftLog {
             unloaded.beginAfter(to);
             appliedIndex = to.index();
             durableIndex = Math.max(durableIndex, to.index());
-            // Entries after the base were not passed to the disk either, so the disk loses nothing.
+            // Resetting the log on disk loses nothing: no later entry was submitted yet.
             if (unsubmittedFrom <= to.index()) rebaseDisk(to);
         } else {
             Arrays.fill(ring, null);
@@ -249,10 +250,7 @@ final class RaftLog {
         return bytes;
     }
 
-    /**
-     * Removes durable entries from memory, because nothing can be applied for now. At most so many
-     * bytes stay.
-     */
+    /** Evicts durable entries from memory, down to a size, while nothing can be applied. */
     void unload(long bytesMax) {
         while (cachedBytes > bytesMax && base.index() < durableIndex) {
             if (unloaded.isEmpty()) unloaded.beginAfter(base);
@@ -266,7 +264,7 @@ final class RaftLog {
         return diskBase.isPresent() || truncateFrom != 0 || unsubmittedFrom <= last.index();
     }
 
-    /** Adds the changes that were not submitted to the disk yet. */
+    /** Moves the changes not yet submitted to the disk into a list of journal records. */
     void takeUnsubmitted(List<JournalRecord> records) {
         if (diskBase.isPresent()) records.add(new JournalRecord.Rebased(diskBase.get()));
         if (truncateFrom != 0) records.add(new JournalRecord.Truncated(truncateFrom));
@@ -283,7 +281,7 @@ final class RaftLog {
         pendingWrites.add(new PendingWrite(ticket, last.index()));
     }
 
-    /** Everything up to this ticket is durable. */
+    /** Records that everything up to this ticket is durable. */
     void persisted(long ticket) {
         while (!pendingWrites.isEmpty() && pendingWrites.peekFirst().ticket() <= ticket) {
             durableIndex = Math.max(durableIndex, pendingWrites.removeFirst().lastIndex());
@@ -308,9 +306,7 @@ final class RaftLog {
         return cachedBytes - unappliedBytes;
     }
 
-    /**
-     * Removes applied entries up to an index from memory, while there are too many bytes of them.
-     */
+    /** Evicts applied entries up to an index from memory, until they fit the size limit. */
     void trim(long bytesMax, long upTo) {
         while (appliedBytes() > bytesMax && base.index() < Math.min(upTo, appliedIndex))
             dropFirst();
@@ -337,8 +333,8 @@ final class RaftLog {
     }
 
     /**
-     * The last index, up to a limit, to which the entries fit into the bytes; at least one entry
-     * counts. If the first is not in memory, the index before it.
+     * The last index, up to a limit, of a batch that fits the size limit; the first entry always
+     * fits. Returns {@code from - 1} if that entry is not in memory.
      */
     long endWithin(long from, long limit, int bytesMax) {
         if (!holds(from)) return from - 1;
@@ -363,8 +359,8 @@ final class RaftLog {
     }
 
     /**
-     * The last entry at or before an index whose term is at most a term; the first that is known if
-     * all are later. Terms never fall within a log, so this is a binary search.
+     * The last entry at or before {@code index} whose term is at most {@code term}, or else the
+     * first known entry. Terms never fall within a log, so this is a binary search.
      */
     LogId lastUpTo(long index, long term) {
         long low = firstKnown();

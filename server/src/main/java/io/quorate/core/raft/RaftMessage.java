@@ -130,9 +130,9 @@ public sealed interface RaftMessage extends PeerMessage {
     }
 
     /**
-     * Asks from which index on a read may be served.
+     * Asks the leader which index must be applied before a read is served.
      *
-     * @param context new for each request; the reply repeats it
+     * @param context a unique request id, which the reply repeats
      */
     record ReadIndex(long term, long context) implements RaftMessage {}
 

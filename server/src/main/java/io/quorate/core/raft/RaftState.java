@@ -44,9 +44,9 @@ final class RaftState {
     long slackNanos;
 
     /**
-     * Whether a candidate needs this learner's vote, and has an older log. It holds a joint
-     * membership that was never committed. Only a leader can remove that entry, and this node may
-     * be the only one that the voters can elect.
+     * Whether this learner has refused a candidate that needs its vote but has an older log. The
+     * candidate holds a joint membership that was never committed. Only a leader can remove that
+     * entry, and this node may be the only one that the voters can elect.
      */
     boolean blocksElection;
 
@@ -68,7 +68,7 @@ final class RaftState {
     private long commitIndex;
     private long committedAtNanos;
 
-    /** The last entry whose commit the followers wait for. */
+    /** The commit index that followers are waiting for, which is sent without delay. */
     long announcedIndex;
 
     RaftState(RaftConfig config, NodeId self, RecoveredState recovered, LogMemory memory) {
@@ -85,8 +85,8 @@ final class RaftState {
             }
         }
         HardState hardState = recovered.hardState();
-        // A snapshot can be durable before the term that came with it, and a hole may have taken a
-        // promise. No vote was given in the term that is entered for these reasons.
+        // Raise the term if a snapshot became durable before its term did, or if corruption may
+        // have lost a vote. This server has not voted in the raised term.
         long impliedTerm =
                 Math.max(recovered.base().term(), JournalRepair.firstTerm(recovered.hole()));
         boolean isTermImplied = impliedTerm > hardState.round();
@@ -165,9 +165,9 @@ final class RaftState {
     }
 
     /**
-     * Whether this node may campaign. A node that is no voter in the latest membership may still do
-     * so as long as that one can be truncated and the node is a voter in the one before. It may be
-     * the only node that the others can elect (thesis 4.2.2).
+     * Whether this node may campaign. A non-voter may if it votes in the previous membership and
+     * the latest one can still be truncated, since it may be the only node that the others can
+     * elect (thesis 4.2.2).
      */
     boolean mayCampaign() {
         if (repair.isUnderWay()) return false;
@@ -192,7 +192,7 @@ final class RaftState {
         if (memberships.truncate(from)) membersChanged(before);
     }
 
-    /** The log begins anew after an index, with the membership there. */
+    /** Adopts the membership of a snapshot that ends at this index. */
     void rebaseMembers(long index, Members membersThere) {
         EngineStatus.Role before = publicRole();
         Members members = members();
@@ -230,7 +230,7 @@ final class RaftState {
         isHardStateChanged = true;
     }
 
-    /** Gives the vote of this term. */
+    /** Casts this server's vote in the current term. */
     void vote(NodeId candidate) {
         InvariantViolation.require(
                 votedFor.isEmpty() || votedFor.get().equals(candidate),
@@ -243,7 +243,7 @@ final class RaftState {
         isHardStateChanged = true;
     }
 
-    /** Whether a crash would leave this term and vote as they are. */
+    /** Whether currentTerm and votedFor are durable. */
     boolean isHardStateDurable() {
         return !isHardStateChanged && hardStateTicket <= effects.persistedTicket();
     }

@@ -42,7 +42,7 @@ record RaftView(RaftState state) implements EngineView {
         return state.members();
     }
 
-    /** The same as a copy, with what a leader knows of its followers. */
+    /** A copy of the engine's status, which on a leader includes the followers' progress. */
     EngineStatus copy(Replication replication) {
         return new EngineStatus(
                 state.publicRole(),

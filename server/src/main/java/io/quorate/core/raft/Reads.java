@@ -25,7 +25,7 @@ final class Reads {
     private long termStartIndex;
 
     /**
-     * @param firstContext a random number, new at each start
+     * @param firstContext seeds the request ids; random, and new at each start
      */
     Reads(RaftState state, Replication replication, LeaderLease lease, long firstContext) {
         this.state = state;
@@ -55,7 +55,7 @@ final class Reads {
                         state.currentTerm(), context, index.isPresent(), index.orElse(0)));
     }
 
-    /** The leader responded in this term. */
+    /** Passes the leader's response to the reads that were forwarded to it. */
     void receive(NodeId from, ReadIndexReply reply) {
         OptionalLong index =
                 reply.confirmed() ? OptionalLong.of(reply.index()) : OptionalLong.empty();
@@ -71,7 +71,7 @@ final class Reads {
         state.effects.send(leader, new ReadIndex(state.currentTerm(), context));
     }
 
-    /** The leader cannot be reached or has stopped leading. */
+    /** Fails the forwarded reads, because the leader is unreachable or no longer leads. */
     void failForwarded() {
         forwarded.failAll();
     }
@@ -87,7 +87,7 @@ final class Reads {
         termStartIndex = noOpIndex;
     }
 
-    /** The number that every AppendEntries contains. */
+    /** The latest read round, whose number every AppendEntries carries. */
     long lastRound() {
         return rounds.lastRound();
     }
@@ -107,7 +107,7 @@ final class Reads {
                 Purpose.READ, follower -> follower.ackedRound() >= round);
     }
 
-    /** The leadership has ended. */
+    /** Fails the waiting reads and resets the round numbers when leadership ends. */
     void end() {
         rounds.end();
         rounds.renumber();
@@ -117,7 +117,7 @@ final class Reads {
         forwarded.tick(state.nowNanos());
     }
 
-    /** Reads that found too many rounds under way get theirs as soon as one has ended. */
+    /** Sets the alarm for read timeouts, and wakes at once if a delayed round can begin. */
     void arm(Alarm alarm) {
         forwarded.arm(alarm);
         if (rounds.canBeginRound() && state.commitIndex() >= termStartIndex) alarm.atOnce();

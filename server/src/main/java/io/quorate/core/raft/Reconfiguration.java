@@ -34,12 +34,12 @@ final class Reconfiguration {
     private Optional<PendingChange> pending = Optional.empty();
 
     /**
-     * A requested change that waits for an entry with incarnations. Such an entry is no change
-     * under way.
+     * A requested change that waits until an entry that only records incarnations is committed.
+     * Such an entry is no reason to refuse the change.
      */
     private Optional<DeferredChange> deferred = Optional.empty();
 
-    /** The index of the last such entry in this leadership; 0 if there is none. */
+    /** The index of this leader's last entry that recorded incarnations; 0 if none. */
     private long recordIndex;
 
     private long termStartIndex;
@@ -67,7 +67,7 @@ final class Reconfiguration {
         recordIndex = 0;
     }
 
-    /** A node has introduced itself with its data directory. */
+    /** Records the incarnation (data directory id) that a node has reported. */
     void nodeIdentified(NodeId node, long incarnation) {
         incarnations.met(node, incarnation, state.members());
     }
@@ -112,7 +112,7 @@ final class Reconfiguration {
         return keepsQuorum(target) ? Optional.empty() : Optional.of(new Refusal.WouldLoseQuorum());
     }
 
-    /** Whether an entry of this term is committed. Even a learner leads until then. */
+    /** Whether an entry of this term is committed. Until then, even a non-voter keeps leading. */
     boolean hasBegun() {
         return state.commitIndex() >= termStartIndex;
     }
@@ -185,7 +185,7 @@ final class Reconfiguration {
         for (Member member : members.members()) {
             boolean isToVote =
                     member.next() == Member.Suffrage.VOTER && member.now() != member.next();
-            // Every learner has to be asked, so that its rounds continue.
+            // Do not stop early: each check also advances that learner's catch-up round.
             if (isToVote && !isCaughtUp(member.id())) areAll = false;
         }
         return areAll;

@@ -26,7 +26,7 @@ final class RemovedFollowers {
         this.state = state;
     }
 
-    /** The membership in force has removed this follower. */
+    /** Starts tracking a follower that the current membership has removed. */
     void begin(Progress progress) {
         long deadline = state.nowNanos() + TIMEOUTS * state.config.electionTimeoutNanos();
         var follower = new RemovedFollower(progress, state.memberships.index(), deadline);

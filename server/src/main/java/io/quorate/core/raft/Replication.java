@@ -44,7 +44,10 @@ final class Replication {
         this.removedFollowers = new RemovedFollowers(state);
     }
 
-    /** "initialized to leader last log index + 1" and to 0 (Figure 2, nextIndex, matchIndex). */
+    /**
+     * Resets each follower's nextIndex, "initialized to leader last log index + 1", and its
+     * matchIndex to 0 (Figure 2).
+     */
     void begin() {
         end();
         for (NodeId member : state.members().ids()) follow(member, state.log.lastIndex() + 1);
@@ -196,7 +199,7 @@ final class Replication {
 
         for (Progress follower : followers.values()) {
             turnEnds(follower, round, heldByAll);
-            // A follower may stay silent for ever, and other groups need its link.
+            // A silent follower holds no in-flight budget, or it could block other groups forever.
             inflightShare(follower).hold(isRecentlyActive(follower) ? follower.inflightBytes() : 0);
         }
         if (removedFollowers.isEmpty()) return;
@@ -212,8 +215,8 @@ final class Replication {
     }
 
     /**
-     * Late entries may still be on a slow link or wait for a slow disk, where copies would only add
-     * to the delay. So an empty message follows them, which the follower rejects if any was lost.
+     * Checks whether unacknowledged entries were lost, by sending an empty message that the
+     * follower rejects if so. Resending them would only add to the delay of a slow link or disk.
      */
     private void checkForLoss(Progress follower, long round, long heldByAll) {
         long now = state.nowNanos();
@@ -286,16 +289,16 @@ final class Replication {
     }
 
     /**
-     * When a commit gets a message of its own. The clients that it has answered often write again
-     * before, and their entries take the news along. That saves each member two turns.
+     * When to send the commit index in a message of its own. Clients often write again before then,
+     * and the index is piggybacked, which saves each member two turns.
      */
     private long commitNoticeNanos() {
         return state.committedAtNanos() + state.config.commitNoticeNanos();
     }
 
     /**
-     * The matching entry if its term is in memory, and otherwise the beginning, where all logs
-     * agree.
+     * A heartbeat's prevLog: the entry at matchIndex if its term is in memory, else the start of
+     * the log, where all logs agree.
      */
     private LogId knownMatch(Progress follower) {
         long match = follower.matchIndex();
@@ -344,8 +347,8 @@ final class Replication {
     }
 
     /**
-     * A snapshot has reached a follower, or has failed. This is no acknowledgement. The leader
-     * still has to probe whether the logs agree there.
+     * Handles the end of a snapshot transfer. Success is not an acknowledgement: the leader still
+     * has to probe whether the logs agree there.
      */
     void snapshotEnded(NodeId to, Optional<LogId> base) {
         Progress follower = followers.get(to);

@@ -44,13 +44,13 @@ final class UnloadedEntries {
         throw new IllegalArgumentException(index + " is behind what was unloaded");
     }
 
-    /** Lets this part begin after an entry that is in it. If it is empty, it will begin there. */
+    /** Drops the entries up to this one. If this part is empty, it will begin after it. */
     void beginAfter(LogId id) {
         before = id;
         lastIndexes.values().removeIf(last -> last <= id.index());
     }
 
-    /** Lets this part end with an entry that is in it or right before it. */
+    /** Drops the entries after this one, which is in this part or right before it. */
     void endWith(LogId id) {
         lastIndexes.tailMap(id.term(), false).clear();
         if (id.index() > before.index()) lastIndexes.put(id.term(), id.index());

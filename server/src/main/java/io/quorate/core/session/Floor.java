@@ -18,7 +18,7 @@ public record Floor(long epoch, long revision) implements Comparable<Floor> {
         return byEpoch != 0 ? byEpoch : Long.compare(revision, other.revision);
     }
 
-    /** Whether a state at this position contains everything that the floor demands. */
+    /** Whether a state at this position satisfies the required minimum revision and epoch. */
     public boolean hasReached(Floor demanded) {
         return epoch == demanded.epoch && revision >= demanded.revision;
     }

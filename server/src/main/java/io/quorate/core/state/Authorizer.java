@@ -19,9 +19,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Judges each command where it is applied, by the rights that its entry finds. The member that took
- * the command has judged it before, but rights may change while it is in the log. A refused command
- * changes no row.
+ * Authorizes each command when it is applied, against the permissions at its place in the log. The
+ * member that accepted the command has checked it before, but permissions may have changed since. A
+ * refused command changes no row.
  */
 final class Authorizer {
 
@@ -72,8 +72,7 @@ final class Authorizer {
                     request.command() instanceof Command.Once once
                             ? clients.earlierOutcome(once, owner)
                             : Optional.empty();
-            // Nobody can say yet whether an open transaction is done, so its repeat must come
-            // again.
+            // The outcome of an open transaction is not known yet, so make the client retry.
             if (earlier.filter(Outcome.Begun.class::isInstance).isPresent())
                 return new Verdict.Refuse(new Rejection.KeyLocked());
             boolean wasDone = earlier.filter(Authorizer::isDone).isPresent();
@@ -90,7 +89,7 @@ final class Authorizer {
                 : new Verdict.Execute(request.command(), owner);
     }
 
-    /** A group votes on its part of a transaction by the rights of that one's caller. */
+    /** Authorizes this group's part of a transaction, as the user who began the transaction. */
     Verdict judgePart(Command.Prepare prepare) {
         return judge(
                 new Command.By(prepare.caller(), Command.Purpose.DIRECT, prepare.part().txn()));
@@ -101,7 +100,7 @@ final class Authorizer {
                 || why instanceof Rejection.ResponseNotCached;
     }
 
-    /** The lease of another user, whose place in a queue the command would use. */
+    /** Finds a lease that a lock's command uses but that belongs to another user. */
     private OptionalLong foreignLease(Command.By request, Owner owner) {
         return request.purpose() == Command.Purpose.LOCK
                         && request.command() instanceof Command.Change change

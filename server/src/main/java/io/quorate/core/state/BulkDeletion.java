@@ -29,12 +29,12 @@ import java.util.Optional;
 /**
  * One {@link Command.BulkDelete}, applied in steps of bounded time and memory. No other entry is
  * applied between them. The first steps measure the range, and the next copy its versions into the
- * history, under the next revision. The last is an ordinary batch that removes the range and makes
- * that revision.
+ * history, under the next revision. The last is an ordinary batch that removes the range and
+ * advances to that revision.
  *
- * <p>No reader looks beyond the state's revision, so only the last step shows. After a crash, or in
- * a snapshot, the entry comes again and writes the same history. Only a restored state goes on
- * without the entry, so {@link RestoreEpoch} removes those rows.
+ * <p>No reader looks beyond the current revision, so nothing is visible before the last step. After
+ * a crash or a snapshot install, the entry is replayed and writes the same history. Only a restored
+ * backup continues without the entry, so {@link RestoreEpoch} removes the copied rows.
  */
 final class BulkDeletion {
 
@@ -87,7 +87,7 @@ final class BulkDeletion {
         return phase == Phase.READY;
     }
 
-    /** Takes a step, and returns false if the store cannot take it now. */
+    /** Runs one step. Returns false if the store cannot accept the write now. */
     boolean step(StoreBatch batch) {
         var page = new Page();
         state.rows().begin();
@@ -138,7 +138,9 @@ final class BulkDeletion {
         return true;
     }
 
-    /** Adds the removal to a batch of its own. May be called again if the store refuses that. */
+    /**
+     * Adds the removal to an otherwise empty batch. May be repeated if the store refuses the batch.
+     */
     Outcome finish(StoreBatch batch) {
         if (rejection.isPresent()) return new Outcome.Refused(rejection.get());
         if (copied == 0) return new Outcome.Deleted(state.pending().revision(), 0);

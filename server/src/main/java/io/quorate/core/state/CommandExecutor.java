@@ -40,19 +40,19 @@ import java.util.function.Supplier;
 
 /**
  * Executes puts, deletes, transactions and lease expiry, one command after the other. Each takes
- * effect as a whole, or fails with an {@link Rejection} and changes nothing.
+ * effect as a whole, or fails with a {@link Rejection} and changes nothing.
  */
 final class CommandExecutor {
 
     static final Outcome KEY_LOCKED = new Outcome.Refused(new Rejection.KeyLocked());
 
-    /** Why a command is executed. */
+    /** The mode in which a command is executed. */
     private enum Run {
-        /** To check it, and to make its changes. */
+        /** Checks the command and applies its changes. */
         PLAIN,
-        /** To vote on a part. Its changes are dropped. */
+        /** A dry run that decides a two-phase commit vote. Its changes are dropped. */
         DRY,
-        /** To make the changes of a part. Nothing may refuse them. */
+        /** Applies a part that already has a yes vote, so no check may refuse it. */
         VOTED
     }
 
@@ -70,7 +70,7 @@ final class CommandExecutor {
     private Run run = Run.PLAIN;
 
     /**
-     * @param views shows the store as the earlier batches left it
+     * @param views opens a view of the store after the earlier batches
      * @param entryChanges collects the changes of a command
      */
     CommandExecutor(
@@ -137,7 +137,7 @@ final class CommandExecutor {
         return budget.rejection().<Outcome>map(Outcome.Refused::new).orElse(outcome);
     }
 
-    /** By keyspace: how much the last dry run would add. What it would free is not free yet. */
+    /** How much the last dry run would grow each keyspace. Shrinkage counts as 0 until commit. */
     SortedMap<Integer, Usage> growth() {
         SortedMap<Integer, Usage> growth = new TreeMap<>();
         for (EntryChanges.Change change : entryChanges.changes())
@@ -161,12 +161,12 @@ final class CommandExecutor {
         return outcome;
     }
 
-    /** Drops the rows of the last entry, which an idle group would keep in memory. */
+    /** Releases the last entry's rows, which an idle group would otherwise keep in memory. */
     void endBatch() {
         entryChanges.begin();
     }
 
-    /** Executes a change if the keyspaces have the quota for it. */
+    /** Executes a change, and rejects it if it exceeds a keyspace quota or the lease limit. */
     private Outcome executeChange(Command.Change change) {
         if (rules == ApplyRules.OF_VERSION_9 && change instanceof Command.Txn)
             budget.countEndedApart();
@@ -212,9 +212,9 @@ final class CommandExecutor {
     }
 
     /**
-     * Expires due leases as one change, as many as one entry may. The first one has the budget of a
-     * revoke. A later one ends whole or waits for the next entry. The keys of one stay while any is
-     * locked.
+     * Expires due leases as one change, up to the limit of one entry. The first lease gets the full
+     * budget of a revoke; each later one ends completely or waits for the next entry. A lease's
+     * keys stay while a transaction locks any of them.
      */
     void expireLeases(long now, ApplyRules entryRules, StoreBatch batch) {
         if (entryRules == ApplyRules.OF_VERSION_1) {
@@ -244,7 +244,7 @@ final class CommandExecutor {
         entryChanges.commit(batch);
     }
 
-    /** Keys of a lease, as rows in LATEST with their versions, as far as the budget goes. */
+    /** The keys attached to a lease, as rows of LATEST, up to the entry's budget. */
     private record Attached(List<Map.Entry<Bytes, VersionRow>> rows, boolean isComplete) {}
 
     private boolean isLocked(Attached keys) {
@@ -252,8 +252,8 @@ final class CommandExecutor {
     }
 
     /**
-     * A key whose lease has ended gets no new lock. Overlapping transactions could keep it for
-     * ever.
+     * Whether a transaction may lock this key. Not if its lease has ended, because overlapping
+     * transactions could then keep the key alive forever.
      */
     private boolean mayLock(VersionRow live) {
         if (run != Run.DRY) return true;
@@ -278,7 +278,7 @@ final class CommandExecutor {
     }
 
     /**
-     * Removes keys of a lease. If some are left, it stays as an ended one.
+     * Removes keys of a lease. If keys remain, the lease is kept but marked as ended.
      *
      * @return the number of removed keys that clients could see
      */
@@ -296,7 +296,7 @@ final class CommandExecutor {
         return count;
     }
 
-    /** Checks the lock's key in the state that all earlier entries have left. */
+    /** Executes a change only if its fencing token still matches the lock's key. */
     private Outcome executeFenced(Command.Fenced fenced) {
         Fence fence = fenced.fence();
         long created =
@@ -386,7 +386,7 @@ final class CommandExecutor {
                         : Optional.empty());
     }
 
-    /** Creates a lease for a single key when the command is complete. Returns the lease's id. */
+    /** Returns the id of a new lease for one key's TTL. It is granted if the command succeeds. */
     private long live(long ttlNanos) {
         if (rules == ApplyRules.OF_VERSION_1
                 && !leases.hasCapacityFor(ttlLeases.size() + 1, rules, owner)) {
@@ -453,7 +453,7 @@ final class CommandExecutor {
 
     private void visit(Keys keys, EntryChanges.Visitor visitor) {
         if (budget.rejection().isPresent()) return;
-        // An empty range has no lock that would keep its keyspace after a vote.
+        // Skip the check after a yes vote: the keyspace of an empty range may be deleted by now.
         if (run != Run.VOTED && !keyspaces.isLive(keys.keyspace())) {
             budget.reject(new Rejection.UnknownKeyspace(keys.keyspace()));
             return;

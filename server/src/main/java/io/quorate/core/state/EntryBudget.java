@@ -10,9 +10,9 @@ import io.quorate.core.state.row.VersionRow;
 import java.util.Optional;
 
 /**
- * Limits what one entry may cost. All replicas count the same. The limit is needed because the loop
- * does nothing else while it applies an entry, and keeps in memory everything that the entry
- * deletes and reads.
+ * Limits the work and memory of one log entry, identically on all replicas. The event loop does
+ * nothing else while it applies an entry, and keeps in memory everything that the entry deletes and
+ * reads.
  */
 final class EntryBudget {
 
@@ -54,7 +54,7 @@ final class EntryBudget {
         keysMax = ofKeys;
     }
 
-    /** Gives the versions that the entry supersedes, and does not return, a limit of their own. */
+    /** Counts replaced and deleted versions against a separate limit, unless they are returned. */
     void countEndedApart() {
         endedBytesMax = Limits.TXN_ENDED_BYTES_MAX;
     }

@@ -107,10 +107,12 @@ public final class KeyValueMachine {
     private RangeCounts counts;
     private BulkDeletion.Tables ofDeletions;
 
-    /** That of the next entry, if it has begun. */
+    /** The bulk delete in progress for the next entry, if any. */
     private Optional<BulkDeletion> deletion = Optional.empty();
 
-    /** All tables, in the order in which they write: the digest counts the rows of the others. */
+    /**
+     * All tables, in the order in which they write. The digest is last, since it covers the others.
+     */
     private List<StateTable> tables = List.of();
 
     /** Creates a machine that continues from the store's state, with a cache of 256 KiB. */
@@ -118,18 +120,18 @@ public final class KeyValueMachine {
         this(store, 256 << 10);
     }
 
-    /** The same, with a limit on the cache of latest versions, in bytes. */
+    /** Creates a machine whose cache of latest versions holds at most this many bytes. */
     public KeyValueMachine(Store store, int cacheBytes) {
         this(store, new LatestCache(cacheBytes));
     }
 
-    /** The same, with a cache that shares the memory of another. */
+    /** Creates a machine whose cache shares its memory budget with {@code shared}. */
     public KeyValueMachine(Store store, LatestCache shared) {
         this.cache = shared;
         switchStore(store);
     }
 
-    /** Switches to another store, which a snapshot brought, and clears the cache. */
+    /** Reloads all state from a store, such as that of a snapshot, and clears the cache. */
     public void switchStore(Store another) {
         this.store = another;
         this.cache = cache.newSharedCache();
@@ -202,7 +204,7 @@ public final class KeyValueMachine {
      * Turns the state into that of a new cluster with the next epoch. See {@link RestoreEpoch}.
      *
      * @param clusterId the new cluster's id
-     * @return false if the store cannot take that now; the epoch has then not begun
+     * @return false if the store cannot accept the write now; the epoch has then not begun
      */
     public boolean beginEpoch(long clusterId) {
         boolean isBegun = new RestoreEpoch(store, clusterId).begin();
@@ -221,19 +223,17 @@ public final class KeyValueMachine {
         return digest.digest();
     }
 
-    /**
-     * The members' latest reports on their states, from the last entry that carries such reports.
-     */
+    /** The members' latest digest reports, from the last entry that carried any. */
     public DigestReports digestReports() {
         return comparison.reports();
     }
 
-    /** The verdict that follows from the latest and the earlier reports. */
+    /** The verdict of the corruption check, from the latest and earlier digest reports. */
     public DigestVerdict digestVerdict() {
         return comparison.verdict();
     }
 
-    /** The member whose state the operator keeps in the current divergence, if there is one. */
+    /** The member whose state the operator chose to keep in the current divergence, if any. */
     public Optional<NodeId> chosenState() {
         return comparison.chosen();
     }
@@ -244,9 +244,9 @@ public final class KeyValueMachine {
     }
 
     /**
-     * How often the state was restored for a new cluster, or went on in a promoted site or a sole
-     * survivor. The same revision in another epoch means other changes. The epoch is stored as a
-     * row, so snapshots contain it.
+     * The epoch: how often the cluster was restored from a backup, or failed over to a promoted
+     * site or a sole survivor. The same revision in another epoch means other changes. The epoch is
+     * stored as a row, so snapshots contain it.
      */
     public long epoch() {
         return epoch;
@@ -275,12 +275,12 @@ public final class KeyValueMachine {
         return leases(Owner.ANYONE);
     }
 
-    /** Those of them that exist for an owner. */
+    /** The live leases that an owner can see, ascending. */
     public List<Long> leases(Owner owner) {
         return leases.all(owner);
     }
 
-    /** Whether the present rights refuse a command, or its part of a transaction. */
+    /** Whether current permissions deny a command, or this group's part of a transaction. */
     public boolean denies(Command command) {
         Authorizer.Verdict verdict =
                 command instanceof Command.Prepare prepare
@@ -289,12 +289,12 @@ public final class KeyValueMachine {
         return verdict instanceof Authorizer.Verdict.Refuse;
     }
 
-    /** Whether a lease was granted without a user, so that every user finds it. */
+    /** Whether a lease was granted without a user, so that every user can see it. */
     public boolean isEverybodysLease(long lease) {
         return leases.isEverybodys(lease);
     }
 
-    /** The first keys that are attached to a lease. */
+    /** Up to {@code max} of the keys that are attached to a lease. */
     public List<KeySpan> keysOfLease(long lease, int max) {
         List<KeySpan> keys = new ArrayList<>();
         try (var attached = new LeaseKeyReader(store::view)) {
@@ -313,7 +313,7 @@ public final class KeyValueMachine {
         return leases.committedCount() + clients.committedCount();
     }
 
-    /** The number of those that a user owns. */
+    /** The number of leases and registered clients that a user owns. */
     public int leasesAndClientsOf(long user) {
         return leases.countOf(user) + clients.countOf(user);
     }
@@ -324,13 +324,13 @@ public final class KeyValueMachine {
     }
 
     /**
-     * The transactions across groups after the last applied entry. A snapshot brings another table.
+     * The transactions across groups, as last applied. Installing a snapshot replaces this table.
      */
     public TxnTable txns() {
         return txns;
     }
 
-    /** The directory after the last applied entry. Only group 1 has locations in it. */
+    /** The keyspace directory after the last applied entry. It is empty outside group 1. */
     public Directory directory() {
         return directory.committed();
     }
@@ -357,7 +357,7 @@ public final class KeyValueMachine {
         return durableApplied(store);
     }
 
-    /** Reads the same from a store. Any thread may call it. */
+    /** Reads a store's last durably applied entry. Any thread may call it. */
     public static LogId durableApplied(Store store) {
         return store.durable(ColumnFamily.META, RowLayout.APPLIED_KEY)
                 .map(row -> RowLayout.Applied.decode(row).id())
@@ -365,14 +365,13 @@ public final class KeyValueMachine {
     }
 
     /**
-     * Applies the next entries in one batch: all of them, or only the first ones if these are
-     * enough work for a batch.
+     * Applies the next entries in one batch: all of them, or a prefix if the batch fills up.
      *
-     * @param entries the first follows {@link #applied()}, and each other one follows the one
-     *     before; about {@link Limits#APPLY_BYTES_MAX} at most
+     * @param entries consecutive entries, starting right after {@link #applied()}; about {@link
+     *     Limits#APPLY_BYTES_MAX} at most
      * @return one outcome for each applied entry; none after a step of a {@link BulkDeletion}.
-     *     Empty if the store cannot take them now. Nothing has then changed, and the caller has to
-     *     apply them again later
+     *     Empty if the store cannot accept writes now. Nothing has then changed, and the caller
+     *     must retry later
      */
     public Optional<List<Outcome>> apply(List<Entry> entries) {
         if (entries.isEmpty()) return Optional.of(List.of());
@@ -426,7 +425,7 @@ public final class KeyValueMachine {
         return entry.kind() == Entry.Kind.COMMAND && CommandCodec.isBulkDelete(entry.payload());
     }
 
-    /** Empty unless the entry is a bulk delete that its user may make, and meets no lock. */
+    /** Starts a deletion if the entry is an authorized bulk delete that no lock blocks. */
     private Optional<BulkDeletion> beginDeletion(Entry entry) {
         return isBulkDelete(entry)
                         && authorizer.judge(CommandCodec.decode(entry.payload()))
@@ -470,15 +469,18 @@ public final class KeyValueMachine {
     }
 
     /**
-     * The only member of a group may be a sole survivor, which lacks entries that other groups know
-     * of.
+     * Expires copied permissions and skips transaction numbers. A group's only member may be a sole
+     * survivor, which lacks entries that other groups know of.
      */
     private void allowForLostEntries() {
         if (!isOfFirstGroup()) accounts.expireCopy();
         if (version.now() >= ClusterVersion.WITH_MULTI_TXNS) txns.skipNumbers();
     }
 
-    /** A sole survivor may have lost this entry too, and then could not skip numbers before. */
+    /**
+     * Raises the cluster version. A sole survivor that had lost this entry could not skip
+     * transaction numbers earlier, so it skips them now.
+     */
     private Outcome raiseVersion(Command.RaiseVersion raise) {
         boolean bringsTxns =
                 version.now() < ClusterVersion.WITH_MULTI_TXNS
@@ -540,8 +542,8 @@ public final class KeyValueMachine {
     }
 
     /**
-     * Skips to a power of two, so that a history has few such jumps however often a client asks.
-     * The batch ends here, because the next skip reads this one from the store.
+     * Skips to a power-of-two revision, which keeps jumps few however often clients ask. Also ends
+     * the batch, because the next skip reads this one from the store.
      */
     private Outcome skipTo(long revision) {
         long last = pending.revision();
@@ -554,7 +556,7 @@ public final class KeyValueMachine {
         return NOTHING;
     }
 
-    /** Advances the time. If more is due than one entry may end, the leader writes another one. */
+    /** Advances log time and expires what is due. The leader writes another entry for any rest. */
     private Outcome advanceTime(long nanos, ApplyRules rules) {
         time.advanceTo(nanos);
         clients.expire(time.now(), rules);
@@ -576,8 +578,8 @@ public final class KeyValueMachine {
     }
 
     /**
-     * A change that meets a lock is not recorded, so its client can repeat it under the same
-     * number.
+     * Applies a change exactly once. One that a lock blocks is not recorded, so the client can
+     * retry it with the same sequence number.
      */
     private Outcome applyOnce(
             Command.Once applyOnce, long index, ApplyRules rules, Owner owner, Caller caller) {
@@ -606,7 +608,7 @@ public final class KeyValueMachine {
         return jumps;
     }
 
-    /** Says for which revisions the state knows an age. */
+    /** The time marks from which the age of revisions is known. */
     public RevisionTimeMarks historyMarks() {
         return history.marks(revision());
     }
@@ -614,7 +616,7 @@ public final class KeyValueMachine {
     /**
      * Purges history rows that no request can reach any more.
      *
-     * @return false if the store cannot take that now; nothing has then changed
+     * @return false if the store cannot accept the write now; nothing has then changed
      */
     public boolean purge(PurgeRows rows) {
         rows.remove(batch);

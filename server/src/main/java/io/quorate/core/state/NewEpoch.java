@@ -9,21 +9,23 @@ import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
 
 /**
- * The beginning of a new history, after a restore, a promotion or {@code --sole-survivor}. The old
- * history may have given out revisions, ids and numbers that the state does not know, and clients
- * may come back with them. So the epoch grows, which ends sessions, and all those numbers jump.
- * {@link RestoreEpoch} and {@link PromotionEpoch} add what only their way needs.
+ * The start of a new history, after a restore, a promotion or {@code --sole-survivor}. The old
+ * history may have issued revisions, ids and numbers that this state does not know, and clients may
+ * still present them. So the epoch grows, which ends sessions, and all those counters jump ahead.
+ * {@link RestoreEpoch} and {@link PromotionEpoch} add the steps specific to each case.
  *
- * @param number that of the new epoch
+ * @param number the number of the new epoch
  * @param jump how far revisions, and the ids of leases and clients, jump
- * @param keyspacesJump how far the numbers of keyspaces jump. They have only 31 bits
+ * @param keyspacesJump how far keyspace ids jump. They have only 31 bits
  */
 public record NewEpoch(long number, long jump, int keyspacesJump) {
 
-    /** The least jump of a restore. At 100,000 writes a second, that is eleven days. */
+    /** The smallest revision jump of a restore: eleven days at 100,000 writes a second. */
     static final long RESTORE_JUMP_MIN = 100_000_000_000L;
 
-    /** A restore of a backup from before several failovers still has to land above them all. */
+    /**
+     * The smallest jump of a failover. It is small enough for a restore to pass several of them.
+     */
     static final long FAILOVER_JUMP_MIN = RESTORE_JUMP_MIN / 10;
 
     private static final long FAILOVER_JUMP_MAX = 2 * FAILOVER_JUMP_MIN;
@@ -32,13 +34,16 @@ public record NewEpoch(long number, long jump, int keyspacesJump) {
     static final int FAILOVER_KEYSPACES_JUMP = RESTORE_KEYSPACES_JUMP / 10;
 
     /**
-     * One backup may be restored twice, and two sites may both be promoted. So each jumps by one of
-     * this many distances. Even after a thousand restores, JSON can represent the numbers exactly.
+     * How many different jump distances there are, so that two restores of one backup, or two
+     * promoted sites, are unlikely to collide. Even after a thousand restores, JSON can represent
+     * the numbers exactly.
      */
     public static final int DISTANCES = 100;
 
     /**
-     * @param clusterId the new cluster's id, which is as good as random, and the same on all its
+     * The epoch after a restore.
+     *
+     * @param clusterId the new cluster's id, which is effectively random, and the same on all its
      *     members
      */
     static NewEpoch ofRestore(long ended, long clusterId) {
@@ -47,10 +52,12 @@ public record NewEpoch(long number, long jump, int keyspacesJump) {
     }
 
     /**
+     * The epoch after a failover.
+     *
      * @param members the promoted site, or the sole survivor
      */
     static NewEpoch ofFailover(long ended, Members members) {
-        // A group that has missed a whole epoch must pass the revisions of that one too.
+        // A group that missed whole epochs must also jump past their revisions.
         long missed = (members.epoch() - ended - 1) * FAILOVER_JUMP_MAX;
         int distance = Math.floorMod(members.voters().first().name().hashCode(), DISTANCES);
         long spread = distance * (FAILOVER_JUMP_MAX - FAILOVER_JUMP_MIN) / DISTANCES;

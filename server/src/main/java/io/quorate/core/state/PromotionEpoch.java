@@ -30,8 +30,8 @@ record PromotionEpoch(
 
     /**
      * @param before the members before the entry, if an entry has ever changed them
-     * @param epoch the one that ends
-     * @param now the time of the log
+     * @param epoch the epoch that ends
+     * @param now the log time
      */
     void begin(Entry entry, Optional<Members> before, long epoch, long now, StoreBatch batch) {
         Members members = Members.of(entry);
@@ -53,7 +53,7 @@ record PromotionEpoch(
         accounts.beginEpoch();
         keyspaces.skipNumbers(next.keyspacesJump());
         directory.beginEpoch(members, epoch);
-        // Only a promotion moves the votes. A sole survivor's rings wait for the operator.
+        // Replace lost rings only after a promotion. A sole survivor leaves that to the operator.
         if (members.switchovers() > before.map(Members::switchovers).orElse(0L))
             directory.replaceLostRings(members);
     }

@@ -29,18 +29,18 @@ import java.util.Optional;
 
 /**
  * Begins a {@link NewEpoch} when a backup is restored, which turns the saved state into that of a
- * new cluster. Log indexes jump as far as revisions, on every member of the new cluster alike.
+ * new cluster. Log indexes jump as far as revisions, identically on every member.
  *
- * <p>The new state has no members, no reports on states and no registered clients, because the
- * clients may have received responses that the saved table does not know. It has no open
- * transactions across groups: their prepared parts are dropped.
+ * <p>The new state has no members and no digest reports. It has no registered clients, because they
+ * may have received responses that the backup does not know. Open transactions across groups are
+ * dropped, with their prepared parts.
  */
 final class RestoreEpoch {
 
-    /** Keeps each batch small. */
+    /** The most rows to delete in one write batch. */
     private static final int ROWS_PER_BATCH = 10_000;
 
-    /** Fewer, because these rows contain keys. */
+    /** The batch limit for history rows. It is lower, because these rows contain keys. */
     private static final int HISTORY_ROWS_PER_BATCH = 500;
 
     private final Store store;
@@ -58,14 +58,16 @@ final class RestoreEpoch {
     /**
      * Begins the epoch.
      *
-     * @return false if the store cannot take it; the epoch has then not begun, but registered
-     *     clients may be gone
+     * @return false if the store cannot accept the writes; the epoch has then not begun, but
+     *     registered clients may be gone
      */
     boolean begin() {
         return removeClientsAndTxns() && removeUnfinishedHistory() && write(this::beginRows);
     }
 
-    /** What a {@link BulkDeletion} had copied when the state was saved. */
+    /**
+     * Removes the history that an unfinished {@link BulkDeletion} had written before the backup.
+     */
     private boolean removeUnfinishedHistory() {
         long revision = saved().revision() + 1;
         ChangeId first = ChangeId.first(revision);
@@ -143,7 +145,10 @@ final class RestoreEpoch {
                 new RowLayout.Applied(last, revision).encode());
     }
 
-    /** Another group's copy may be from a later time than group 1, so it gets a new one. */
+    /**
+     * Restores the users in group 1. Other groups drop their copy, which may be newer than group
+     * 1's.
+     */
     private void restoreAccounts() {
         Optional<Bytes> row = store.get(ColumnFamily.META, AccountTable.KEY);
         if (row.isEmpty()) return;
@@ -154,7 +159,7 @@ final class RestoreEpoch {
                         .map(its -> AccountCodec.encode(AccountCodec.decode(its).restored())));
     }
 
-    /** Gives a busy store time to catch up. Nothing else waits here. */
+    /** Writes one batch. If the store is busy, waits for a flush and tries once more. */
     private boolean write(Runnable changes) {
         batch.clear();
         digest.begin();

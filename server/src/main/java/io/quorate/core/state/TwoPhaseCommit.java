@@ -21,11 +21,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Applies the entries of transactions across groups. {@code docs/internals/two-phase-commit.md} has
- * the protocol.
+ * Applies the log entries of transactions across groups. {@code docs/internals/two-phase-commit.md}
+ * has the protocol.
  *
- * <p>A vote for yes cannot fail later: the rows that the part has read cannot change under its
- * locks, and the space that it needs is reserved.
+ * <p>A part cannot fail after a yes vote: its locks keep the rows that it read from changing, and
+ * the space that it needs is reserved.
  */
 final class TwoPhaseCommit {
 
@@ -51,8 +51,8 @@ final class TwoPhaseCommit {
     }
 
     /**
-     * Begins a transaction whose first part is allowed and meets no lock. If that part fails, no
-     * other group learns of it.
+     * Begins a transaction whose first part is authorized and not blocked by a lock. If that part
+     * fails, no other group learns of the transaction.
      */
     Outcome begin(
             Command.MultiTxn txn,
@@ -85,7 +85,7 @@ final class TwoPhaseCommit {
         return NOTHING;
     }
 
-    /** A lock in the way is no vote. The leader proposes the step again. */
+    /** Votes on a part. If a lock blocks it, no vote is recorded, and the leader retries. */
     private Outcome prepare(Command.Prepare prepare) {
         if (txns.hasReleased(prepare.id()) || txns.part(prepare.id()).isPresent()) return NOTHING;
         if (txns.blocks(prepare)) return CommandExecutor.KEY_LOCKED;
@@ -124,8 +124,8 @@ final class TwoPhaseCommit {
             txns.finish(id, prepared.writers(), done.revision(), done.results());
         } else if (!txns.hasReleased(id)
                 && part.filter(PartState.Finished.class::isInstance).isEmpty()) {
-            // A sole survivor has lost its vote, and the part with it. The coordinator must not
-            // wait for ever.
+            // A sole survivor lost its vote and its part. Finish anyway, or the coordinator waits
+            // forever.
             txns.finish(id, List.of(), PartState.Finished.LOST, List.of());
         }
     }

@@ -6,7 +6,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
-/** Whole numbers that sort as bytes: the highest byte first, never negative. */
+/** Big-endian integers. For non-negative ones, byte order equals numeric order. */
 public final class BigEndian {
 
     private static final VarHandle LONG =

@@ -5,15 +5,15 @@ package io.quorate.core.store;
  * so there are only these four. New kinds of rows go into {@link #META} under their own prefix.
  */
 public enum ColumnFamily {
-    /** Key to its live version. A delete removes the row. */
+    /** Maps a key to its current version. A delete removes the row. */
     LATEST,
     /**
-     * Maps (key, superseding revision) to the change that has the superseded version, but only for
-     * some versions.
+     * A sparse index: maps (key, superseding revision) to the change that holds the superseded
+     * version.
      */
     HISTORY,
-    /** (Revision, ordinal) to the key that it changed and the version that it superseded. */
+    /** Maps (revision, ordinal) to the changed key and the version that was superseded. */
     CHANGES,
-    /** The few rows of the state machine itself, by key prefix. */
+    /** The state machine's own metadata, separated by key prefix. */
     META
 }

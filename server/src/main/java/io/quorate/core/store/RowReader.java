@@ -51,7 +51,7 @@ public final class RowReader {
         return row.at(at++) & 0xFF;
     }
 
-    /** The next number of {@link Varints}, which is never negative in rows. */
+    /** The next varint (see {@link Varints}), which is never negative in rows. */
     public long varint() {
         long number = 0;
         for (int shift = 0; shift < 63; shift += 7) {
@@ -92,12 +92,12 @@ public final class RowReader {
         return take(intVarint());
     }
 
-    /** The next text. */
+    /** The next length-prefixed UTF-8 string. */
     public String text() {
         return new String(sized().toArray(), StandardCharsets.UTF_8);
     }
 
-    /** The next constant, which is one of these. */
+    /** The next enum constant, which is stored as its position in the given array. */
     public <T> T choice(T[] constants) {
         int position = unsignedByte();
         if (position >= constants.length) throw malformed("has the unknown constant " + position);

@@ -24,19 +24,19 @@ public final class RowWriter {
         return this;
     }
 
-    /** A number of {@link Varints}, which is not negative. */
+    /** Writes a non-negative number as a varint (see {@link Varints}). */
     public RowWriter varint(long number) {
         reserve(Varints.BYTES_MAX);
         at = Varints.write(to, at, number);
         return this;
     }
 
-    /** Bytes with their length before them. */
+    /** Writes bytes with a length prefix. */
     public RowWriter sized(Bytes bytes) {
         return varint(bytes.size()).raw(bytes);
     }
 
-    /** Any number in eight bytes, the highest byte first. */
+    /** Writes a number as eight big-endian bytes. */
     public RowWriter fixedLong(long number) {
         reserve(Long.BYTES);
         BigEndian.putLong(to, at, number);
@@ -44,7 +44,7 @@ public final class RowWriter {
         return this;
     }
 
-    /** Bytes alone. */
+    /** Writes bytes without a length prefix. */
     public RowWriter raw(Bytes bytes) {
         reserve(bytes.size());
         System.arraycopy(bytes.array(), bytes.arrayOffset(), to, at, bytes.size());
@@ -57,7 +57,7 @@ public final class RowWriter {
         return sized(Bytes.utf8(text));
     }
 
-    /** A constant by its position, so its type may only grow at the end. */
+    /** Writes an enum's ordinal, so new constants may only be added at the end of the enum. */
     @SuppressWarnings("EnumOrdinal")
     public RowWriter choice(Enum<?> constant) {
         return unsignedByte(constant.ordinal());

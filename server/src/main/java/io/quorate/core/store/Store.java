@@ -5,8 +5,8 @@ import io.quorate.core.Bytes;
 import java.util.Optional;
 
 /**
- * The port to the database below the state machine: four column families of rows in unsigned byte
- * order.
+ * The interface to the database below the state machine: four column families of rows in unsigned
+ * byte order.
  *
  * <p>A batch is atomic. It is in memory at once, and on the disk after a flush. After a crash the
  * store holds the state after some batch, the same one for all families, and at least as new as the
@@ -18,7 +18,7 @@ import java.util.Optional;
  */
 public interface Store extends AutoCloseable {
 
-    /** A full disk takes deletes down to so many {@link #freeBytes}. Compactions need the rest. */
+    /** Deletes are refused below this many {@link #freeBytes}, which compactions need. */
     long DELETES_FREE_BYTES_MIN = 32 << 20;
 
     /** The current value of a row. */

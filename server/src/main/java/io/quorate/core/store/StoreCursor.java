@@ -11,23 +11,23 @@ public interface StoreCursor extends AutoCloseable {
     /** Whether the cursor is at a row. */
     boolean isValid();
 
-    /** The row's key. Only on a row. */
+    /** The current row's key. The cursor must be at a row. */
     Bytes key();
 
-    /** The row's value. Only on a row. */
+    /** The current row's value. The cursor must be at a row. */
     Bytes value();
 
-    /** Goes to the next row. Only on a row. */
+    /** Moves to the next row. The cursor must be at a row. */
     void next();
 
-    /** Moves past up to so many rows, without reading them, and returns how many there were. */
+    /** Skips up to {@code rowsMax} rows without reading them, and returns how many. */
     default int advance(int rowsMax) {
         int rows = 0;
         for (; rows < rowsMax && isValid(); rows++) next();
         return rows;
     }
 
-    /** Goes to the first row at or after a key that is not before the cursor's first bound. */
+    /** Moves to the first row at or after a key, which must not be below the lower bound. */
     void seek(Bytes key);
 
     /**

@@ -5,12 +5,12 @@ import io.quorate.core.Bytes;
 import java.util.Optional;
 
 /**
- * A store as it was at one moment. One thread at a time may use it, and any thread may. Until it is
+ * A point-in-time snapshot of a store. Any thread may use it, but only one at a time. Until it is
  * closed, the store cannot reclaim the rows that it shows.
  */
 public interface StoreView extends AutoCloseable {
 
-    /** The row's value at that moment. */
+    /** The row's value when the view was created. */
     Optional<Bytes> get(ColumnFamily family, Bytes key);
 
     /**

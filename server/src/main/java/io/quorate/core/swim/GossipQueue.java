@@ -12,7 +12,7 @@ import java.util.List;
  */
 final class GossipQueue {
 
-    /** An update is sent so many times the binary logarithm of the number of members. */
+    /** Each update is gossiped this factor times log2 of the member count. */
     private static final int RETRANSMIT_FACTOR = 3;
 
     private static final class Item {

@@ -2,12 +2,12 @@ package io.quorate.core.swim;
 
 /** Whether one member believes another to be alive, suspect or dead. */
 public enum MemberLiveness {
-    /** Nothing was heard of it yet, or it is not probed. */
+    /** The member has not been heard from yet, or is not probed. */
     UNKNOWN,
     ALIVE,
-    /** It has missed a probe, and may still refute that. */
+    /** The member has missed a probe, and may still refute the suspicion. */
     SUSPECT,
-    /** It has not refuted in time. It is alive again as soon as it does. */
+    /** The member has not refuted the suspicion in time. It is alive again once it does. */
     DEAD;
 
     boolean isSuspectOrDead() {

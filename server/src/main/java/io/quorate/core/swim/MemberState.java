@@ -10,10 +10,10 @@ final class MemberState {
     MemberUpdate update;
     MemberLiveness liveness = MemberLiveness.UNKNOWN;
 
-    /** The link, until the member has acknowledged a datagram, and after it has missed one. */
+    /** How to reach the member: by its connection, unless it acknowledges UDP datagrams. */
     SwimTransport transport = SwimTransport.LINK;
 
-    /** How many of its turns have passed without a probe since the last one. */
+    /** How many probes of this member were skipped in a row. */
     int probesSkipped;
 
     MemberState(NodeId id, long addedNanos) {

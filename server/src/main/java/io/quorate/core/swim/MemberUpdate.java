@@ -10,11 +10,11 @@ import java.util.List;
  *
  * @param incarnation only the member raises it, to refute all accusations so far (SWIM, 4.2). It
  *     wraps around, so no accusation is too high to be refuted
- * @param accusers those whose own probes it has missed in this incarnation; none if it is alive
+ * @param accusers the members whose probes it has missed in this incarnation; empty if it is alive
  */
 public record MemberUpdate(NodeId member, int incarnation, List<NodeId> accusers) {
 
-    /** More accusers make a suspicion no shorter. */
+    /** The most accusers kept, since more would not shorten the suspicion timeout. */
     static final int ACCUSERS_MAX = 3;
 
     public MemberUpdate {
@@ -38,7 +38,7 @@ public record MemberUpdate(NodeId member, int incarnation, List<NodeId> accusers
         return incarnation - other.incarnation > 0;
     }
 
-    /** The later incarnation counts. Within one, accusers add up. */
+    /** Merges two updates: the later incarnation wins, and within one, accusers add up. */
     MemberUpdate merge(MemberUpdate other) {
         if (other.isLaterThan(this)) return other;
         if (other.incarnation != incarnation || !other.isAccusation()) return this;
@@ -47,7 +47,7 @@ public record MemberUpdate(NodeId member, int incarnation, List<NodeId> accusers
         return new MemberUpdate(member, incarnation, both);
     }
 
-    /** Its size in a datagram. */
+    /** The update's size in a datagram. */
     int bytes() {
         int bytes = bytes(member) + Integer.BYTES + 1;
         for (NodeId accuser : accusers) bytes += bytes(accuser);

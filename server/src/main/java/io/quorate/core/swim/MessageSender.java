@@ -29,7 +29,7 @@ final class MessageSender {
 
     /**
      * Refutes an accusation of this member with a higher incarnation, unless it has done so before.
-     * The accusation says which incarnation it takes, so none has to survive a restart.
+     * The new incarnation is derived from the accusation, so none has to be persisted.
      */
     boolean refute(MemberUpdate update) {
         if (!update.isAccusation() || own.isLaterThan(update)) return false;
@@ -52,8 +52,9 @@ final class MessageSender {
     }
 
     /**
-     * A suspect learns of the suspicion from every message (Lifeguard, IV.C). Prober and relay tell
-     * each other what they know of the target. So nothing depends on the luck of gossip.
+     * Sends a message with gossip. It always tells a suspect that it is suspected (Lifeguard,
+     * IV.C), and prober and relay always exchange the target's state, so neither depends on random
+     * gossip.
      */
     void send(NodeId to, Kind kind, Probe probe, SwimTransport transport) {
         var updates = new ArrayList<MemberUpdate>();

@@ -27,7 +27,7 @@ final class ProbeOrder {
         this.random = random;
     }
 
-    /** Holds these members and no others. Returns those that have left. */
+    /** Replaces the set of members, and returns those that were removed. */
     List<MemberState> setMembers(long nowNanos, List<NodeId> ids) {
         List<MemberState> left = order.stream().filter(peer -> !ids.contains(peer.id)).toList();
         order.removeAll(left);
@@ -52,7 +52,7 @@ final class ProbeOrder {
         return order.size() + 1;
     }
 
-    /** The next one to probe. The dead keep their turn, because they are still members. */
+    /** The next member to probe. Dead ones are probed too, because they are still members. */
     Optional<MemberState> next() {
         if (order.isEmpty()) return Optional.empty();
         position = (position + 1) % order.size();

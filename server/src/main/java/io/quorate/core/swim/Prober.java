@@ -18,7 +18,7 @@ final class Prober {
 
     private static final int INDIRECT_PROBERS_MAX = 3;
 
-    /** After so many turns a member is probed in any case, to see whether datagrams still pass. */
+    /** The most probes of a member skipped in a row. The next checks that UDP still works. */
     private static final int PROBES_SKIPPED_MAX = 25;
 
     /**
@@ -52,7 +52,7 @@ final class Prober {
         this.suspicions = suspicions;
     }
 
-    /** Begins a period. An open probe then counts for nothing. */
+    /** Begins a protocol period, and discards any pending probe. */
     void begin(long nowNanos) {
         begin(nowNanos, List.of());
     }
@@ -66,16 +66,13 @@ final class Prober {
         else skip(nowNanos, next.get());
     }
 
-    /**
-     * The next turn comes at a multiple of the period, when the node wakes for its heartbeats
-     * anyway.
-     */
+    /** Skips a probe. The next period is aligned with the heartbeats, to share their wake-up. */
     private void skip(long nowNanos, MemberState target) {
         target.probesSkipped++;
         endNanos = OptionalLong.of(Alarm.nextMultiple(nowNanos, timing.periodNanos()));
     }
 
-    /** While all is well, heartbeats are proof enough. So an idle node skips most probes. */
+    /** Whether to probe a member. If all is healthy, its heartbeats suffice as proof of life. */
     private boolean needsProbe(MemberState target, List<NodeId> activePeers) {
         boolean isWell =
                 target.liveness == MemberLiveness.ALIVE

@@ -69,14 +69,14 @@ final class Suspicions implements Timed {
         return !byMember.isEmpty();
     }
 
-    /** The peer is no longer a member. */
+    /** Forgets a peer that is no longer a member. */
     void remove(MemberState peer) {
         byMember.remove(peer.id);
         gossip.drop(peer.id);
         setLiveness(peer, MemberLiveness.UNKNOWN);
     }
 
-    /** The acks of the final pings may still be unread, or may have been dropped. */
+    /** Repeats the final pings after a pause, in which their acks may have been missed. */
     void repeatFinalPings() {
         byMember.values().forEach(each -> each.finalPingNanos = OptionalLong.empty());
     }

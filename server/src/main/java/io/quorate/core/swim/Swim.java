@@ -76,7 +76,7 @@ public final class Swim implements Machine<SwimInput, SwimEffect> {
         return wakeNanos;
     }
 
-    /** This member was paused, so the silence of the others says nothing about them. */
+    /** Restarts probing after this process was paused, when silence proves nothing. */
     private void resume(long nowNanos) {
         health.worsen();
         suspicions.repeatFinalPings();
@@ -100,7 +100,10 @@ public final class Swim implements Machine<SwimInput, SwimEffect> {
         if (hasRefuted) refuted(message);
     }
 
-    /** Unknown nodes get an ack too: a new member is probed before its log names the others. */
+    /**
+     * Acks or relays a ping, even from an unknown node: a new member is probed before its log names
+     * the others.
+     */
     private void pinged(NodeId from, Probe probe, SwimTransport transport) {
         if (probe.target().equals(self)) {
             sender.send(from, Kind.ACK, probe, transport);
@@ -118,10 +121,7 @@ public final class Swim implements Machine<SwimInput, SwimEffect> {
         else if (isFirstHand) sender.send(probe.prober(), Kind.ACK, probe);
     }
 
-    /**
-     * The sender of an accusation gets the refutation at once. The ack of a ping already carries
-     * it.
-     */
+    /** Sends the refutation to the accusation's sender at once, unless an ack carries it. */
     private void refuted(SwimMessage accusing) {
         refutations++;
         health.worsen();

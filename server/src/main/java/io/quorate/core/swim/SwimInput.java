@@ -4,10 +4,10 @@ import io.quorate.core.NodeId;
 
 import java.util.List;
 
-/** What can happen to {@link Swim}. */
+/** An input to {@link Swim}. */
 public sealed interface SwimInput {
 
-    /** These are the other members from now on. */
+    /** Sets the other members. */
     record Peers(List<NodeId> peers) implements SwimInput {}
 
     /** The link to a member has opened, so the member may have come back. */

@@ -7,21 +7,21 @@ import java.util.List;
 /**
  * One step of a probe, and the updates that are piggybacked on it (SWIM, 4.1).
  *
- * @param to whom it is meant for, because another member may have taken over the address
+ * @param to the intended receiver, named because another member may have taken over its address
  */
 public record SwimMessage(
         NodeId from, NodeId to, Kind kind, Probe probe, List<MemberUpdate> updates) {
 
-    /** With this many bytes of updates and the longest ids, a message still fits a datagram. */
+    /** The most bytes of updates in a message, so that it fits a datagram with any ids. */
     static final int UPDATES_BYTES_MAX = 900;
 
-    /** The steps. Their order is part of the format of datagrams. */
+    /** The message types. Their ordinals are part of the wire format. */
     public enum Kind {
-        /** To the target, or to a relay that forwards it: the paper's ping and ping-req. */
+        /** The paper's ping if sent to the target, and its ping-req if sent to a relay. */
         PING,
-        /** From the target, back the way that the ping came. */
+        /** The target's response, which returns along the path of the ping. */
         ACK,
-        /** From a relay. Like Lifeguard's nack, it shows the prober that others hear it. */
+        /** A relay's receipt. Like Lifeguard's nack, it shows the prober that others hear it. */
         RECEIPT
     }
 }

@@ -8,10 +8,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * What a member knows at a moment.
+ * One member's view of the others at one moment.
  *
- * @param liveness of all others that it probes
- * @param byDatagram those of them that acknowledge its datagrams
+ * @param liveness the liveness of each member that it probes
+ * @param byDatagram the members that acknowledge its datagrams
  * @param localHealthScore from 0 to 8: by how many periods it extends each probe's timeout, because
  *     it is slow itself
  * @param refutations how often it has refuted an accusation
@@ -22,7 +22,7 @@ public record SwimStatus(
         int localHealthScore,
         long refutations) {
 
-    /** The liveness of any node. */
+    /** A node's liveness; UNKNOWN if it is not probed. */
     public MemberLiveness on(NodeId member) {
         return liveness.getOrDefault(member, MemberLiveness.UNKNOWN);
     }

@@ -1,9 +1,9 @@
 package io.quorate.core.swim;
 
 /**
- * The times of the protocol, which all follow from one.
+ * SWIM's timeouts, which all derive from the protocol period.
  *
- * @param periodNanos from one probe to the next; at least four round trips
+ * @param periodNanos the time between two probes; at least four round trips
  */
 record SwimTiming(long periodNanos) {
 
@@ -11,19 +11,19 @@ record SwimTiming(long periodNanos) {
     private static final int SUSPICION_PERIODS_MAX = 24;
     private static final int GRACE_PERIODS = 10;
 
-    /** How long nobody accuses a member that was never heard of: links take a while to open. */
+    /** The grace period before a never-seen member is suspected: connecting takes time. */
     long graceNanos() {
         return GRACE_PERIODS * periodNanos;
     }
 
-    /** A tick that is later than this shows that the process was paused. */
+    /** How late a tick may be before the process counts as having been paused. */
     long lateNanosMax() {
         return periodNanos / 2;
     }
 
     /**
-     * How long a suspect has to refute. It shrinks with the logarithm of the accusers (Lifeguard,
-     * IV.B), and grows with that of the members, as the time does in which gossip spreads.
+     * The suspicion timeout. It shrinks with the logarithm of the number of accusers (Lifeguard,
+     * IV.B), and grows with that of the number of members, as gossip's spreading time does.
      */
     long suspicionNanos(int accusers, int members) {
         int enough = Math.clamp(members - 1, 2, MemberUpdate.ACCUSERS_MAX);

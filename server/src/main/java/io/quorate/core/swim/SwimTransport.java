@@ -2,10 +2,8 @@ package io.quorate.core.swim;
 
 /** The transport of a message: UDP or the peer connection. Both may lose it. */
 public enum SwimTransport {
-    /**
-     * As a UDP datagram. That is cheap and waits behind nothing, but some networks do not allow it.
-     */
+    /** UDP, which is cheap and has no head-of-line blocking, but which some networks block. */
     DATAGRAM,
-    /** On the connection that carries all other messages to the member. */
+    /** The peer connection, which carries all other messages to the member. */
     LINK
 }

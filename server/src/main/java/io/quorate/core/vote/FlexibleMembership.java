@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.SortedSet;
 
 /**
- * Voters that write to fewer than a majority. Only the quorums of different purposes have to meet
- * (Howard, Malkhi and Spiegelman, "Flexible Paxos"), so an election then takes more than a
- * majority.
+ * A membership whose write quorum is less than a majority. Only election and write quorums have to
+ * intersect (Howard, Malkhi and Spiegelman, "Flexible Paxos"), so an election then needs more than
+ * a majority.
  */
 final class FlexibleMembership implements Membership {
 

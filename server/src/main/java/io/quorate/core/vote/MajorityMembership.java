@@ -62,7 +62,7 @@ public final class MajorityMembership implements Membership {
         return present >= majority(voters.size());
     }
 
-    /** The smallest count of which no two disjoint sets fit into {@code voters}. */
+    /** The size of the smallest majority of this many voters. */
     static int majority(int voters) {
         return voters / 2 + 1;
     }

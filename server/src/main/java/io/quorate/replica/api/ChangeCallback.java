@@ -11,8 +11,8 @@ import java.util.Optional;
 public interface ChangeCallback {
 
     /**
-     * The change is certain. A leadership transfer is complete; a membership change is committed,
-     * and this leader or a later one will complete it.
+     * The change succeeded: a leadership transfer is complete, or a membership change is committed
+     * and will be completed by this leader or a later one.
      *
      * @param leader the current leader
      */

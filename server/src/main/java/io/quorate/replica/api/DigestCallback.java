@@ -8,6 +8,6 @@ import io.quorate.replica.digest.DigestStatus;
  */
 public interface DigestCallback {
 
-    /** The members compared their states, or there is nothing to wait for. */
+    /** Receives the status after the comparison, or at once if the call cannot wait for one. */
     void compared(DigestStatus status, ReplicaPosition position);
 }

@@ -21,7 +21,7 @@ public sealed interface Failure {
      */
     record Overloaded(String queue) implements Failure {
 
-        /** The limit for new transactions across groups is 0 while a backup takes its snapshots. */
+        /** New cross-group transactions are refused while a backup takes its snapshots. */
         public static final Overloaded BACKUP = new Overloaded("backup");
     }
 
@@ -31,7 +31,7 @@ public sealed interface Failure {
     /** This node has no state yet: it is new, or knows of no committed entry since it started. */
     record NoState() implements Failure {}
 
-    /** The read's index could not be confirmed in time. */
+    /** The leader could not confirm the read index in time. */
     record NotConfirmed() implements Failure {}
 
     /** The read would have to wait for a member whose disk hangs. */
@@ -51,7 +51,7 @@ public sealed interface Failure {
      */
     record Compacted(long revision, long compacted) implements Failure {}
 
-    /** The command is beyond the limits of the version that the group has now. */
+    /** The command exceeds the size limits of the group's current cluster version. */
     record VersionTooOld() implements Failure {}
 
     /**
@@ -73,15 +73,16 @@ public sealed interface Failure {
     record StatesDiverged() implements DigestFailure {}
 
     /**
-     * Another member knows this node by an earlier data directory, which is lost. So this node
-     * takes no part in the cluster.
+     * This node has lost its data directory, as a member that knew the old one reports. The node
+     * therefore takes no part in the cluster.
      */
     record DiskLost(NodeId knownBy) implements Failure {}
 
     /**
-     * This node serves only eventual reads, because another site has taken over, or may do so.
+     * This node is fenced and serves only eventual reads, because another site has taken over or
+     * may do so.
      *
-     * @param why the words that follow the node's name in a sentence
+     * @param why the reason, worded to follow the node's name, such as "is fenced, because ..."
      */
     record Fenced(String why) implements Failure {}
 
@@ -95,17 +96,19 @@ public sealed interface Failure {
     sealed interface SessionFailure extends Failure {}
 
     /**
-     * The replica did not reach a session's floor in time.
+     * The replica did not reach the session's floor (minimum revision) in time.
      *
-     * @param here how far this replica's state has come
+     * @param here the replica's own epoch and revision
      * @param better a member that has reached the floor, if one is known
      */
     record Behind(Floor floor, Floor here, Optional<NodeId> better) implements SessionFailure {}
 
-    /** A session's floor belongs to another epoch than this node's state. */
+    /**
+     * The session's minimum revision is from another epoch (restore generation) than this state.
+     */
     record OtherEpoch(Floor floor, Floor here) implements SessionFailure {}
 
-    /** A session's floor is above every revision that this epoch had when the read arrived. */
+    /** The session's minimum revision is higher than any that existed when the read arrived. */
     record FutureFloor(Floor floor, Floor here) implements SessionFailure {}
 
     /** A failure that only a change of the membership or of the leader can have. */
@@ -117,10 +120,10 @@ public sealed interface Failure {
     /** The requested membership change is invalid. */
     record InvalidChange(Refusal.InvalidChange refusal) implements ChangeFailure {}
 
-    /** Too few of the remaining voters are up. */
+    /** The change would leave too few live voters for a quorum. */
     record WouldLoseQuorum() implements ChangeFailure {}
 
-    /** Too many of the remaining voters have states that are known to be corrupt. */
+    /** The change would leave too many voters whose states are known to be corrupt. */
     record WouldLoseHealthyMajority() implements ChangeFailure {}
 
     /**

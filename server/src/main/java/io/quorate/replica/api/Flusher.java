@@ -4,8 +4,8 @@ package io.quorate.replica.api;
 public interface Flusher {
 
     /**
-     * Begins a flush, unless the store has already made an entry durable by itself. {@link
-     * ReplicaInput.Flushed} follows in both cases. Never called while one is under way.
+     * Starts a flush, unless the entry at this index is already durable in the store. {@link
+     * ReplicaInput.Flushed} follows in both cases. Never called during another flush.
      */
     void flushUpTo(long index);
 }

@@ -5,13 +5,13 @@ import io.quorate.core.NodeId;
 import java.util.Queue;
 
 /**
- * A node's replica of one consensus group or ring, as the node's loop drives it. One loop owns it,
- * and it never blocks.
+ * A node's replica of one consensus group or ring (quorum keyspace), as the node's event loop
+ * drives it. It is confined to that loop, and never blocks.
  */
 public interface GroupReplica {
 
     /**
-     * Runs one turn.
+     * Runs one turn: handles all waiting inputs as a batch.
      *
      * @param now the loop's monotonic clock, in nanoseconds
      * @param inputs the waiting inputs; empty afterwards
@@ -19,9 +19,9 @@ public interface GroupReplica {
     void turn(long now, Queue<ReplicaInput> inputs);
 
     /**
-     * When the replica needs its next {@link ReplicaInput.Tick}, on the clock of its turns. The
-     * loop asks after each turn. The first turn has a tick, and so has every turn for which this
-     * time has come. An early tick does no harm.
+     * When the replica needs its next {@link ReplicaInput.Tick}, on the loop's clock. The loop asks
+     * after each turn, and adds a tick to the first turn and to every turn at or after this time.
+     * An early tick does no harm.
      */
     long wakeNanos();
 
@@ -35,29 +35,25 @@ public interface GroupReplica {
         return true;
     }
 
-    /**
-     * Whether other groups may act on this replica's state: it is neither corrupt nor in dispute.
-     */
+    /** Whether other groups may act on this replica's state: it is neither corrupt nor diverged. */
     default boolean isStateTrusted() {
         return true;
     }
 
-    /** Takes the node's status among the sites, before a turn in which it is another. */
+    /** Updates the node's site status. Called before a turn if the status has changed. */
     default void follow(SiteStatus site) {}
 
-    /** The index up to which a restart would find the log committed. */
+    /** The commit index that is durable on disk, and so would survive a restart. */
     default long durableCommit() {
         return 0;
     }
 
-    /** Whether neither its state nor its log has lost anything, as far as it knows. */
+    /** Whether the replica's state and log are free of known corruption and loss. */
     default boolean isIntact() {
         return true;
     }
 
-    /**
-     * Whether it is isolated, and has applied and stored all that it will ever know as committed.
-     */
+    /** Whether the replica is isolated, and has applied and persisted its final commit index. */
     default boolean isFrozen() {
         return false;
     }
@@ -68,14 +64,14 @@ public interface GroupReplica {
     /** Refuses a request because the node's limit of requests in flight is reached. */
     void refuse(ReplicaInput.Request request);
 
-    /** The node has not run for long. A turn follows at once. */
+    /** Tells the replica that the process was paused for a long time. A turn follows at once. */
     default void wasPaused() {}
 
-    /** The last term or round for which it has campaigned after a timeout; 0 if there was none. */
+    /** The last term or round in which the replica campaigned after a timeout; 0 if none. */
     default long timedOutTerm() {
         return 0;
     }
 
-    /** From now on it waits so much longer than the election timeout. A turn follows at once. */
+    /** Extends the replica's election timeout by this slack. A turn follows at once. */
     default void setTimeoutSlack(long now, long slackNanos) {}
 }

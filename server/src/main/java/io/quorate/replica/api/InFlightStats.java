@@ -9,12 +9,12 @@ import java.util.Optional;
  * The work that a replica has in flight, for metrics and status.
  *
  * @param reads client reads that wait for a response
- * @param sessionReads those of them that wait for their session's floor
- * @param sessionWaits reads that have had to wait for their session's floor since the start
+ * @param sessionReads the reads that wait for their session's minimum revision
+ * @param sessionWaits all reads since startup that had to wait for such a revision
  * @param watches open watches
- * @param watchesBehind those of them that read old changes from the store
- * @param sending the snapshots that this node sends to other members
- * @param receiving the snapshot that this node receives
+ * @param watchesBehind the watches that lag, and read old changes from the store
+ * @param sending the snapshots that this node is sending
+ * @param receiving the snapshot that this node is receiving
  * @param scrubBytes the bytes that the current scrub has read; 0 if there is none
  */
 public record InFlightStats(

@@ -11,7 +11,7 @@ import io.quorate.core.engine.PeerMessage;
  */
 public interface Outbox {
 
-    /** Takes a message; it leaves at the latest with the next {@link #flush}. */
+    /** Queues a message, which is sent by the next {@link #flush} at the latest. */
     void send(GroupId group, NodeId to, PeerMessage message);
 
     /**

@@ -4,9 +4,9 @@ import io.quorate.core.engine.PeerMessage;
 import io.quorate.core.state.mvcc.KeySpan;
 
 /**
- * Tells a leader that a linearizable read waits for locks on some keys. The leader then delays new
- * locks on them until the present ones are gone, so the read gets its turn. Safety does not rest on
- * it.
+ * Tells the leader that a linearizable read is blocked by locks on these keys. The leader delays
+ * new locks on them until the current ones are released, so that the read does not starve. Safety
+ * does not depend on this message.
  */
 public record ReadBarrier(KeySpan keys) implements PeerMessage {
 

@@ -8,7 +8,7 @@ import java.util.Optional;
 /** The callback for a read. The replica calls exactly one of the two methods, once, on its loop. */
 public interface ReadCallback {
 
-    /** The state is as current as the read requires. Read it now, and return quickly. */
+    /** Reads the state, which is now fresh enough for this read. Must return quickly. */
     void serve(KeyValueMachine state, ReplicaPosition position);
 
     /** The replica could not serve the read at the required consistency. */

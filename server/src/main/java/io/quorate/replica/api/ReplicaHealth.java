@@ -5,7 +5,7 @@ import io.quorate.core.engine.PeerMessage;
 /** The health of one member's replica of a group: its worst problem, if it has any. */
 public enum ReplicaHealth {
     FIT("is fit"),
-    /** The whole group has this problem, so no other member would be a better leader. */
+    /** The replicas have diverged. This affects the whole group, so the member may still lead. */
     DIVIDED("has found that the members' data differs"),
     BEHIND("is catching up"),
     STORE_STALLED("has a store that takes no writes"),
@@ -14,7 +14,7 @@ public enum ReplicaHealth {
     CORRUPT("has wrong data"),
     STOPPING("is stopping");
 
-    /** Tells another member the sender's health. It is a hint, on which safety never rests. */
+    /** Tells another member the sender's health. It is only a hint: safety never depends on it. */
     public record Report(ReplicaHealth health) implements PeerMessage {
         @Override
         public int bytes() {
@@ -28,12 +28,12 @@ public enum ReplicaHealth {
         this.predicate = predicate;
     }
 
-    /** Whether such a member may lead the group. */
+    /** Whether a member with this health may lead the group. */
     public boolean mayLead() {
         return this == FIT || this == DIVIDED;
     }
 
-    /** The words that follow the member's name in a sentence. */
+    /** The health in words, to follow the member's name in a message: "has a full disk". */
     public String predicate() {
         return predicate;
     }

@@ -38,7 +38,7 @@ public sealed interface ReplicaInput {
     /** An input that only the replica of a ring handles. */
     sealed interface ForRing extends ReplicaInput {}
 
-    /** Drops an input that is for the other kind of replica. A request's caller is told so. */
+    /** Drops an input meant for the other kind of replica, and fails it if it is a request. */
     default void discard() {
         if (this instanceof Request request) request.refuse(new Failure.NoState());
     }
@@ -58,34 +58,34 @@ public sealed interface ReplicaInput {
         }
     }
 
-    /** Time has passed. */
+    /** A timer tick, on which the replica checks its deadlines. */
     record Tick() implements Common {}
 
     /** A peer's message. */
     record FromPeer(NodeId from, PeerMessage message) implements Common {}
 
     /**
-     * A peer connected and introduced itself, before its first message. This node also reports
-     * itself when it starts.
+     * A peer has completed its handshake; this precedes its first message. A node also reports
+     * itself at startup.
      *
-     * @param incarnation of its data directory
-     * @param clusterVersion the highest {@link io.quorate.core.command.ClusterVersion} that it
-     *     supports
+     * @param incarnation the random id of the peer's data directory
+     * @param clusterVersion the highest {@link io.quorate.core.command.ClusterVersion} that the
+     *     peer supports
      */
     record PeerConnected(NodeId node, long incarnation, int clusterVersion) implements Common {}
 
     /** The connection on which a peer sends to this node was closed. */
     record PeerClosed(NodeId peer) implements Common {}
 
-    /** Everything up to this ticket is durable. */
+    /** The journal has fsynced all writes up to this ticket (sequence number). */
     record Persisted(long ticket) implements Common {}
 
     /** Entries read back from the journal. */
     record Fetched(long ticket, List<Entry> entries) implements Common {}
 
     /**
-     * The replica's entries retain old segments of the node's journal. However little it writes
-     * itself, it has to flush and release them in time.
+     * This replica's entries pin old segments of the node's shared journal. The replica must flush
+     * and release them, even if it writes little itself.
      */
     record JournalBacklog(SegmentBacklog backlog) implements Common {}
 
@@ -93,8 +93,8 @@ public sealed interface ReplicaInput {
     record JournalSpace(boolean hasSpace) implements Common {}
 
     /**
-     * Whether the disk hangs: records have waited for a second, and the journal has made nothing
-     * durable although it has free space. They are still written if the disk wakes up.
+     * Whether the disk is stalled: the journal has free space, but has completed no fsync for a
+     * second while records wait. The records are still written if the disk recovers.
      */
     record DiskStall(boolean isStalled) implements Common {}
 
@@ -102,14 +102,14 @@ public sealed interface ReplicaInput {
     record Flushed(LogId durableApplied) implements Common {}
 
     /**
-     * The node will stop. A ring takes no more writes from other members, and a group is no longer
-     * given to this node.
+     * The node is about to stop. A ring's replica accepts no more writes from peers, and a group's
+     * leadership is no longer transferred to this node.
      */
     record Drain() implements Common {}
 
     /**
-     * All members have accepted this node's data directory. A group that has never had an election
-     * need not wait for a leader any longer.
+     * All members have accepted this node's data directory, so a group that has never had an
+     * election may start one at once.
      */
     record Accepted() implements ForGroup {}
 
@@ -124,7 +124,7 @@ public sealed interface ReplicaInput {
      */
     record Write(Bytes command, WriteCallback callback) implements Request, ForGroup {
 
-        /** The same write, which runs an action right before its caller learns how it has ended. */
+        /** Wraps this write so that an action runs right before its callback gets the result. */
         public Write whenEnded(Runnable action) {
             return new Write(
                     command,
@@ -155,8 +155,8 @@ public sealed interface ReplicaInput {
     }
 
     /**
-     * A step of two-phase commit. Unlike a client's write, it is not refused on overload: locks
-     * wait for it.
+     * A step of two-phase commit. Unlike a client's write it is never refused on overload, because
+     * locks are held until it is done.
      */
     record TxnStep(Write write) implements ForGroup {}
 
@@ -224,9 +224,9 @@ public sealed interface ReplicaInput {
 
     /** How current a read must be. */
     enum ReadLevel {
-        /** It sees every write that was acknowledged before it arrived. */
+        /** The read sees every write that was acknowledged before it arrived. */
         LINEARIZABLE,
-        /** It sees what this node has applied. */
+        /** The read sees whatever this node has applied, which may be stale. */
         EVENTUAL
     }
 
@@ -236,19 +236,16 @@ public sealed interface ReplicaInput {
     /** A scrub of the store made progress. */
     record Scrubbed(DigestScan scan, ScrubReads.Progress progress) implements ForGroup {}
 
-    /**
-     * A caller asks whether the members' states are equal. The members compare them after an entry
-     * that they apply from now on.
-     */
+    /** A request to check that the members' states are equal, by a new digest comparison. */
     record CheckDigests(DigestCallback callback) implements ForGroup {}
 
     /** The store read a page of the history that is to be purged. */
     record HistoryRead(PurgePageResult read) implements ForGroup {}
 
-    /** Something happened to a watch. */
+    /** A signal for a watch, such as that its client is ready or has closed it. */
     record FromWatch(WatchSignal signal) implements ForGroup {}
 
-    /** The users and roles that this node's group 1 has now, for the other groups. */
+    /** Passes group 1's current users and roles to another group on this node. */
     record RightsUpdate(Accounts accounts) implements ForGroup {}
 
     /** A request to a quorum keyspace. */
@@ -258,8 +255,8 @@ public sealed interface ReplicaInput {
     record RingUpdate(ClusterUpdate update) implements ForRing {}
 
     /**
-     * The failure detector's view: these members seem not to respond, and all others do. That is a
-     * guess: nothing may depend on it for safety. Consensus engines have their own timeouts.
+     * The failure detector's view: the members that are suspected or considered dead; all others
+     * respond. Safety must not depend on this guess. Consensus engines use their own timeouts.
      */
     record Liveness(SortedSet<NodeId> suspects, SortedSet<NodeId> dead) implements ForRing {}
 }

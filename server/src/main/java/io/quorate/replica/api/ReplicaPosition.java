@@ -8,12 +8,12 @@ import io.quorate.core.state.KeyValueMachine;
  *
  * @param term the replica's term or ballot round
  * @param reached the epoch and revision of its state
- * @param stalenessNanos the state includes every write that was acknowledged at least this long
- *     before the request arrived; {@link #UNKNOWN} if not known
+ * @param stalenessNanos an upper bound on staleness: the state includes every write acknowledged at
+ *     least this long before the request arrived; {@link #UNKNOWN} if not known
  */
 public record ReplicaPosition(long term, Floor reached, long stalenessNanos) {
 
-    /** The request did not ask for the staleness, so the replica did not determine it. */
+    /** The staleness value that means "not measured", because the request did not ask for it. */
     public static final long UNKNOWN = -1;
 
     public ReplicaPosition(long term, Floor reached) {
@@ -30,12 +30,12 @@ public record ReplicaPosition(long term, Floor reached, long stalenessNanos) {
         return term == currentTerm && revision() == state.revision() && epoch() == state.epoch();
     }
 
-    /** The revision of its state. */
+    /** The revision of the replica's state. */
     public long revision() {
         return reached.revision();
     }
 
-    /** How often its state was restored. */
+    /** The epoch of the replica's state, which counts restores and site promotions. */
     public long epoch() {
         return reached.epoch();
     }

@@ -5,7 +5,7 @@ import io.quorate.core.dynamo.api.RingReply;
 /** The callback for a call to a quorum keyspace. One method is called once, on the loop. */
 public interface RingCallback {
 
-    /** The ring has responded. */
+    /** Receives the quorum keyspace's response. */
     void replied(RingReply reply);
 
     /** The node refused the call before the ring saw it. */

@@ -8,14 +8,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a node's place among the sites means for each of its replicas.
+ * A node's status in a multi-site cluster, as its replicas need it.
  *
- * @param neighbours the members of this node's site that are up, with this node
- * @param far the peers in other sites, with those sites
- * @param epoch that of the promotion which has made this node a voter, or 0. A replica does not
- *     campaign before its log has reached it
- * @param fence why the node serves only eventual reads, if it does
- * @param isIsolated whether its logs must stay as they are
+ * @param neighbours the live members of this node's site, including this node
+ * @param far the peers in other sites, each with its site's name
+ * @param epoch the epoch of the promotion that made this node a voter, or 0. A replica does not
+ *     campaign until its log has reached this epoch
+ * @param fence why the node serves only eventual reads; empty if it serves everything
+ * @param isIsolated whether the node is cut off from its groups, so that its logs must not change
  */
 public record SiteStatus(
         NodeId self,
@@ -25,13 +25,13 @@ public record SiteStatus(
         Optional<Failure.Fenced> fence,
         boolean isIsolated) {
 
-    /** Of a node in a cluster without sites. */
+    /** The status of a node in a cluster without sites. */
     public static SiteStatus plain(NodeId self) {
         return new SiteStatus(
                 self, List.of(self), Collections.emptyMap(), 0, Optional.empty(), false);
     }
 
-    /** Whether two nodes share a site, and this node is in another. */
+    /** Whether two nodes are in the same remote site. */
     public boolean areFarTogether(NodeId one, NodeId other) {
         return far.containsKey(one) && far.get(one).equals(far.get(other));
     }

@@ -9,8 +9,8 @@ import io.quorate.core.command.Outcome;
 public interface WriteCallback {
 
     /**
-     * Clients repeat no write in their last half second, so they learn in time that it was not
-     * done.
+     * The default wait for locks. It is shorter than the last half second before a client's
+     * deadline, in which clients do not retry, so they learn in time that the write failed.
      */
     long LOCK_WAIT_NANOS = 250_000_000;
 
@@ -21,25 +21,24 @@ public interface WriteCallback {
     void failed(Failure failure);
 
     /**
-     * Whether the replica may still propose the write. The replica asks right before it does so. If
-     * not, the write fails with {@link Failure.OutOfOrder}, because an earlier write that had to
-     * take effect first was not done. The caller will send that one again. Or the caller has given
-     * up, and gets no response.
+     * Whether the write may still be proposed; asked right before proposing. If not, it fails with
+     * {@link Failure.OutOfOrder}. Either an earlier write that must precede it has failed, and the
+     * caller will resend that one, or the caller has given up and gets no response.
      */
     default boolean mayPropose() {
         return true;
     }
 
     /**
-     * The leadership in which the write entered the log has ended. The write may still be
-     * committed, or another entry may take its place. Until that is decided, the caller must not
-     * propose any write that has to follow this one.
+     * The leader that appended the write has stepped down. The write may still commit, or be
+     * overwritten. Until that is decided, the caller must not propose any write that must follow
+     * it.
      */
     default void leadershipEnded() {}
 
     /**
-     * Writes for which this is equal enter the log in their order, so all wait if one waits for a
-     * lock.
+     * The ordering key. Writes with equal keys enter the log in order, so if one waits for a lock,
+     * the later ones wait too.
      */
     default Object order() {
         return this;

@@ -27,21 +27,20 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Detects data corruption and divergence: checks that this replica's state matches its log. Each
- * member computes the digest of its state after one particular entry, and reports it to the leader.
- * The leader writes all reports into the log as one entry, and the next reports describe the states
- * after that entry. So all members see the same reports and reach the same verdict, and a
- * comparison costs one entry. A leader writes one only while a member needs a comparison, so an
- * idle group writes nothing.
+ * Detects corruption and divergence by comparing state digests (hashes) across replicas. Each
+ * member computes its digest after the same entry, and reports it to the leader. The leader appends
+ * all reports as one entry, which is also the point for the next reports. So all members see the
+ * same reports and reach the same verdict, at the cost of one entry. The leader appends one only
+ * while a member needs a comparison, so an idle group writes nothing.
  *
- * <p>A member replaces its state only if it differs from a majority's, and only with an intact
- * state from that majority. Its log is still good, so the member continues to vote and to
- * acknowledge entries. But its state is quarantined: it does not serve it, does not lead and sends
- * no snapshots.
+ * <p>A member replaces its state only if it differs from the majority's, and only with an intact
+ * state from that majority. Its log is still good, so it continues to vote and to acknowledge
+ * entries. But its state is quarantined: the member serves no reads, does not lead and sends no
+ * snapshots.
  */
 public final class CorruptionChecker implements Timed {
 
-    /** The replica, as the checker needs it. */
+    /** The callbacks and queries that the checker needs from its replica. */
     public interface Owner {
 
         /** Sends a message, which may be lost. */
@@ -53,10 +52,7 @@ public final class CorruptionChecker implements Timed {
         /** Requests from a member a snapshot that ends after the last entry applied here. */
         void requestState(NodeId member);
 
-        /**
-         * The index at which the state that the node started with was installed from a snapshot, or
-         * 0.
-         */
+        /** The index of the snapshot from which the state at startup was installed; 0 if none. */
         long initialSnapshotIndex();
 
         /** Whether a snapshot is arriving. */
@@ -65,27 +61,25 @@ public final class CorruptionChecker implements Timed {
         /** Quarantines the state: stops serving it. */
         void quarantined();
 
-        /** Serves the same state again. */
+        /** Lifts the quarantine: serves the state again. */
         void cleared();
 
         /** Reports an event. */
         void event(DigestEvent event);
     }
 
-    /** How long a member may take to begin sending its state before another one is asked. */
+    /** How long to wait for a member to start sending its snapshot before asking another. */
     private static final long STATE_REQUEST_NANOS = 1_000_000_000L;
 
-    /**
-     * The {@link ClusterVersion} from which every member requests a comparison from its leader when
-     * it needs one.
-     */
+    /** The first {@link ClusterVersion} in which members request digest comparisons on demand. */
     private static final int ON_DEMAND_VERSION = ClusterVersion.WITH_GROUPS;
 
     /** How many callers may wait for a comparison. */
     private static final int WAITERS_MAX = 64;
 
     /**
-     * All reports of the entry after next were made after now. No earlier entry guarantees that.
+     * How many comparisons a caller waits for. Only the second is sure to contain only reports made
+     * after the call.
      */
     private static final int COMPARISONS_TO_AWAIT = 2;
 
@@ -101,7 +95,7 @@ public final class CorruptionChecker implements Timed {
     /** What this process knows about the rows of its store. */
     private enum RowStatus {
         UNREAD,
-        /** Not read yet, and an earlier process has reported corruption. */
+        /** The rows are not scrubbed yet, and this node reported corruption before its restart. */
         SUSPECT,
         INTACT,
         CORRUPT
@@ -127,7 +121,7 @@ public final class CorruptionChecker implements Timed {
     private RowStatus rows = RowStatus.UNREAD;
     private long installedIndex;
 
-    /** The members whose states are right, if this one has to be replaced; otherwise empty. */
+    /** The members with the correct state, while this state awaits replacement; else empty. */
     private SortedSet<NodeId> majority = NOBODY;
 
     private boolean isRequested;
@@ -153,13 +147,13 @@ public final class CorruptionChecker implements Timed {
         this.confirmThrottle = new Throttle(limits.periodNanos());
         this.scrubber = new Scrubber(state, scrubReads, limits, scrubRate, scans, this::scrubbed);
         this.installedIndex = owner.initialSnapshotIndex();
-        // No entry is applied to a state after the one that quarantined it. A state that has come
-        // further is another one, from a member that had applied that entry and was not suspected.
+        // Only a verdict in the last applied entry counts, since a quarantined state applies no
+        // more. A state that is further along came from a member that was not suspected.
         if (state.isJustCompared()) applyVerdict();
     }
 
     /**
-     * Continues with the verdict that the state already contains. The owner must be ready for
+     * Restores a quarantine from the verdict stored in the state. The owner must be ready for
      * calls.
      */
     public void begin() {
@@ -251,7 +245,7 @@ public final class CorruptionChecker implements Timed {
         stateRequestThrottle.arm(alarm, this::shouldRequestState);
     }
 
-    /** Reports once a period that the last comparison still holds. Heartbeats bring the turns. */
+    /** Reports once per period that the last verdict still holds. Heartbeats cause enough turns. */
     public void turnEnds(long nowNanos) {
         boolean isCurrent =
                 engineView.leader().isPresent()
@@ -278,7 +272,7 @@ public final class CorruptionChecker implements Timed {
         return state.clusterVersion() >= ON_DEMAND_VERSION;
     }
 
-    /** Whether a caller waits, or the last comparison does not show that this state is right. */
+    /** Whether a caller waits for a comparison, or the last one did not confirm this state. */
     private boolean needsComparison() {
         if (!waiters.isEmpty() || !(state.digestVerdict() instanceof DigestVerdict.Consistent))
             return true;
@@ -298,7 +292,7 @@ public final class CorruptionChecker implements Timed {
                 CommandCodec.encode(new Command.CompareDigests(all)), () -> isInFlight = false);
     }
 
-    /** A command that compares digests was applied, as the last of its batch. */
+    /** Handles an applied command if it is a digest comparison, which always ends its batch. */
     public void applied(long index, Bytes command) {
         if (!CommandCodec.comparesDigests(command)) return;
         boolean wasHealthy = isHealthy();
@@ -306,16 +300,16 @@ public final class CorruptionChecker implements Timed {
         requestThrottle.reset();
         applyVerdict();
         if (wasHealthy && !isHealthy()) quarantine();
-        // A state that is waiting to be replaced may be gone before its report is in the log.
+        // Do not report a state that awaits replacement: it may be gone before the report commits.
         if (!awaitsReplacement()) sendReport(index);
         notifyWaiters();
     }
 
     /**
-     * Applies the verdict to this node. Reports that arrived with a snapshot describe the state
-     * before it, so they do not count. If this node is corrupt without a majority against it, it
-     * has reported the corruption itself. After a restart it may have forgotten that, so it reports
-     * the corruption again until it has read its rows.
+     * Applies the verdict to this node. Reports that arrived inside a snapshot describe the
+     * replaced state, and are ignored. If the verdict calls this node corrupt without a majority
+     * against it, the node reported the corruption itself, perhaps before a restart. It then keeps
+     * reporting it until a scrub has read its rows.
      */
     private void applyVerdict() {
         if (!(state.digestVerdict() instanceof DigestVerdict.Corrupt(var nodes, var matching)))
@@ -356,13 +350,13 @@ public final class CorruptionChecker implements Timed {
         }
     }
 
-    /** Takes a member's report on its state, or its request for a comparison. */
+    /** Handles a member's digest report, or its request for a comparison. */
     public void receive(NodeId from, DigestMessage message) {
         if (message.isComparisonRequest()) isRequested = true;
         else collector.add(message.index(), from, message.claim());
     }
 
-    /** The disk is full, and a scrub's view would keep the space of removed rows. */
+    /** Pauses scrubs on a full disk, because a scrub's view pins the space of deleted rows. */
     public void pauseScrubs() {
         scrubber.pause();
     }
@@ -388,7 +382,7 @@ public final class CorruptionChecker implements Timed {
         }
     }
 
-    /** A snapshot has replaced the state. Its rows were checked before. */
+    /** Resets the checks after a snapshot install. The snapshot's rows are already verified. */
     public void installed() {
         if (!isHealthy()) owner.event(new DigestEvent.Replaced());
         rows = RowStatus.INTACT;

@@ -9,8 +9,7 @@ import java.util.SortedSet;
 public sealed interface DigestEvent {
 
     /**
-     * The members' states after one entry were compared. Repeated while they stay equal and
-     * unchanged.
+     * The members' digests were compared at an index. Repeated while they stay equal and unchanged.
      */
     record Compared(long index, DigestVerdict verdict) implements DigestEvent {}
 
@@ -24,7 +23,7 @@ public sealed interface DigestEvent {
     /** This node replaced its state with a correct one. */
     record Replaced() implements DigestEvent {}
 
-    /** This node suspected its state after a restart, and a scrub has found all rows intact. */
+    /** The quarantine is lifted: a scrub after a restart found all suspected rows intact. */
     record Cleared() implements DigestEvent {}
 
     /**

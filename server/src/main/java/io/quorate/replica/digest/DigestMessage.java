@@ -4,17 +4,13 @@ import io.quorate.core.command.DigestReport.Result;
 import io.quorate.core.engine.PeerMessage;
 
 /**
- * A member's digest report to the leader on its state.
+ * A member's report of its state digest to the leader.
  *
- * @param index the entry after which the report describes the state; 0 in a {@link
- *     #comparisonRequest}
+ * @param index the log index at which the digest was computed; 0 in a {@link #comparisonRequest}
  */
 public record DigestMessage(long index, Result claim) implements PeerMessage {
 
-    /**
-     * Requests a comparison from the leader. Its digest belongs to no entry, and counts in no
-     * comparison.
-     */
+    /** Asks the leader for a comparison. The digest in the request is not itself compared. */
     static DigestMessage comparisonRequest(Result claim) {
         return new DigestMessage(0, claim);
     }

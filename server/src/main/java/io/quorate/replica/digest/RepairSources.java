@@ -9,9 +9,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The members from which a corrupt state may be repaired: those of the majority that has outvoted
- * it. The member applies no later verdict, so it never learns of another majority. If all of them
- * are removed, it takes the leader's state, as a new member would.
+ * The members from which a corrupt replica may fetch a snapshot: the majority that outvoted it. The
+ * replica applies no later verdict, so it never learns of another majority. If all of these members
+ * are removed, it uses the leader, as a new member would.
  */
 final class RepairSources {
 
@@ -26,7 +26,8 @@ final class RepairSources {
     }
 
     /**
-     * Whether this member's state is acceptable. A transfer may outlast its sender's leadership.
+     * Whether a member's snapshot is acceptable. A leader that was accepted once stays so, because
+     * its transfer may outlast its term.
      */
     boolean accepts(NodeId member, SortedSet<NodeId> majority) {
         substitute(majority).ifPresent(substitutes::add);
@@ -40,7 +41,7 @@ final class RepairSources {
         return next;
     }
 
-    /** The state was replaced. */
+    /** Forgets the sources, because the state has been replaced. */
     void reset() {
         substitutes.clear();
         lastRequested = Optional.empty();

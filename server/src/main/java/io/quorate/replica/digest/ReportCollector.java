@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Collects the members' digest reports on the newest entry that any of them has reported on. */
+/** Collects the members' digest reports for the highest index reported so far. */
 final class ReportCollector {
 
     private final SortedMap<NodeId, Result> claims = new TreeMap<>();
@@ -36,7 +36,7 @@ final class ReportCollector {
         return new DigestReports(index, all);
     }
 
-    /** While the members change, everyone who votes in the old or the new membership counts. */
+    /** A report's weight. During a membership change, voters of both configurations count. */
     private static Weight weight(Members members, Member member) {
         boolean votes =
                 member.now() == Member.Suffrage.VOTER

@@ -13,8 +13,6 @@ public interface ScrubReads {
         CLOSED
     }
 
-    /**
-     * Reads this many more bytes. The result is an input that goes to {@link CorruptionChecker}.
-     */
+    /** Scans this many more bytes. The result reaches {@link CorruptionChecker} as an input. */
     void scrub(DigestScan scan, long bytes);
 }

@@ -13,16 +13,18 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Finds bit rot in the background: reads all rows that the digest covers, at a bounded rate, and
- * compares their digest with the one that is stored. A row that is corrupted on the disk changes
- * only the first of the two. The scrub reads a view, so later writes do not matter.
+ * Finds bit rot in the background: reads all rows at a bounded rate, recomputes their digest, and
+ * compares it with the stored digest. Corruption on disk changes only the recomputed one. The scrub
+ * reads a point-in-time view, so later writes do not affect it.
  */
 final class Scrubber implements Timed {
 
-    /** How much one step reads, and the rest of its last row. Other work waits for it. */
+    /**
+     * The bytes read per scrub step, rounded up to a whole row. Other disk work waits meanwhile.
+     */
     static final int STEP_BYTES = 128 << 10;
 
-    /** How often a group checks whether it is its turn. */
+    /** How often a waiting group checks for a free scrub slot. */
     private static final long WAIT_NANOS = 1_000_000_000;
 
     private static final class Run {
@@ -51,7 +53,7 @@ final class Scrubber implements Timed {
     private long endedNanos;
 
     /**
-     * @param scans counts the node's scrubs
+     * @param scans limits the node's concurrent scrubs
      * @param ended receives the result of each scrub
      */
     Scrubber(
@@ -106,7 +108,7 @@ final class Scrubber implements Timed {
         port.scrub(now.scan, STEP_BYTES);
     }
 
-    /** A step has finished. If the scrub was aborted, this step was its last. */
+    /** Handles a finished scrub step. If the scrub was aborted meanwhile, closes its scan. */
     void read(long nowNanos, DigestScan scan, ScrubReads.Progress progress) {
         if (run.isEmpty() || run.get().scan != scan) {
             scan.close();

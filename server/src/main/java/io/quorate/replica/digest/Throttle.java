@@ -17,7 +17,7 @@ final class Throttle {
         this.periodNanos = periodNanos;
     }
 
-    /** Whether it may happen now. If so, the next period begins. */
+    /** Whether the action may run now. If so, the next period begins. */
     boolean tryAcquire(long nowNanos) {
         if (isWithinPeriod(nowNanos)) return false;
         hasHappened = true;
@@ -31,8 +31,8 @@ final class Throttle {
     }
 
     /**
-     * Sets the alarm to when it may happen. Whether it is wanted is checked only after the period,
-     * because that costs more in each turn than one needless turn.
+     * Sets the timer to when the action may next run. {@code isWanted} is checked only after the
+     * period, because checking it in every turn costs more than one needless wake-up.
      */
     void arm(Alarm alarm, BooleanSupplier isWanted) {
         if (isWithinPeriod(alarm.nowNanos())) alarm.at(lastNanos + periodNanos);

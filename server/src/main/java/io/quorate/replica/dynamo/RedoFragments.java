@@ -7,13 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Splits a large {@link RedoRecord} into the payloads of several entries, and joins them again. A
- * row can have 7 MiB, and a journal with small segments takes no entry above 2 MiB. A crash may
- * keep only the first fragments, which then count for nothing.
+ * Splits a large {@link RedoRecord} into several journal entries, and joins them again. A row can
+ * have 7 MiB, but a journal with small segments limits entries to 2 MiB. If a crash keeps only the
+ * first fragments, they are ignored.
  */
 public final class RedoFragments {
 
-    /** The first byte of a fragment. No redo begins with one of these. */
+    /** The first byte of a fragment, which gives its position. No redo record starts with these. */
     private static final int FIRST = 0x7D;
 
     private static final int MIDDLE = 0x7E;
@@ -21,7 +21,9 @@ public final class RedoFragments {
 
     private final List<Bytes> open = new ArrayList<>();
 
-    /** The redo itself if it is small enough. Each result has an array of just its size. */
+    /**
+     * Splits a redo record, or returns it whole if it fits. Each result has an exact-size array.
+     */
     static List<Bytes> split(Bytes redo, int bytesMax) {
         if (redo.size() <= bytesMax) return List.of(Bytes.wrap(redo.toArray()));
         List<Bytes> fragments = new ArrayList<>();
@@ -34,18 +36,18 @@ public final class RedoFragments {
         return fragments;
     }
 
-    /** Whether a payload is a whole redo, or the last fragment of one. */
+    /** Whether a payload is a whole redo record, or the last fragment of one. */
     public static boolean completes(Bytes payload) {
         return payload.at(0) != FIRST && payload.at(0) != MIDDLE;
     }
 
-    /** Takes a payload that does not complete a redo. */
+    /** Buffers a fragment that is not the last of its redo record. */
     public void add(Bytes fragment) {
         if (fragment.at(0) == FIRST) open.clear();
         open.add(content(fragment));
     }
 
-    /** The redo that a payload completes. */
+    /** Returns the whole redo record, given its last or only payload. */
     public Bytes completedBy(Bytes payload) {
         if (payload.at(0) != LAST) return payload;
         var redo = new RowWriter(open.stream().mapToInt(Bytes::size).sum() + payload.size());

@@ -25,8 +25,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * The redo record that a ring writes to the journal: the store's batch itself. So applying it, at
- * once or after a crash, reads nothing and decides nothing.
+ * The redo record that a quorum keyspace's replica writes to the journal: the store's write batch
+ * itself. Applying it, at once or after a crash, needs no reads and no decisions.
  */
 public final class RedoRecord {
 
@@ -36,10 +36,10 @@ public final class RedoRecord {
     private static final int DELETE_RANGE = 3;
     private static final int USUAL_BYTES = 512;
 
-    /** So many hints in a row are deleted as a range. */
+    /** The least number of consecutive hints that are removed with one range delete. */
     private static final int RANGE_HINTS_MIN = 16;
 
-    /** Changes no row. */
+    /** An empty redo record, which changes no row. */
     static final Bytes NOTHING = Bytes.wrap(new byte[] {END});
 
     private final RowWriter to = new RowWriter(USUAL_BYTES);
@@ -49,7 +49,7 @@ public final class RedoRecord {
     private RedoRecord() {}
 
     /**
-     * @param journalledVersion that of the last ring that an entry has had
+     * @param journalledVersion the version of the last ring configuration written to the journal
      */
     static Bytes encode(RingEffect.Persist persist, long journalledVersion) {
         var redo = new RedoRecord();
@@ -122,8 +122,9 @@ public final class RedoRecord {
     }
 
     /**
-     * Each page of hints is read from the front, and RocksDB steps over every single delete there.
-     * It jumps over a range. No batch both sets and drops a hint, so these may come last.
+     * Deletes hints, by range where possible: hints are read from the front, where RocksDB steps
+     * over each single tombstone but skips a range. No batch both sets and drops a hint, so the
+     * deletes may come last.
      */
     private void dropHints(int seat, DotSet dots) {
         for (DotSet.Run run : dots.runs()) {
@@ -153,7 +154,7 @@ public final class RedoRecord {
         to.unsignedByte(DELETE_RANGE).choice(family).sized(from).sized(end);
     }
 
-    /** Adds the changes to a batch, with the index of the entry that has completed them. */
+    /** Adds a redo record's changes to a batch, and sets the applied index. */
     public static void replay(long index, Bytes redo, StoreBatch batch) {
         var from = new RowReader(redo, "an entry of a ring");
         for (int kind = from.unsignedByte(); kind != END; kind = from.unsignedByte()) {
@@ -170,9 +171,9 @@ public final class RedoRecord {
     }
 
     /**
-     * Passes on the rows that it sets, and as empty those that it deletes, by their store keys.
+     * Visits the rows that a redo record changes, by store key; a deleted row is passed as empty.
      *
-     * @param cleared runs where it deletes all rows
+     * @param cleared runs where the record deletes all rows
      */
     static void forEachRow(Bytes redo, BiConsumer<Bytes, Optional<Bytes>> each, Runnable cleared) {
         var from = new RowReader(redo, "an entry of a ring");

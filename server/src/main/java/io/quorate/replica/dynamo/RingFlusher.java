@@ -9,12 +9,12 @@ import io.quorate.replica.journal.SegmentBacklog;
 import java.util.OptionalLong;
 
 /**
- * Flushes a ring's store, and releases the entries that it then has. Nobody reads another member's
- * journal of a ring, so no tail is kept.
+ * Flushes a quorum keyspace's store, and releases the journal entries that the flush covers. No
+ * tail is kept, because other members never read these entries.
  */
 final class RingFlusher implements Timed {
 
-    /** The pause after a flush that the disk had no space for. */
+    /** The delay before retrying a flush that failed for lack of disk space. */
     private static final long RETRY_NANOS = 1_000_000_000;
 
     private final GroupId group;

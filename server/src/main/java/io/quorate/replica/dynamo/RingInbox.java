@@ -10,14 +10,16 @@ import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
- * The calls and messages that wait for the machine. A turn takes them until it has read its share
- * of rows, so that the node's other groups get their turns.
+ * The client calls and peer messages that wait for a ring's state machine. Each turn handles them
+ * only until it has read a limited amount of rows, so that other groups do not starve.
  */
 final class RingInbox {
 
     private static final int TURN_READ_BYTES_MAX = 4 << 20;
 
-    /** Further messages are dropped, as by a full link. The node bounds the calls. */
+    /**
+     * The limit on queued peer messages; more are dropped. Client calls are limited by the node.
+     */
     private static final int MESSAGE_BYTES_MAX = 16 << 20;
 
     private record Waiting(RingInput input, long sinceNanos) {}

@@ -21,12 +21,12 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Writes a ring's entries to the journal, and applies them to the store. Entries of earlier starts
- * are replayed first.
+ * Writes a quorum keyspace's entries to the journal, and applies them to the store. Entries from
+ * before a restart are replayed first.
  */
 final class RingLog {
 
-    /** How much a turn applies, and a fetch reads. */
+    /** The most bytes that one turn applies, and that one journal fetch reads. */
     private static final int TURN_BYTES_MAX = 2 << 20;
 
     private static final long STALL_NANOS = 10_000_000;
@@ -42,7 +42,7 @@ final class RingLog {
     private final ArrayDeque<Entry> unapplied = new ArrayDeque<>();
     private final List<JournalRecord> beforeNext = new ArrayList<>();
 
-    /** The last entry of past starts. The entry after it has ticket 1. */
+    /** The last index written before this process started. The next entry has ticket 1. */
     private final long recoveredIndex;
 
     private long lastIndex;
@@ -87,7 +87,8 @@ final class RingLog {
     }
 
     /**
-     * Whether entries were lost. The next entry must remember that, because the journal will not.
+     * Whether the journal lost entries. The next entry must record the loss, because it marks the
+     * journal as repaired.
      */
     boolean hasHole() {
         return hasHole;
@@ -123,7 +124,7 @@ final class RingLog {
         entries.reversed().forEach(unapplied::addFirst);
     }
 
-    /** Applies synced entries, and reports each change that this process has appended. */
+    /** Applies fsynced entries. Runs the callback for each change, except for replayed ones. */
     void apply(Runnable onApplied) {
         for (long bytes = 0; bytes < TURN_BYTES_MAX && hasWork(); ) {
             long nextHeld = unapplied.isEmpty() ? lastIndex + 1 : unapplied.element().index();
@@ -146,7 +147,8 @@ final class RingLog {
     }
 
     /**
-     * The store also passes fragments whose rest a crash has lost, so that they can be released.
+     * Applies an entry; false if the store is stalled. The applied index also advances over
+     * fragments that a crash left incomplete, so that the journal can release them.
      */
     private boolean tryApply(Entry entry) {
         Bytes payload = entry.payload();

@@ -32,7 +32,7 @@ import java.util.function.Supplier;
 /** Reads what {@link RingMessageWriter} writes, and bounds every key and list. */
 record RingMessageReader(RowReader from) {
 
-    /** Well above the rows of any page. */
+    /** The limit on the rows in a decoded message, well above the size of any page. */
     private static final int ROWS_MAX = 1_024;
 
     RingMessage message() {

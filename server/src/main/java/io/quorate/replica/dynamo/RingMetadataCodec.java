@@ -11,7 +11,10 @@ import io.quorate.core.store.RowWriter;
 
 import java.util.List;
 
-/** Encodes the metadata without its ring, which rarely changes and has a row of its own. */
+/**
+ * Encodes a replica's metadata, except the ring configuration, which rarely changes and has its own
+ * row.
+ */
 final class RingMetadataCodec {
 
     private static final int JOINED = 1;

@@ -11,13 +11,13 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The ports through which a ring's replica uses the outside world. None may block.
+ * The interfaces through which a ring's replica reaches the outside world. None may block.
  *
- * @param outbox its owner connects it to all members and to the ring's holders
- * @param directory proposes a change to the directory. It may fail silently: the replica asks again
- *     each second until it is told a ring that has the change
- * @param pausedNanos how long what arrives now may have waited, because the process was paused
- * @param log takes rare lines for the operator's log
+ * @param outbox sends messages; its owner connects it to all members and to the ring's replicas
+ * @param directory proposes a ring change to the keyspace directory. It may fail silently: the
+ *     replica retries each second until it sees the change
+ * @param pausedNanos how long current inputs may have waited because the process was paused
+ * @param log writes rare messages to the operator's log
  */
 public record RingPorts(
         JournalPort journal,

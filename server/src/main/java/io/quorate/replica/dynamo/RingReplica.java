@@ -35,8 +35,9 @@ import java.util.Optional;
 import java.util.Queue;
 
 /**
- * A node's part in one ring, and the only interpreter of its machine's effects. The machine is made
- * when the store has all entries of past starts. One loop owns the replica.
+ * This node's replica of one ring (quorum keyspace). It drives the ring's state machine and
+ * executes its effects. The state machine is created once the journal has been replayed into the
+ * store. Confined to one event loop.
  */
 public final class RingReplica implements GroupReplica {
 
@@ -53,7 +54,7 @@ public final class RingReplica implements GroupReplica {
     private final RingInbox inbox;
     private final Map<Long, ReplicaInput.RingCall> calls = new LinkedHashMap<>();
 
-    /** What the machine must learn when it is made. */
+    /** Inputs that arrived during journal replay, before the state machine was created. */
     private final List<RingInput> earlyInputs = new ArrayList<>();
 
     private Optional<RingMachine> machine = Optional.empty();
@@ -62,8 +63,8 @@ public final class RingReplica implements GroupReplica {
     private boolean isStopping;
 
     /**
-     * @param ring as the node's directory has it
-     * @param recovered what the journal has after {@link RingStore#applied}
+     * @param ring the ring configuration in this node's keyspace directory
+     * @param recovered the journal's entries after {@link RingStore#applied}
      * @param seed a random number, which differs from start to start
      */
     public RingReplica(
@@ -97,7 +98,7 @@ public final class RingReplica implements GroupReplica {
         return machine.map(RingMachine::ring).orElse(firstRing);
     }
 
-    /** A copy that any thread may read. A member that still replays its journal is joining. */
+    /** The status, as a copy that any thread may read. It is JOINING during journal replay. */
     public RingStatus status() {
         if (machine.isPresent()) return machine.get().status();
         return RingStatus.of(
@@ -112,7 +113,7 @@ public final class RingReplica implements GroupReplica {
     public void turn(long now, Queue<ReplicaInput> inputs) {
         nowNanos = now;
         if (machine.isEmpty()) recover();
-        // In this order, no write gets a time from after a pause that goes unnoticed.
+        // Read the clock first, so that no write gets a timestamp from after an undetected pause.
         ClockReading time = ports.clock().get();
         long waitedNanos = ports.pausedNanos().getAsLong() + inbox.waitedNanos(now);
         step(new RingInput.TurnBegins(time, waitedNanos));
@@ -195,7 +196,7 @@ public final class RingReplica implements GroupReplica {
         else envelope.refusal().ifPresent(refusal -> ports.outbox().send(group, from, refusal));
     }
 
-    /** For an input that must not be lost. */
+    /** Delivers an input to the state machine, or keeps it until the machine exists. */
     private void deliver(RingInput input) {
         if (machine.isEmpty()) earlyInputs.add(input);
         else step(input);
@@ -242,7 +243,7 @@ public final class RingReplica implements GroupReplica {
         return alarm.nanos();
     }
 
-    /** During a graceful shutdown, what it owes other members counts as one more. */
+    /** The open calls, plus one while a graceful shutdown still has work to do for peers. */
     @Override
     public int requestsInFlight() {
         boolean isDraining = !isStopping && machine.filter(RingMachine::isDraining).isPresent();

@@ -47,12 +47,12 @@ public final class RingStore implements RowStore {
     private final Optional<LatestCache> cache;
     private long bytesRead;
 
-    /** Without a cache, for a store that others write to. */
+    /** Creates a reader without a cache, for a store that other code writes to. */
     public RingStore(Store store, RingLimits limits) {
         this(store, limits, Optional.empty());
     }
 
-    /** With a cache, it must learn of each batch through {@link #written}. */
+    /** Creates a reader. If it has a cache, each write batch must be passed to {@link #written}. */
     RingStore(Store store, RingLimits limits, Optional<LatestCache> cache) {
         this.store = store;
         this.limits = limits;
@@ -64,15 +64,15 @@ public final class RingStore implements RowStore {
         return entry(store.get(ColumnFamily.META, RingStoreLayout.APPLIED));
     }
 
-    /** The last entry that it would have after a crash. May read the disk. */
+    /** The last applied entry that would survive a crash. May read the disk. */
     public static LogId durable(Store store) {
         return entry(store.durable(ColumnFamily.META, RingStoreLayout.APPLIED));
     }
 
     /**
-     * Marks a store from a backup as the beginning of a restored ring.
+     * Initializes a store from a backup as the first state of a restored ring.
      *
-     * @return false if the store cannot take that now
+     * @return false if the store refuses the write for now
      */
     public static boolean restore(Store store, Ring restored, NodeId self) {
         RingMetadata saved =
@@ -91,7 +91,7 @@ public final class RingStore implements RowStore {
                 .orElse(LogId.NONE);
     }
 
-    /** Empty if nothing was applied yet. */
+    /** The replica's stored metadata; empty if nothing was applied yet. */
     public Optional<RingMetadata> metadata() {
         return read(ColumnFamily.META, RingStoreLayout.RING)
                 .map(RingCodec::ring)
@@ -114,7 +114,7 @@ public final class RingStore implements RowStore {
         return stored.map(found -> decode(storeKey, found)).orElse(Row.NONE);
     }
 
-    /** The store has taken this redo record. */
+    /** Updates the row cache with a redo record that was written to the store. */
     void written(Bytes redo) {
         RedoRecord.forEachRow(redo, this::updateCache, this::clearCache);
     }
@@ -234,7 +234,7 @@ public final class RingStore implements RowStore {
         return hints;
     }
 
-    /** Returns the store key of the first row that the budget did not take. */
+    /** Scans a range within a page budget. Returns the key of the first row that did not fit. */
     private Optional<Bytes> scan(
             ColumnFamily family,
             Bytes from,
@@ -258,7 +258,7 @@ public final class RingStore implements RowStore {
         return store.get(family, storeKey).map(stored -> reader(storeKey, stored));
     }
 
-    /** For the rows that no other replica can repair. */
+    /** Reads a node-local row. A bad checksum is fatal, because no other replica can repair it. */
     private static RowReader reader(Bytes storeKey, Bytes stored) {
         Optional<Bytes> value = RingStoreLayout.verified(storeKey, stored);
         InvariantViolation.require(

@@ -27,10 +27,10 @@ public final class RingStoreLayout {
     static final Bytes METADATA = Bytes.utf8("ledger");
     static final Bytes RING = Bytes.utf8("ring");
 
-    /** Above the store keys of all rows. */
+    /** The exclusive upper bound of the store keys of rows. */
     static final Bytes KEYS_END = Bytes.wrap(new byte[] {2});
 
-    /** Above the store keys of all expiries. */
+    /** The exclusive upper bound of the store keys of expiries. */
     static final Bytes EXPIRIES_END = Bytes.wrap(new byte[] {3});
 
     static final int CHECKSUM_BYTES = Integer.BYTES;
@@ -83,7 +83,7 @@ public final class RingStoreLayout {
         return Bytes.wrap(sum);
     }
 
-    /** A stored value without its checksum, if that is right. */
+    /** Verifies and strips a stored value's checksum; empty if it does not match. */
     static Optional<Bytes> verified(Bytes storeKey, Bytes stored) {
         Bytes value = stored.slice(0, Math.max(0, stored.size() - CHECKSUM_BYTES));
         boolean matches =

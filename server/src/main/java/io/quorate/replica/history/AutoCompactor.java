@@ -8,19 +8,19 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Automatic compaction: decides when a leader compacts history because of its age or length. The
- * ages are known from the state, so a new leader continues in the same way. The compaction is a
- * command like any other.
+ * Automatic compaction: decides when a leader compacts history by age or by number of revisions.
+ * The ages are in the replicated state, so a new leader continues where the last one stopped. A
+ * compaction is an ordinary command in the log.
  */
 public final class AutoCompactor {
 
     /**
-     * How many marks there are within the retention time. History may get older than requested by
-     * this part of the time.
+     * How many time marks are recorded per retention period. History may be kept one mark interval
+     * longer than requested.
      */
     private static final int MARKS = 32;
 
-    /** The least time between two such commands. */
+    /** The least time between two compaction commands. */
     private static final long INTERVAL_NANOS_MIN = 1_000_000_000L;
 
     private final KeyValueMachine state;
@@ -60,8 +60,8 @@ public final class AutoCompactor {
     }
 
     /**
-     * A command is due if some history is old enough, or if there are new revisions and the last
-     * mark is old enough.
+     * The compaction by age, if due: when some history has expired, or when new revisions need a
+     * time mark because the last mark is old.
      */
     private Optional<Command> byAge(long nanos, long now) {
         RevisionTimeMarks marks = state.historyMarks();

@@ -1,19 +1,18 @@
 package io.quorate.replica.history;
 
 /**
- * How much history to keep, and how fast to remove the rest.
+ * How much history to keep, and how fast to purge the rest.
  *
  * @param retention how much history to keep
- * @param pageRows how many changes one batch handles, which bounds the time that it takes on the
- *     loop
+ * @param pageRows the changes per batch, which bounds the batch's time on the event loop
  * @param pageNanos the least time between two batches
- * @param rangeRows how many changes are removed as one range. After a crash up to this many are
- *     visited again, and the disk space of this many is freed at once
+ * @param rangeRows the changes per range delete, whose disk space is freed together. After a crash,
+ *     up to this many are visited again
  */
 public record HistoryLimits(
         HistoryRetention retention, int pageRows, long pageNanos, int rangeRows) {
 
-    /** About 50,000 changes a second, in batches that take a fraction of a millisecond. */
+    /** Keeps all history; purges about 50,000 changes a second, in sub-millisecond batches. */
     public static HistoryLimits defaults() {
         return new HistoryLimits(new HistoryRetention.Forever(), 256, 5_000_000, 1 << 14);
     }

@@ -8,9 +8,9 @@ import io.quorate.core.state.mvcc.PurgeRange;
 import io.quorate.core.state.row.ChangeId;
 
 /**
- * Purges the rows of compacted history step by step. It reads a page off the loop, removes its rows
- * on the loop in a small batch, and then pauses so that other work gets the loop. After a crash or
- * a snapshot, the next walk begins at the first change that is left, and so finds everything.
+ * Purges the rows of compacted history step by step. It reads a page off the event loop, deletes
+ * its rows on the loop in a small batch, and then pauses for other work. After a crash or a
+ * snapshot install, it restarts at the oldest remaining change, so it misses nothing.
  *
  * <p>Owned by the replica's loop.
  */
@@ -40,7 +40,7 @@ public final class HistoryPurger implements Timed {
         return new HistoryStatus(state.compactedRevision(), removed, rows);
     }
 
-    /** Time has passed. Reads the next page if one is due. */
+    /** Starts reading the next page to purge, if one is due. */
     @Override
     public void tick(long nowNanos) {
         if (!hasWork() || nowNanos < notBeforeNanos) return;
@@ -76,7 +76,7 @@ public final class HistoryPurger implements Timed {
         removed = next.revision();
     }
 
-    /** A snapshot has replaced the state. The new one may have more or fewer rows to remove. */
+    /** Restarts the purge after a snapshot install: the new state may have other rows to remove. */
     public void installed() {
         installs++;
         removed = 0;

@@ -22,7 +22,7 @@ public sealed interface HistoryRetention {
      */
     record ByAge(long nanos) implements HistoryRetention {
 
-        /** The shortest time: a few times the interval between two checks. */
+        /** The shortest retention time that may be configured. */
         public static final long NANOS_MIN = 1_000_000_000L;
     }
 }

@@ -11,12 +11,12 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
-/** Writes records into a buffer that all batches share, and completes each batch with a header. */
+/** Encodes journal records into a reused buffer, and seals each batch with a header. */
 final class BatchEncoder {
 
     private static final int FIRST_BYTES = 64 << 10;
 
-    /** The most bytes after the last record: zeros and the trailer. */
+    /** The most bytes after a batch's last record: padding and the trailer. */
     private static final int TAIL_BYTES = 7 + JournalFormat.BATCH_TRAILER_BYTES;
 
     private final int bytesMax;
@@ -56,7 +56,7 @@ final class BatchEncoder {
         return JournalFormat.batchBytes(buffer.position());
     }
 
-    /** Where the records end, from the beginning of the batch. */
+    /** The offset at which the records end, from the start of the batch. */
     int recordsEnd() {
         return buffer.position();
     }
@@ -124,7 +124,7 @@ final class BatchEncoder {
         buffer.putLong(index);
     }
 
-    /** A compaction point of 0 releases nothing. */
+    /** Writes a commit index, inside a compaction point record of 0, which releases nothing. */
     void committed(GroupId group, long index) {
         header(
                 group.value(),
@@ -139,7 +139,7 @@ final class BatchEncoder {
         buffer.putLong(number);
     }
 
-    /** Records that the logs continue from where they stood after a batch. */
+    /** Writes the record that resumes the logs from a given batch, after a hole (lost batches). */
     void resumed(long afterSequence, long round) {
         header(0, JournalFormat.RESUMED, (byte) 0, 16);
         buffer.putLong(afterSequence).putLong(round);
@@ -162,17 +162,17 @@ final class BatchEncoder {
     }
 
     /**
-     * The completed batch in the buffer: the header, then the records.
+     * A completed batch: the header, then the records.
      *
-     * @param crc the checksum, which the next batch repeats
-     * @param round the highest round promised in it or before
+     * @param crc its checksum, which the next batch repeats to form a chain
+     * @param round the highest term or ballot round promised in this batch or before
      */
     record Sealed(ByteBuffer bytes, int crc, long round) {}
 
     /**
      * Completes the batch, so that its bytes can be written.
      *
-     * @param roundBefore the highest round promised before it
+     * @param roundBefore the highest term or ballot round promised in earlier batches
      */
     Sealed seal(long sequence, long identity, int previousCrc, long roundBefore) {
         int end = buffer.position();

@@ -6,9 +6,9 @@ import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 
 /**
- * Reads batches of one journal through a window over a segment, and accepts only those with a
- * correct checksum. Offsets are those of the segment. The records of the loaded batch are in {@link
- * #window} at {@link #at}.
+ * Reads a journal's batches through a buffer that is a sliding window over a segment file, and
+ * verifies their checksums. Offsets are relative to the segment. The loaded batch's records are in
+ * {@link #window}, at the position that {@link #at} returns.
  */
 final class BatchReader {
 
@@ -37,10 +37,7 @@ final class BatchReader {
         return ByteBuffer.allocateDirect(bytes).order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    /**
-     * Moves to a segment. Drops everything that was read from it before, because it may be out of
-     * date.
-     */
+    /** Switches to a segment, and discards the buffered bytes, which may be stale. */
     void open(Segment of) {
         segment = of;
         window.limit(0);
@@ -100,7 +97,7 @@ final class BatchReader {
         return window;
     }
 
-    /** The position of an offset of the segment in the window. */
+    /** Converts a segment offset to a position in the window. */
     int at(int offset) {
         return offset - windowAt;
     }
@@ -114,7 +111,7 @@ final class BatchReader {
         return loadedAt + JournalFormat.BATCH_HEADER_BYTES;
     }
 
-    /** Where they end. */
+    /** Where the loaded batch's records end. */
     int recordsTo() {
         return recordsFrom() + length;
     }
@@ -136,7 +133,7 @@ final class BatchReader {
         return sum;
     }
 
-    /** The highest round promised in this batch or before. */
+    /** The highest term or ballot round promised in the loaded batch or before. */
     long round() {
         return round;
     }

@@ -7,8 +7,8 @@ import java.util.List;
  * A directory of files, as the journal needs it. Created, renamed and deleted files are durable
  * only after {@link #syncDirectory}, and written bytes only after {@link DiskFile#sync}.
  *
- * <p>Another thread than the journal's may call {@link #create}, {@link #delete} and the methods of
- * a created file. So it can prepare a segment while the journal writes.
+ * <p>A second thread may call {@link #create}, {@link #delete} and the methods of a file that it
+ * created, to preallocate a segment while the journal writes.
  */
 public interface Disk {
 
@@ -44,8 +44,8 @@ public interface Disk {
     void syncDirectory() throws IOException;
 
     /**
-     * A number that no outsider can guess, which marks a new journal. So bytes that a client sends
-     * can never look like a batch of it.
+     * Returns an unguessable id for a new journal. Every batch carries it, so that bytes sent by a
+     * client can never pass for a batch.
      */
     long newIdentity();
 }

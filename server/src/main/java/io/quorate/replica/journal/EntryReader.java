@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads entries back from the positions in the index, batch by batch. */
+/** Reads log entries back from the journal's segments, at the positions that the index gives. */
 final class EntryReader {
 
     private final BatchReader reader;
@@ -22,9 +22,9 @@ final class EntryReader {
     }
 
     /**
-     * A group's entries between two indexes, as far as they are held, with or without gaps.
+     * Reads a group's stored entries between two indexes, skipping gaps.
      *
-     * @param bytesMax by {@link Entry#bytes}; a single entry may be larger
+     * @param bytesMax the size limit, by {@link Entry#bytes}; a single entry may be larger
      */
     List<Entry> read(GroupId group, GroupIndex log, long from, long to, long bytesMax)
             throws IOException, JournalCorruptException {
@@ -38,7 +38,7 @@ final class EntryReader {
         return entries;
     }
 
-    /** The same up to the first gap; none if the first entry is not held. */
+    /** Reads a group's entries up to the first gap; none if the first entry is missing. */
     List<Entry> readWithoutGap(GroupId group, GroupIndex log, long from, long to, long bytesMax)
             throws IOException, JournalCorruptException {
         List<Entry> entries = new ArrayList<>();
@@ -53,7 +53,7 @@ final class EntryReader {
         return entries;
     }
 
-    /** Whether exactly this entry is held. */
+    /** Whether the journal has an entry with exactly this index and term. */
     boolean holds(GroupId group, GroupIndex log, LogId id)
             throws IOException, JournalCorruptException {
         List<Entry> there = readWithoutGap(group, log, id.index(), id.index(), 1);

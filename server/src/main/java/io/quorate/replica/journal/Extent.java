@@ -1,17 +1,17 @@
 package io.quorate.replica.journal;
 
 /**
- * The position of a run of one group's entries. Each index from {@code first} to {@code last}
- * occurs exactly once among the group's records in that part of the segment.
+ * The location of a run of one group's entries: a byte range of a segment. Each index from {@code
+ * first} to {@code last} occurs exactly once among the group's records in that range.
  */
 final class Extent {
 
     final Segment segment;
 
-    /** The beginning of the batch that has the first record. */
+    /** The offset of the batch that contains the first record. */
     final int batchAt;
 
-    /** The beginning and the end of the part. */
+    /** The start and end offsets of the extent's byte range. */
     final int recordsFrom;
 
     int recordsTo;
@@ -28,7 +28,7 @@ final class Extent {
         this.last = last;
     }
 
-    /** The same part, for some of its indexes. */
+    /** An extent with the same byte range, but only some of the indexes. */
     Extent part(long from, long to) {
         return new Extent(segment, batchAt, recordsFrom, recordsTo, from, to);
     }

@@ -16,13 +16,13 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * The in-memory index of one group's records: its promise, its compaction point, and the position
- * of each entry. To stay small, the index knows runs of entries and not single ones: one extent for
+ * The in-memory index of one group's journal records: its promise (term and vote), its compaction
+ * point, and the position of each entry. To stay small, it indexes runs of entries: one extent per
  * {@value #EXTENT_BYTES} bytes of a log that grows in order.
  */
 final class GroupIndex {
 
-    /** The most bytes of its own entries in an extent. */
+    /** The most bytes of the group's own entries in one extent. */
     static final int EXTENT_BYTES = 64 << 10;
 
     /**
@@ -40,7 +40,7 @@ final class GroupIndex {
     private OptionalLong learned = OptionalLong.empty();
     private long committed;
 
-    /** By index, the rounds of entries that were accepted again and are not learned yet. */
+    /** Multi-Paxos: by index, the rounds of re-accepted entries that are not known to be chosen. */
     private final TreeMap<Long, Long> rounds = new TreeMap<>();
 
     /** The newest extent, as long as the next entry may join it. */
@@ -48,11 +48,11 @@ final class GroupIndex {
 
     private int openExtentBytes;
 
-    /** No entry has ever had a higher index, so a later one replaces none. */
+    /** The highest index ever written. An entry above it cannot overwrite another. */
     private long highest;
 
     /**
-     * @param hole what the group may have lost, if nothing else is known of it
+     * @param hole the lost part of the journal that may have held records of this group
      */
     GroupIndex(Optional<JournalHole> hole) {
         this.hole = hole;
@@ -62,12 +62,12 @@ final class GroupIndex {
         return promise;
     }
 
-    /** What the group has lost and not recovered yet. */
+    /** The journal loss from which this group has not recovered yet, if any. */
     Optional<JournalHole> hole() {
         return hole;
     }
 
-    /** The last released index. Nothing is known of entries up to it. */
+    /** The compaction point: entries up to this index were released, and are not indexed. */
     long released() {
         return released;
     }
@@ -101,7 +101,7 @@ final class GroupIndex {
         return indexes;
     }
 
-    /** Whether a batch has a record of the group. */
+    /** Whether the journal has any record of this group. */
     boolean isRecorded() {
         return isRecorded;
     }
@@ -114,20 +114,17 @@ final class GroupIndex {
         promise = given;
     }
 
-    /**
-     * The next batch in the journal does not follow the last one, so no run of entries may include
-     * both.
-     */
+    /** Closes the open extent at a gap between batches, so that no extent spans the gap. */
     void markGap() {
         openExtent = null;
     }
 
-    /** The log continues from where it was before a hole. */
+    /** Records that the log resumes from before a hole, and may have lost entries. */
     void resumed(JournalHole lost) {
         hole = Optional.of(lost);
     }
 
-    /** Up to here the entries are committed; empty if the group's engine does not record that. */
+    /** The commit index of a log that may have gaps (Paxos); empty if the engine records none. */
     OptionalLong learned() {
         return learned;
     }
@@ -137,7 +134,7 @@ final class GroupIndex {
         rounds.headMap(index, true).clear();
     }
 
-    /** Up to here the entries are committed, by an engine whose log has no gaps. */
+    /** The commit index of a log without gaps (Raft). */
     long committed() {
         return committed;
     }
@@ -158,7 +155,7 @@ final class GroupIndex {
         hole = Optional.empty();
     }
 
-    /** Adds an entry, which a batch of a segment has between two offsets. */
+    /** Indexes an entry that lies between two offsets of a segment. */
     void entry(Segment segment, int batchAt, int from, int to, long index) {
         if (index <= released) return;
         rounds.remove(index);
@@ -241,10 +238,10 @@ final class GroupIndex {
         if (cut != null) add(cut);
     }
 
-    /** The log begins anew after an index. All entries that were held are dropped. */
+    /** Drops all entries, and restarts the log after an index. */
     void rebase(long index) {
         truncateSuffix(0);
-        // After a hole, even committed entries may not follow the state. Others may replace them.
+        // After a hole, even committed entries may not connect to the state, and may be replaced.
         committed = Math.min(committed, index);
         released = Math.max(released, index);
     }

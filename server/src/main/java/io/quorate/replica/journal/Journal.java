@@ -16,13 +16,13 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * The write-ahead log (WAL) that all groups of a node share. Owned by one thread, except for {@link
+ * The write-ahead log (WAL) that all groups of a node share. It appends records to segment files in
+ * batches, and makes each batch durable with one fsync. Owned by one thread, except for {@link
  * #allocator}.
  *
- * <p>A failed write or fsync is final. The content of the disk is then unknown, so every later call
- * fails too, and the process must end. {@link DiskFullException} is no such failure. Only the
- * preparation of a segment reports it, nothing is lost, and the caller may try the same write
- * again.
+ * <p>A failed write or fsync is fatal: the content of the disk is then unknown, so every later call
+ * fails too, and the process must exit. {@link DiskFullException} is not fatal. It comes only from
+ * allocating a segment, nothing is lost, and the caller may retry the write.
  */
 public final class Journal implements AutoCloseable {
 
@@ -60,15 +60,15 @@ public final class Journal implements AutoCloseable {
                 new SegmentAllocator(disk, limits.segmentBytes(), JournalFormat.tempName("next"));
     }
 
-    /** Opens the journal of a directory, or begins one. Nothing is expected of it. */
+    /** Opens the journal in a directory, or creates one if there is none. */
     public static Journal open(Disk disk, JournalLimits limits)
             throws IOException, JournalCorruptException, JournalVersionException {
         return open(disk, limits, new ExpectedJournal.MayBeMissing());
     }
 
     /**
-     * Opens the journal of a directory, or begins one if that is allowed, and checks everything in
-     * it. Lost batches before intact ones are no reason to refuse it.
+     * Opens and verifies the journal in a directory, or creates one if that is allowed. A hole
+     * (lost batches before intact ones) does not prevent opening.
      *
      * @throws JournalCorruptException if a power cut cannot explain the corruption; nothing was
      *     changed
@@ -94,25 +94,27 @@ public final class Journal implements AutoCloseable {
         return identity;
     }
 
-    /** The lost parts, with their positions. */
+    /** Describes the holes (lost batches) that recovery found, with their file positions. */
     public List<String> holes() {
         return holes;
     }
 
     /**
-     * Says which groups the node holds, before the first is {@link #recovered}. A hole then counts
-     * for all of them, even if it has taken all records of one. Ended groups are removed.
+     * Registers the groups that the node hosts, and removes deleted ones. Call it before any group
+     * is {@link #recovered}, so that a hole applies to every group, even one that lost all its
+     * records.
      *
-     * @throws JournalCorruptException if the journal has a group that is newer than the roster
+     * @throws JournalCorruptException if the journal has a group that is newer than the roster, the
+     *     node's stored list of groups
      */
     public void registerGroups(Directory roster) throws JournalCorruptException {
         groups.registerGroups(roster);
     }
 
     /**
-     * Refuses a journal that lost something, for a node to which no other can send it again.
+     * Fails if the journal has lost records. For a node that no other member could repair.
      *
-     * @throws JournalCorruptException if the journal lost something
+     * @throws JournalCorruptException if the journal has a hole
      */
     public void requireNoHole() throws JournalCorruptException {
         if (groups.isComplete()) return;
@@ -120,10 +122,10 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * The data with which an engine restarts. After the last group, this writes to a new journal,
-     * so that an empty one beside a state machine with entries can be recognized as lost. If
-     * batches were lost, the journal continues in a new segment from where the logs were before
-     * them.
+     * Returns the state with which a group's engine restarts. Once all groups are recovered, a new
+     * journal gets its first record, so that an empty journal beside a non-empty state machine
+     * always means data loss. After a hole, the journal resumes in a new segment from the last
+     * batch before the hole.
      *
      * @param base the last entry that the group's state machine has durably applied
      * @throws JournalCorruptException if entries above the base may be missing
@@ -152,7 +154,7 @@ public final class Journal implements AutoCloseable {
                 .withHole(log.hole());
     }
 
-    /** Writes the records of these groups, and makes them durable. */
+    /** Appends the records of these groups, and fsyncs them. */
     public void write(List<GroupAppend> appends) throws IOException {
         for (GroupAppend append : appends) requireMayTruncate(append.group(), append.records());
         stage(appends);
@@ -160,11 +162,11 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Writes records, as one batch if they fit. {@link #sync} makes them durable. If they do not
-     * fit, they are split between records, and each part is durable before the next is written.
+     * Appends records without an fsync; {@link #sync} makes them durable. If they exceed one batch,
+     * they are split between records, and each batch is fsynced before the next is written.
      *
-     * @throws DiskFullException if there is no space for another segment; the same may be staged
-     *     again later
+     * @throws DiskFullException if there is no space for another segment; the caller may retry
+     *     later
      */
     public void stage(List<GroupAppend> appends) throws IOException {
         requireNotFailed();
@@ -264,8 +266,8 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Begins the next segment. It gets its name, and thereby becomes part of the journal, only when
-     * its header and its first batch are durable. Only then is the old one marked as full.
+     * Starts the next segment. It is renamed into the journal only after its header and first batch
+     * are fsynced, and only then is the old segment marked as full.
      */
     private void roll() throws IOException {
         SpareSegment next = spare != null ? spare : ownAllocator.prepare();
@@ -303,17 +305,17 @@ public final class Journal implements AutoCloseable {
         deleteUnusedSegments();
     }
 
-    /**
-     * Drops all that an ended group has written. After a restart, {@link #registerGroups} does
-     * that.
-     */
+    /** Drops all records of a deleted group. After a restart, {@link #registerGroups} does this. */
     public void removeGroup(GroupId group) throws IOException {
         requireNotFailed();
         groups.removeGroup(group);
         deleteUnusedSegments();
     }
 
-    /** After a loss, all segments are needed, because no copy may exist elsewhere. */
+    /**
+     * Deletes old segments that no group needs. While a hole is unrepaired all are kept, because
+     * they may hold the only copy.
+     */
     void deleteUnusedSegments() throws IOException {
         long oldest = segments.oldestInUse();
         if (segments.oldest() == oldest || !groups.isComplete()) return;
@@ -352,12 +354,12 @@ public final class Journal implements AutoCloseable {
         return reader.readWithoutGap(group, groups.peek(group), from, to, bytesMax);
     }
 
-    /** The first held index, or one past the last if there is none. */
+    /** The index of a group's first stored entry, or one past the last if there is none. */
     public long firstIndex(GroupId group) {
         return groups.peek(group).firstIndex();
     }
 
-    /** The last held index, or the last released one if there is none. */
+    /** The index of a group's last stored entry, or its last released index if there is none. */
     public long lastIndex(GroupId group) {
         return groups.peek(group).lastIndex();
     }
@@ -372,7 +374,7 @@ public final class Journal implements AutoCloseable {
         return limits;
     }
 
-    /** Prepares segments for {@link #offer}. Any thread may use it. */
+    /** Returns an allocator of spare segments for {@link #offer}. Any thread may use it. */
     public SegmentAllocator allocator() {
         return new SegmentAllocator(disk, limits.segmentBytes(), JournalFormat.tempName("ahead"));
     }

@@ -45,7 +45,9 @@ public final class JournalCorruptException extends Exception {
                 "it is missing, and with it the votes and entries that this node has acknowledged");
     }
 
-    /** The node would begin the group anew, and vote twice. */
+    /**
+     * The journal has a group that the roster lacks. Recreating it could make the node vote twice.
+     */
     static JournalCorruptException notInRoster(GroupId group) {
         return because(
                 "it has records of group "
@@ -53,7 +55,7 @@ public final class JournalCorruptException extends Exception {
                         + ", so the file 'roster' is missing or too old");
     }
 
-    /** Another journal is in its place. */
+    /** The directory holds a different journal than the one that this node wrote. */
     static JournalCorruptException wrongIdentity(long found, long expected) {
         return because(
                 "this is journal "

@@ -9,20 +9,19 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The binary format of the journal. All numbers are little-endian. {@code
+ * The binary format of the journal (write-ahead log). All numbers are little-endian. {@code
  * docs/internals/storage.md} has the tables.
  *
- * <p>A segment is a header, then batches that begin at multiples of eight bytes, then zeros. A
- * batch is everything that one fsync made durable: a header, records, zeros up to a multiple of
- * eight bytes, and a trailer. The checksum covers the whole batch, because a power cut leaves a
- * batch whole or not, and a batch is read back as a whole.
+ * <p>A segment is a header, then batches aligned to eight bytes, then zeros. A batch is everything
+ * that one fsync made durable: a header, records, padding to eight bytes, and a trailer. One
+ * checksum covers the whole batch, because a batch is recovered and read back only as a whole.
  */
 final class JournalFormat {
 
-    /** The format that this release writes, and the highest that it reads. */
+    /** The format version that this release writes, and the highest that it reads. */
     static final int VERSION = 2;
 
-    /** "QUORATEJ" as it appears in the file. */
+    /** The magic number of a segment: "QUORATEJ" in the file. */
     static final long SEGMENT_MAGIC = 0x4A455441524F5551L;
 
     /** Bytes of a segment's header: magic, version, checksum, identity, number, bytes, zeros. */
@@ -34,15 +33,15 @@ final class JournalFormat {
     static final int SEGMENT_NUMBER = 24;
     static final int SEGMENT_BYTES = 32;
 
-    /** "QJB1" as it appears in the file. */
+    /** The magic number of a batch: "QJB1" in the file. */
     static final int BATCH_MAGIC = 0x31424A51;
 
     /** Bytes of a batch's header. */
     static final int BATCH_HEADER_BYTES = 40;
 
     /**
-     * Bytes of the word at a batch's aligned end: identity plus sequence. If the batch's header is
-     * lost, this still identifies the batch.
+     * The size of a batch's trailer, which holds the journal's identity plus the batch's sequence
+     * number. It identifies the batch even if the header is lost.
      */
     static final int BATCH_TRAILER_BYTES = 8;
 
@@ -56,12 +55,14 @@ final class JournalFormat {
     static final int BATCH_CRC = 28;
 
     /**
-     * The position of the highest round that any group has promised in this batch or before. If
-     * earlier batches are lost, it still says in which rounds the node may have made promises.
+     * The header offset of the highest round that any group has promised so far. If earlier batches
+     * are lost, this still bounds the rounds in which the node may have voted.
      */
     static final int BATCH_ROUND = 32;
 
-    /** "QJEN" as it appears in the file: this segment is full, and the next one is durable. */
+    /**
+     * The magic number of the end marker, "QJEN": this segment is full, and the next is durable.
+     */
     static final int CLOSED_MAGIC = 0x4E454A51;
 
     /** Bytes of the marker after the last batch of a full segment. */
@@ -78,51 +79,51 @@ final class JournalFormat {
     static final int RECORD_ENTRY_KIND = 5;
 
     /**
-     * The position of two bytes in a promise that are zero in other records: for how long the node
-     * may have promised to elect nobody, in tenths of a second, plus one. Earlier releases write 0
-     * and ignore it.
+     * The header offset of two bytes that only a promise record uses: how long the node may have
+     * promised not to vote (for leader leases), in tenths of a second, plus one. Earlier releases
+     * write 0 and ignore it.
      */
     static final int RECORD_QUIET = 6;
 
     static final int RECORD_GROUP = 8;
 
-    /** Body: round (8), then the node's name, which is empty if there is none. */
+    /** A promise (term and vote) record. Body: round (8), then the node's name, if any. */
     static final byte PROMISE = 1;
 
-    /** Body: index (8), term (8), payload. */
+    /** A log entry record. Body: index (8), term (8), payload. */
     static final byte ENTRY = 2;
 
-    /** Body: the first index that is deleted (8). */
+    /** A record that truncates the log's suffix. Body: the first deleted index (8). */
     static final byte TRUNCATE_SUFFIX = 3;
 
     /**
-     * Body: the last index that is not needed any more (8). The index up to which a Raft group's
-     * entries are committed (8) may follow. Earlier releases ignore that, as they would not a new
-     * kind of record.
+     * A compaction point record. Body: the last index that is no longer needed (8), optionally
+     * followed by a Raft group's commit index (8). Earlier releases ignore that field, but would
+     * reject a new kind of record.
      */
     static final byte COMPACTION_POINT = 4;
 
-    /** Body: the number of the oldest segment that is still needed (8). Its group is 0. */
+    /** A record of the oldest segment still needed. Body: its number (8). The group is 0. */
     static final byte OLDEST_SEGMENT = 5;
 
-    /** Body: index (8) and term (8) of the entry after which the group's log begins anew. */
+    /** A record that restarts a group's log after an entry. Body: its index (8) and term (8). */
     static final byte REBASE = 6;
 
     /**
-     * Body: the sequence of a batch (8) and a round (8). Everything between that batch and this
-     * record is lost or unreliable. The logs continue from where they were after the batch, and no
-     * promise in between was for a higher round. Its group is 0. It is in a segment's first batch,
-     * so that it cannot be separated from what it revokes.
+     * A record that resumes the logs after a hole. Body: a batch's sequence number (8) and a round
+     * (8). Everything between that batch and this record is lost or unreliable: the logs continue
+     * from that batch, and no lost promise was for a higher round. The group is 0. The record is in
+     * a segment's first batch, so that it cannot be separated from what it revokes.
      */
     static final byte RESUMED = 7;
 
-    /** No body. The group does not need its lost records any more. */
+    /** A record that a group no longer needs the records lost in a hole. No body. */
     static final byte REPAIRED = 8;
 
-    /** Body: the first index (8), the last (8), and the round (8) in which they were accepted. */
+    /** A record of re-accepted Paxos entries. Body: first index (8), last index (8), round (8). */
     static final byte REACCEPTED = 9;
 
-    /** Body: the index up to which the group's entries are committed (8). */
+    /** A record of a Paxos group's commit index. Body: the index (8). */
     static final byte LEARNED = 10;
 
     static final int REACCEPTED_BODY_BYTES = 24;
@@ -140,7 +141,7 @@ final class JournalFormat {
     private static final long QUIET_UNIT_NANOS = 100_000_000L;
 
     /**
-     * The assumed length of a promise of a node that did not record it: the usual election timeout.
+     * The no-vote period assumed for a promise record that has none: the usual election timeout.
      */
     private static final long QUIET_DEFAULT_NANOS = 300_000_000L;
 
@@ -150,7 +151,7 @@ final class JournalFormat {
         return String.format(Locale.ROOT, "%s%016d%s", SEGMENT_PREFIX, number, SEGMENT_SUFFIX);
     }
 
-    /** The number of a segment by its file name; empty if it is no segment. */
+    /** Parses a segment's number from its file name; empty for any other file. */
     static Optional<Long> segmentNumber(String name) {
         int digits = name.length() - SEGMENT_PREFIX.length() - SEGMENT_SUFFIX.length();
         if (digits != 16) return Optional.empty();

@@ -17,12 +17,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The journal's in-memory index of all groups, built from the batches on disk. New batches and
- * replayed ones are handled in the same way, so a restart finds the same state.
+ * The journal's in-memory index of all groups, built from the batches on disk. New and replayed
+ * batches take the same path, so a restart rebuilds the same state.
  *
- * <p>Where batches were lost, the logs have a hole. Batches after the hole may depend on lost ones,
- * so the logs stay as they were before it, as after a crash at that point. Of the later batches
- * only the promises count, until a record says that the logs continued from that point.
+ * <p>Lost batches leave a hole. Later batches may depend on the lost ones, so the logs stay as they
+ * were before the hole, as after a crash at that point. Only the promises (terms and votes) of
+ * later batches count, until a RESUMED record continues the logs from that point.
  */
 final class JournalIndex {
 
@@ -31,12 +31,12 @@ final class JournalIndex {
     private long oldestSegment;
     private long highestRound;
 
-    /** The last batch before the hole at which the logs stop. */
+    /** The sequence number of the last batch before a hole, while the logs have not resumed. */
     private Optional<Long> holeAfterSequence = Optional.empty();
 
     /**
-     * What was lost, while the batch is read with which the logs continue. That batch names every
-     * group that the node held. A group that appears later has lost nothing.
+     * The hole, set only while replaying the batch that resumes after it. That batch names every
+     * group that the node hosted, so a group that appears later has lost nothing.
      */
     private Optional<JournalHole> hole = Optional.empty();
 
@@ -63,18 +63,20 @@ final class JournalIndex {
         return logs.values().stream().allMatch(log -> log.hole().isEmpty());
     }
 
-    /** The log of a group, which is empty at first. */
+    /** The index of a group's log, which is created empty if the group is unknown. */
     GroupIndex of(GroupId group) {
         return logs.computeIfAbsent(group, absent -> new GroupIndex(hole));
     }
 
-    /** The same, but an unknown group stays unknown. */
+    /**
+     * The index of a group's log, or an empty one that is not registered if the group is unknown.
+     */
     GroupIndex peek(GroupId group) {
         GroupIndex log = logs.get(group);
         return log == null ? new GroupIndex(Optional.empty()) : log;
     }
 
-    /** Holds exactly the groups of a roster. */
+    /** Makes the index hold exactly the groups in the roster, the node's stored list of groups. */
     void registerGroups(Directory roster) throws JournalCorruptException {
         for (GroupId group : List.copyOf(logs.keySet())) {
             if (group.compareTo(roster.last()) > 0)
@@ -91,8 +93,8 @@ final class JournalIndex {
     }
 
     /**
-     * Whether this is a new journal without a record of any group. In a used one, a group that has
-     * just begun may install a snapshot before its first record is durable.
+     * Whether the journal is new, with no record of any group. This is not checked per group,
+     * because a new group may install a snapshot before its first record is durable.
      */
     boolean isBlank() {
         return highestRound == 0
@@ -101,8 +103,7 @@ final class JournalIndex {
     }
 
     /**
-     * Records that a group's state matches this journal. Returns whether those of all groups do by
-     * now.
+     * Records that a group's state matches this journal. Returns whether all groups are verified.
      */
     boolean markVerified(GroupId group) {
         verified.add(group);
@@ -110,9 +111,9 @@ final class JournalIndex {
     }
 
     /**
-     * Encodes a checkpoint: the records that must outlive the earlier segments. They are written at
-     * the start of a segment, and before any deletion. After a hole, they say that the logs
-     * continue.
+     * Encodes a checkpoint: the records that must survive the deletion of earlier segments. It is
+     * written at the start of each segment, and before any deletion. After a hole, it also resumes
+     * the logs.
      */
     BatchEncoder encodeCheckpoint(BatchEncoder encoder, long oldestNeeded) {
         encoder.begin();
@@ -132,7 +133,7 @@ final class JournalIndex {
         return logs;
     }
 
-    /** Batches after this one are lost. */
+    /** Records a hole: the batches after this sequence number are lost. */
     void markHole(long sequence) {
         if (holeAfterSequence.isPresent()) return;
         holeAfterSequence = Optional.of(sequence);
@@ -148,16 +149,16 @@ final class JournalIndex {
         for (GroupIndex log : logs.values()) log.resumed(lost);
     }
 
-    /** No group has promised a higher round than this so far. */
+    /** Raises the highest round that any group is known to have promised. */
     void promisedUpTo(long round) {
         highestRound = Math.max(highestRound, round);
     }
 
     /**
-     * Adds a batch with a correct checksum.
+     * Indexes the records of a batch whose checksum is correct.
      *
-     * @param buffer the records; the segment's offset {@code from} is its position {@code at}
-     * @throws JournalCorruptException if the records are invalid nevertheless
+     * @param buffer the records; segment offset {@code from} is at buffer position {@code at}
+     * @throws JournalCorruptException if a record is invalid despite the checksum
      */
     void replay(Segment segment, int batchAt, ByteBuffer buffer, int at, int from, int to)
             throws JournalCorruptException {

@@ -29,9 +29,9 @@ public record JournalLimits(int segmentBytes, int batchBytesMax) {
     }
 
     /**
-     * The space at the end of each segment for the journal's own records, in bytes. With it, old
-     * segments can be released even if the disk is too full for a new one: some twenty times with
-     * the most groups and the longest names.
+     * The bytes reserved at the end of each segment for the journal's checkpoints. They let old
+     * segments be deleted even if the disk is too full for a new one. About twenty checkpoints fit,
+     * with the most groups and the longest names.
      */
     int reserveBytes() {
         return Math.min(256 << 10, segmentBytes / 8);

@@ -13,12 +13,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The queue of requests to a journal, and the steps that serve them. Its owner decides when to run
- * each step: a thread on a real node, an actor in the simulator.
+ * The queue of requests to the journal (write-ahead log), and the steps that serve them. Its owner
+ * runs the steps: a thread on a real node, an actor in the simulator.
  *
- * <p>A turn takes all posted requests in order and checks for a prepared segment. Then it stages
- * all waiting records as one batch and fsyncs it (group commit), unless there is no space yet.
- * Last, it serves one fetch.
+ * <p>Each iteration takes all posted requests in order, and checks for a preallocated segment. Then
+ * it writes all waiting records as one batch with one fsync (group commit), unless there is no
+ * space yet. Last, it serves one fetch.
  */
 public final class JournalQueue {
 
@@ -37,7 +37,10 @@ public final class JournalQueue {
         /** Release entries up to an index. */
         record Release(GroupId group, long index) implements Request {}
 
-        /** Drop all of a group that the durable roster no longer has. This is its last request. */
+        /**
+         * Drop all records of a group that the node no longer hosts. This is the group's last
+         * request.
+         */
         record RemoveGroup(GroupId group) implements Request {}
     }
 
@@ -61,7 +64,7 @@ public final class JournalQueue {
     private boolean isSpareRequested;
     private boolean hasSpace = true;
 
-    /** Takes over the journal. */
+    /** Creates a queue, which from now on owns the journal. */
     public JournalQueue(
             Journal journal, SegmentPreallocator preallocator, JournalResponses responses) {
         this.journal = journal;
@@ -70,8 +73,8 @@ public final class JournalQueue {
     }
 
     /**
-     * Takes a request. A release takes effect at once, so it may overtake records that wait for
-     * space. Their truncations are checked here, in the order of the requests.
+     * Accepts a request. A release takes effect at once, and may overtake records that wait for
+     * space, so truncations are validated here, in request order.
      */
     public void take(Request request) throws IOException {
         switch (request) {
@@ -124,10 +127,7 @@ public final class JournalQueue {
         return Optional.of(new Staged(batch.size(), bytes));
     }
 
-    /**
-     * Once for each new segment, notifies the groups of their entries in older ones, so that they
-     * release them.
-     */
+    /** Once per new segment, tells each group which of its entries pin older segments. */
     private void reportBacklogs() throws IOException {
         if (backlogReportedInSegment == journal.currentSegment()) return;
         backlogReportedInSegment = journal.currentSegment();

@@ -11,15 +11,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Crash recovery of the journal: decides what a restart accepts, and tells a torn write from
- * corruption. First it reads and checks everything, and changes nothing. Then it cleans up. Each
- * step of the clean-up can be interrupted and repeated.
+ * Crash recovery of the journal (write-ahead log): tells a torn write from corruption. It first
+ * verifies everything without changing anything, and then cleans up. Each clean-up step can be
+ * interrupted and repeated.
  *
- * <p>A power cut explains three things: a bad last batch in the last segment, because at most one
- * batch is on its way to the disk; files that were being prepared; and old segments that were being
- * deleted. Everything else is corruption. Lost batches before an intact one are a hole. The logs
- * stop there, and the intact batch says up to which round the node may have made promises. All
- * other corruption is refused.
+ * <p>A power cut explains three things: a bad last batch in the last segment (at most one batch is
+ * not yet fsynced), half-allocated files, and half-deleted old segments. Everything else is
+ * corruption. Lost batches before an intact one form a hole: the logs stop there, and the intact
+ * batch bounds the rounds in which the node may have voted. Any other corruption fails the
+ * recovery.
  */
 final class JournalRecovery {
 
@@ -39,7 +39,7 @@ final class JournalRecovery {
             int crc,
             List<String> holes) {}
 
-    /** How many holes are listed. With more, the disk is lost anyway. */
+    /** The most holes that are reported. A disk with more is beyond use anyway. */
     private static final int HOLES_LISTED_MAX = 16;
 
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(32 << 10);
@@ -57,7 +57,7 @@ final class JournalRecovery {
     private int crc;
     private int lastBatchAt;
 
-    /** The position of the last byte after the last batch that is not zero. */
+    /** The end offset of the torn tail: the non-zero bytes after the last intact batch. */
     private int tornTo;
 
     private JournalRecovery(Disk disk, ExpectedJournal expected) {
@@ -94,9 +94,8 @@ final class JournalRecovery {
     }
 
     /**
-     * Reads the needed segments. The first of them begins with the records that must outlive the
-     * earlier ones. Remains of earlier segments are ignored, because they may be corrupt or
-     * incomplete.
+     * Replays only the segments that are still needed; the first starts with a checkpoint. Leftover
+     * older segments are ignored, because they may be corrupt or incomplete.
      */
     private void readNeededSegments() throws IOException, JournalCorruptException {
         long oldest = groups.oldestSegment();
@@ -147,8 +146,7 @@ final class JournalRecovery {
             long number = entry.getKey();
             String name = entry.getValue();
             DiskFile file = disk.open(name);
-            // The size is known only after the header is read, and the reader does not need it
-            // before.
+            // Register the file with size 0 for now: the real size is in the header.
             segments.add(new Segment(number, name, file, 0));
             SegmentHeader header = SegmentHeader.read(file, name, number);
             segments.set(segments.size() - 1, new Segment(number, name, file, header.bytes()));
@@ -164,7 +162,7 @@ final class JournalRecovery {
         reader = new BatchReader(identity);
     }
 
-    /** Reads a segment's batches. Lost batches between them are a hole. */
+    /** Replays a segment's batches, and records a hole where batches are missing. */
     private void readBatches(Segment segment, boolean isFirst)
             throws IOException, JournalCorruptException {
         reader.open(segment);
@@ -187,9 +185,9 @@ final class JournalRecovery {
     }
 
     /**
-     * The position of the next intact batch from an offset on that may follow the earlier ones, or
-     * the end of the segment. In an intact segment it is at the offset, or there is none. Undamaged
-     * batches in the wrong place are skipped.
+     * Finds the next intact batch with a higher sequence number, from an offset on; the segment's
+     * end if there is none. Without corruption it is right at the offset. Intact but misplaced
+     * batches are skipped.
      */
     private int nextBatch(Segment segment, int from) throws IOException {
         if (isLater(from)) return from;
@@ -235,9 +233,8 @@ final class JournalRecovery {
     }
 
     /**
-     * Accepts only a torn tail. That is a single batch, the next one. After the last intact batch
-     * there must be no header or trailer of another batch of this journal, and no marker that the
-     * journal continued.
+     * Fails unless the bytes after the last intact batch are a torn write of the one next batch. A
+     * header or trailer of any other batch, or a segment end marker, means corruption.
      */
     private void requireOnlyTornTail(Segment last) throws IOException, JournalCorruptException {
         tornTo = last.end;
@@ -302,8 +299,8 @@ final class JournalRecovery {
     }
 
     /**
-     * If a hole includes even the record that names the oldest segment, the node has lost
-     * everything.
+     * Fails if the oldest needed segment is missing. If a hole took even the record that names that
+     * segment, the node counts as having lost everything.
      */
     private void refuseLostOldest() throws JournalCorruptException {
         if (segments.isEmpty() || groups.oldestSegment() == 0) return;
@@ -313,8 +310,8 @@ final class JournalRecovery {
     }
 
     /**
-     * Removes what a power cut has left. Everything was checked before. Old segments go last,
-     * because the batch that gives them up may not be durable yet.
+     * Removes what a power cut has left, after all checks have passed. Old segments are deleted
+     * last, because the batch that releases them may not be durable yet.
      */
     private void cleanUp() throws IOException {
         for (String tempFile : tempFiles) disk.delete(tempFile);

@@ -6,20 +6,24 @@ import io.quorate.core.engine.GroupId;
 import java.util.List;
 
 /**
- * Receives the results of a journal's work. It is called where the work runs, so it must only post
+ * Receives the journal's results. It is called on the journal's thread, so it must only enqueue
  * them.
  */
 public interface JournalResponses {
 
-    /** Everything of a group up to a ticket is durable. Tickets in between are not named. */
+    /** A group's writes up to this ticket are fsynced. Earlier tickets get no call of their own. */
     void persisted(GroupId group, long ticket);
 
-    /** The response to a fetch; empty if the first entry wanted is not held. */
+    /** The response to a fetch; empty if the journal lacks the first requested entry. */
     void fetched(GroupId group, long ticket, List<Entry> entries);
 
-    /** A group has entries in full segments. Called at startup, and again with each new segment. */
+    /**
+     * Reports a group's entries that pin full segments. Called at startup and for each new segment.
+     */
     void backlog(GroupId group, SegmentBacklog backlog);
 
-    /** Reports a change in whether the next segment could be prepared. At first there is space. */
+    /**
+     * Reports that the disk became too full for the next segment, or has space again (the default).
+     */
     void spaceChanged(boolean hasSpace);
 }

@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The part of the log with which an engine restarts: the newest entries, and only the necessary
- * facts about earlier ones. So a log of any length fits into memory.
+ * The part of the log with which an engine restarts: the newest entries, and a summary (terms and
+ * memberships) of earlier ones. So a log of any length fits into memory.
  */
 record RecoveredTail(SkippedEntries skipped, List<Entry> entries) {
 
@@ -21,14 +21,14 @@ record RecoveredTail(SkippedEntries skipped, List<Entry> entries) {
 
     private static final int READ_BYTES = 4 << 20;
 
-    /** Reads all that a log holds from an index on. */
+    /** Reads a log from an index on, and summarizes the oldest entries beyond the size limit. */
     static RecoveredTail read(
             EntryReader reader, GroupId group, GroupIndex log, long from, long bytesMax)
             throws IOException, JournalCorruptException {
         var newest = new ArrayDeque<Entry>();
         var lastOfTerms = new ArrayList<LogId>();
         var memberships = new ArrayList<Entry>();
-        // Entries above the learned ones may have gaps, so they cannot be summed up.
+        // Entries above the Paxos commit index may have gaps, so they cannot be summarized.
         long skippable = log.learned().orElse(Long.MAX_VALUE);
         long bytes = 0;
         long next = from;

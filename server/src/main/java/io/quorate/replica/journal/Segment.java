@@ -8,13 +8,10 @@ final class Segment {
     final DiskFile file;
     final int bytes;
 
-    /** Where the next batch goes. */
+    /** The offset at which the next batch is written. */
     int end = JournalFormat.SEGMENT_HEADER_BYTES;
 
-    /**
-     * How many extents of the groups' indexes are in it. If there are none, the segment is not
-     * needed.
-     */
+    /** How many extents (runs of live entries) are in this segment. At 0 it is no longer needed. */
     int extents;
 
     Segment(long number, String name, DiskFile file, int bytes) {

@@ -11,12 +11,12 @@ import java.util.List;
 public record SegmentBacklog(List<Mark> marks) {
 
     /**
-     * @param index the group's highest in a segment
-     * @param laterBytes how much all groups have written after that segment
+     * @param index the group's highest index in a segment
+     * @param laterBytes the bytes that all groups have written after that segment
      */
     public record Mark(long index, long laterBytes) {}
 
-    /** The highest index after which at least so many bytes were written; 0 if there is none. */
+    /** The highest index that at least this many journal bytes follow; 0 if there is none. */
     public long indexBehind(long bytes) {
         return marks.stream()
                 .filter(mark -> mark.laterBytes() >= bytes)

@@ -23,12 +23,12 @@ final class Segments {
         open.addLast(next);
     }
 
-    /** The number of the oldest. A new journal begins with 1. */
+    /** The number of the oldest segment. A new journal begins with 1. */
     long oldest() {
         return open.isEmpty() ? 1 : open.getFirst().number;
     }
 
-    /** The number of the oldest that has a needed entry, or else of the last. */
+    /** The number of the oldest segment with a needed entry, or else of the last segment. */
     long oldestInUse() {
         for (Segment segment : open) {
             if (segment.extents > 0) return segment.number;
@@ -37,8 +37,8 @@ final class Segments {
     }
 
     /**
-     * Deletes the oldest first, and each durably before the next. So a truncation is never lost
-     * before the entries that it truncated.
+     * Deletes the segments below a number, oldest first and each durably. So a crash never keeps
+     * truncated entries while losing the record that truncated them.
      */
     void deleteBefore(long number, Disk disk) throws IOException {
         while (oldest() < number) {
@@ -49,7 +49,7 @@ final class Segments {
         }
     }
 
-    /** The backlog of each group that has one. */
+    /** For each group, its entries that keep full segments from being deleted. */
     SortedMap<GroupId, SegmentBacklog> backlogs(JournalIndex groups) {
         var backlogs = new TreeMap<GroupId, SegmentBacklog>();
         groups.all().forEach((group, log) -> backlogs.put(group, backlog(log)));
@@ -70,7 +70,7 @@ final class Segments {
         return new SegmentBacklog(marks);
     }
 
-    /** Their size on the disk. */
+    /** The total size of the segments on disk. */
     long bytes() {
         long bytes = 0;
         for (Segment segment : open) bytes += segment.bytes;

@@ -1,7 +1,8 @@
 /**
- * The journal, a write-ahead log (WAL): the logs of all groups of a node on its disk. All that
- * waits is written with one append and one fsync. The journal consists of segments with batches of
- * records, and an index in memory. Its recovery tells a torn write from corruption.
+ * The journal, the write-ahead log (WAL) that holds the logs of all groups of a node. All waiting
+ * records are written with one append and one fsync (group commit). The journal consists of segment
+ * files with batches of records, and an index in memory. Its recovery tells a torn write from
+ * corruption.
  *
  * <p>This package is synchronous, single-threaded and deterministic. It reaches files through the
  * port {@link io.quorate.replica.journal.Disk}, and knows no thread, no clock and no engine. {@code

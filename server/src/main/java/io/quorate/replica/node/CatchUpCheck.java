@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Finds out whether a replica has caught up since its start. In a consensus group it has once it
- * has served a linearizable read, because it has then applied all that was committed before.
+ * Checks whether a replica has caught up since its start. A consensus replica has caught up once it
+ * serves a linearizable read, which shows that it has applied all earlier commits.
  */
 public final class CatchUpCheck implements ReadCallback {
 
@@ -33,7 +33,7 @@ public final class CatchUpCheck implements ReadCallback {
         this.mailbox = mailbox;
     }
 
-    /** The progress in the group. Begins a read if one could succeed, so call again later. */
+    /** The replica's catch-up progress. Starts a probe read if one could succeed, so poll this. */
     public Progress progress() {
         if (hasServed) return Progress.CAUGHT_UP;
         if (engineView.leader().isEmpty() || replica.isDiverged()) return Progress.UNAVAILABLE;
@@ -56,9 +56,10 @@ public final class CatchUpCheck implements ReadCallback {
     }
 
     /**
-     * The progress in a ring: a replica must count toward R and W, and have its peers' writes.
+     * The catch-up progress of a ring's replica, which must count toward the read and write quorums
+     * and have its peers' writes.
      *
-     * @param hasSpace false on a full disk, which fetches no rows however long the node waits
+     * @param hasSpace false if the disk is full, in which case waiting would not help
      */
     public static Progress of(RingStatus ring, boolean hasSpace) {
         Progress progress = of(ring);
@@ -79,7 +80,7 @@ public final class CatchUpCheck implements ReadCallback {
                 yield reporting > 0 || peers.isEmpty() ? Progress.CAUGHT_UP : Progress.UNAVAILABLE;
             }
             case JOINING, DAMAGED -> {
-                // It has no peers while it replays its journal.
+                // A replica lists no peers while it replays its journal.
                 boolean hasSource =
                         peers.isEmpty() || peers.stream().anyMatch(CatchUpCheck::serves);
                 yield hasSource && reporting == peers.size()

@@ -8,14 +8,11 @@ import io.quorate.core.NodeId;
  */
 public sealed interface DataDirStatus {
 
-    /**
-     * Every member has accepted the node with this directory, or the directory has already taken
-     * part.
-     */
+    /** All members have accepted this data directory, or it has been used in the cluster before. */
     record Confirmed() implements DataDirStatus {}
 
     /**
-     * The directory is new, and some members have not yet said whether they know an earlier one.
+     * The data directory is new, and some members have yet to say whether they knew an older one.
      */
     record New() implements DataDirStatus {}
 
@@ -26,7 +23,7 @@ public sealed interface DataDirStatus {
     record Unconfirmed() implements DataDirStatus {}
 
     /**
-     * A member knows the node by an earlier directory, which is lost together with its promises.
+     * A member knew this node with an older data directory, which is lost with its votes and log.
      */
     record Refused(NodeId by) implements DataDirStatus {}
 }

@@ -6,20 +6,23 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Detects a disk stall: records wait for the journal, which has free space and yet makes nothing
- * durable. It does not matter which call hangs, a write, an fsync or the preallocation of a
- * segment. A disk that nobody writes to is never found to hang.
+ * Detects a disk stall: records are waiting, and the journal has free space but makes nothing
+ * durable. The hanging call may be a write, an fsync or a segment preallocation. An idle disk is
+ * never reported as stalled.
  *
- * <p>It counts checks and not time, so a process that was paused does not blame its disk.
+ * <p>It counts missed checks and not elapsed time, so a process pause is not mistaken for a stall.
  */
 final class DiskWatchdog {
 
     private static final long CHECK_NANOS = 250_000_000;
 
-    /** A second in all: thousands of ordinary fsyncs, and half of what a quorum write may take. */
+    /**
+     * The missed checks that make a stall. They take one second: thousands of ordinary fsyncs, and
+     * half the timeout of a quorum write.
+     */
     private static final int MISSED_CHECKS_MAX = 4;
 
-    /** The last ticket of each group that waits. */
+    /** For each group that waits for an fsync, the ticket of its last write. */
     private final SortedMap<GroupId, Long> waiting = new TreeMap<>();
 
     private boolean isArmed;
@@ -32,22 +35,19 @@ final class DiskWatchdog {
         waiting.put(group, ticket);
     }
 
-    /**
-     * The journal has made a group's records durable. A disk that is as slow with each fsync stays
-     * stalled.
-     */
+    /** Records a completed fsync. A stall ends only with an fsync that was not itself too slow. */
     void persisted(GroupId group, long ticket) {
         waiting.remove(group, ticket);
         if (missedChecks < MISSED_CHECKS_MAX) isStalled = false;
         restart();
     }
 
-    /** A group has ended, so its records may never be acknowledged. */
+    /** Stops waiting for a removed group, whose records may never be acknowledged. */
     void remove(GroupId group) {
         waiting.remove(group);
     }
 
-    /** Records may wait without limit while there is no space: that is a full disk. */
+    /** Resets the watchdog while the disk is full, because waiting for space is no stall. */
     void full() {
         isStalled = false;
         restart();

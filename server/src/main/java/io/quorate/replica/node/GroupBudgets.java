@@ -5,16 +5,16 @@ import io.quorate.core.state.row.LatestCache;
 import io.quorate.replica.NodeQuotas;
 import io.quorate.replica.watch.WatchShares;
 
-/** One group's shares of the budgets that the node's loop owns. */
+/** One group's shares of the node-wide memory budgets and quotas. */
 public record GroupBudgets(
         LatestCache cache, LogMemory log, WatchShares watches, NodeQuotas quotas) {
 
-    /** For another group of the same node. Any thread may call this. */
+    /** Returns shares of the same budgets for another group. Any thread may call this. */
     public GroupBudgets another() {
         return new GroupBudgets(cache, log.newShares(), watches.another(), quotas.another());
     }
 
-    /** Releases the shares. The group has had its last turn, which has ended its watches. */
+    /** Releases the shares. Call it after the group's last turn, which has ended its watches. */
     public void release() {
         log.release();
         quotas.scans().hold(0);

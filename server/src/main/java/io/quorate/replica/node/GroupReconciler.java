@@ -27,10 +27,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Reconciles a node's groups with group 1. It makes the node host what the directory names, makes
- * the groups that the node leads follow the cluster's members, and balances their leaders. It keeps
- * no plan: each run compares the actual state with the desired one, so any node continues another's
- * work.
+ * Reconciles a node's groups with group 1, which holds the cluster's metadata. It makes the node
+ * host the groups in the keyspace directory, aligns the membership of the groups that the node
+ * leads with the cluster's, and balances their leaders. It keeps no plan: each run compares the
+ * actual state with the desired one, so any node can continue another's work.
  */
 public final class GroupReconciler {
 
@@ -41,14 +41,14 @@ public final class GroupReconciler {
     public interface Host {
 
         /**
-         * Stores a directory durably, and then hosts its groups and rings and no others. This may
-         * take a while.
+         * Persists a keyspace directory, and then hosts exactly its groups and rings. This may take
+         * a while.
          *
-         * @param epoch that of group 1, with which new groups begin
+         * @param epoch the epoch of group 1, with which new groups begin
          */
         void follow(Directory directory, long epoch);
 
-        /** The zones that this node and its peers have announced; empty for one that has none. */
+        /** The zones that this node and its peers have announced; empty for a node without one. */
         Map<NodeId, String> announcedZones();
     }
 
@@ -63,7 +63,7 @@ public final class GroupReconciler {
     private final NodeId self;
 
     /**
-     * The newest first, because it has the fewest clients that a leadership transfer would disturb.
+     * The managed groups, newest first: moving the newest one's leader disturbs the fewest clients.
      */
     private final SortedMap<GroupId, ManagedGroup> groups =
             new TreeMap<>(Comparator.reverseOrder());
@@ -71,7 +71,7 @@ public final class GroupReconciler {
     private Directory directory;
     private Optional<Seen> unfollowed = Optional.empty();
 
-    /** The version of the accounts that all groups were told. */
+    /** The version of the users and roles that was last passed to all groups. */
     private long rightsVersion;
 
     private long nextReconcileNanos = Long.MIN_VALUE;
@@ -89,7 +89,7 @@ public final class GroupReconciler {
         scheduler.alsoCount(txns::callers);
     }
 
-    /** Manages a consensus group from now on. Group 1 comes before the first reconciliation. */
+    /** Starts managing a consensus group. Register group 1 before the first reconciliation. */
     public void register(GroupId group, Engine engine, KeyValueMachine state) {
         groups.put(group, new ManagedGroup(group, engine, state, scheduler));
         txns.register(group, engine.view(), state);
@@ -113,8 +113,8 @@ public final class GroupReconciler {
     }
 
     /**
-     * The newest directory that this node has seen. After a restart, group 1 replays older ones. To
-     * follow them would bring ended groups back, without their votes.
+     * The newest keyspace directory that this node has seen. Older ones, which group 1 replays
+     * after a restart, are ignored: they would bring back deleted groups without their votes.
      */
     public Directory directory() {
         Directory applied = first().state.directory();
@@ -131,7 +131,10 @@ public final class GroupReconciler {
         return groups.get(GroupId.FIRST);
     }
 
-    /** Does what is due. The loop calls this after each pass, and several times a second. */
+    /**
+     * Runs the reconciliation steps that are due. The event loop calls this after each scheduler
+     * pass, and several times a second.
+     */
     public void reconcile(long nowNanos) {
         followDirectory();
         followRights();
@@ -158,8 +161,8 @@ public final class GroupReconciler {
     }
 
     /**
-     * A promotion drops the entries that a restart would not find committed. So with sites, a node
-     * acts on a directory only when a restart would.
+     * Applies new versions of the keyspace directory to this node. With sites, it waits until a
+     * version's commit index is durable, because a promotion drops all later entries.
      */
     private void followDirectory() {
         while (directory().version() != directory.version()) {
@@ -177,7 +180,10 @@ public final class GroupReconciler {
         }
     }
 
-    /** A leader takes the steps of transactions by its own node's replicas of the other groups. */
+    /**
+     * Whether a member is healthy in all groups that use transactions. A leader needs that, because
+     * it drives two-phase commit from its own node's replicas of the other groups.
+     */
     private boolean seesTransactions(NodeId member) {
         return groups.values().stream()
                 .allMatch(managed -> !managed.state.txns().wasUsed() || managed.mayLead(member));
@@ -198,7 +204,10 @@ public final class GroupReconciler {
         groups.values().forEach(managed -> managed.followRights(accounts));
     }
 
-    /** Group 1 does not wait for a node that it has removed, but this group may still have it. */
+    /**
+     * Raises a group's cluster version to that of group 1, if the group's own members support it.
+     * They may include an older node that group 1 has already removed.
+     */
     private void upgradeVersion(ManagedGroup managed) {
         int version = first().state.clusterVersion();
         if (managed.state.clusterVersion() < version
@@ -213,7 +222,10 @@ public final class GroupReconciler {
         if (!zones.equals(state.directory().zones())) first().propose(new Command.SetZones(zones));
     }
 
-    /** A keyspace ends in its own log first, so no write there succeeds after its name is free. */
+    /**
+     * Removes keyspaces from the directory once their own group has deleted them. This order
+     * ensures that no write succeeds after the name is free again.
+     */
     private void freeNames() {
         for (KeyspaceLocation location : first().state.directory().locations()) {
             ManagedGroup managed = groups.get(location.group());
@@ -225,9 +237,10 @@ public final class GroupReconciler {
     }
 
     /**
-     * A removed node may never learn of its removal, and then its groups would never follow. So a
-     * node transfers their leadership when it has lost contact with group 1. Open transactions may
-     * wait for any group that it has lost contact with.
+     * Transfers leaderships away if this node has lost contact with group 1: it may have been
+     * removed without knowing, and its groups would then never follow. Groups with open
+     * transactions are transferred if contact with any group is lost, because they may be waiting
+     * for it.
      */
     private void transferIfIsolated(long nowNanos) {
         EngineView cluster = first().engine.view();

@@ -27,16 +27,16 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Schedules the turns of a node's replicas, each with its mailbox, and limits their requests on
- * overload. A replica gets a turn when it has input or its timer is due, in the order in which that
- * happened. So idle groups cost nothing, and a busy one cannot keep the others waiting.
+ * Schedules a node's replicas on the event loop, each with its own mailbox, and limits their
+ * requests on overload. A replica gets a turn when it has input or its timer is due, first come,
+ * first served. So idle groups cost nothing, and a busy one cannot starve the others.
  */
 public final class GroupScheduler implements Mailboxes {
 
-    /** A pass begins no further turn after this time, so that messages leave and arrive. */
+    /** The time limit of one pass over the replicas, so that network I/O is not held up. */
     private static final long PASS_NANOS_MAX = 5_000_000;
 
-    /** Each group may have this part of the node's requests, even if others have taken all. */
+    /** Each group may always use the node's request limit divided by this, even on overload. */
     private static final int OWN_SHARE_DIVISOR = 200;
 
     private static final ReplicaInput TICK = new ReplicaInput.Tick();
@@ -81,7 +81,7 @@ public final class GroupScheduler implements Mailboxes {
     /**
      * @param requestsMax how many client requests may wait or be in flight, in all groups together
      * @param clock monotonic, in nanoseconds
-     * @param turnDurations learns how long each turn took
+     * @param turnDurations receives the duration of each turn
      */
     public GroupScheduler(int requestsMax, LongSupplier clock, LongConsumer turnDurations) {
         this.requestsMax = requestsMax;
@@ -90,8 +90,8 @@ public final class GroupScheduler implements Mailboxes {
     }
 
     /**
-     * The journal as the replicas should use it. If it leaves their records waiting, they all get
-     * {@link ReplicaInput.DiskStall}.
+     * Wraps the journal with the disk watchdog. If writes stall, all replicas get {@link
+     * ReplicaInput.DiskStall}.
      */
     public JournalPort watched(JournalPort journal) {
         return new JournalPort() {
@@ -113,20 +113,20 @@ public final class GroupScheduler implements Mailboxes {
         };
     }
 
-    /** Lets the replicas follow the node's status among the sites. Before the first pass. */
+    /** Sets the source of the site status that replicas follow. Call it before the first pass. */
     public void follow(Supplier<SiteStatus> status, LongSupplier wakeNanos) {
         site = Optional.of(status);
         siteWakeNanos = wakeNanos;
     }
 
     /**
-     * Lets the election timeouts grow and shrink by a {@link TimeoutSlack}. Before the first pass.
+     * Enables adaptive election timeouts by a {@link TimeoutSlack}. Call it before the first pass.
      */
     public void adaptTimeouts() {
         slack = Optional.of(new TimeoutSlack());
     }
 
-    /** The node could not run a pass for this long, because of other work or other processes. */
+    /** Records that other work or other processes delayed the event loop for this long. */
     public void delayed(long nowNanos, long delayNanos) {
         if (slack.isPresent()) slack.get().delayed(nowNanos, delayNanos);
     }
@@ -146,7 +146,7 @@ public final class GroupScheduler implements Mailboxes {
         return isDiskStalled;
     }
 
-    /** Registers a replica, and tells it what the others know of the peers and the disk. */
+    /** Registers a replica, and sends it the current status of the peers and the disk. */
     public void register(GroupId group, GroupReplica replica) {
         var slot = new Slot(replica);
         InvariantViolation.require(slots.put(group, slot) == null, "%s moves in twice", group);
@@ -158,8 +158,8 @@ public final class GroupScheduler implements Mailboxes {
     }
 
     /**
-     * Unregisters a replica after a last turn, in which it responds to all callers. Not during a
-     * pass.
+     * Unregisters a replica after a last turn, in which it responds to all callers. Must not be
+     * called during a pass.
      */
     public void unregister(GroupId group) {
         Slot slot = slots.remove(group);
@@ -258,7 +258,8 @@ public final class GroupScheduler implements Mailboxes {
     }
 
     /**
-     * The tick comes last, so that no timer runs out while the message that it waits for is here.
+     * Runs one replica's turn. The tick comes last, so that no timeout fires while the awaited
+     * message is in the mailbox.
      */
     private void turn(long now, Slot slot) {
         slot.isQueued = false;
@@ -305,8 +306,8 @@ public final class GroupScheduler implements Mailboxes {
     }
 
     /**
-     * A node that refuses everybody must not campaign. It needs ticks only to respond and to step
-     * down.
+     * When a replica needs its next tick. While the node refuses all requests it must not campaign,
+     * so only leaders and replicas with open requests get ticks.
      */
     private long wakeNanos(Slot slot) {
         boolean isPaused = refusal.isPresent() && slot.requests == 0 && !slot.replica.leads();
@@ -319,8 +320,8 @@ public final class GroupScheduler implements Mailboxes {
     }
 
     /**
-     * Begins an orderly stop, which may go on once there are no {@link #requests}. Each replica
-     * counts as having one until its next turn, because it may owe other members responses.
+     * Begins a graceful shutdown, which may proceed once {@link #requests} is 0. Each replica
+     * counts as one request until its next turn, because it may still owe responses to peers.
      */
     public void drain() {
         refuseAll(Optional.of(new Failure.ShuttingDown()));
@@ -331,12 +332,14 @@ public final class GroupScheduler implements Mailboxes {
         }
     }
 
-    /** Whether this node can store what its groups and rings take. */
+    /**
+     * Whether this node accepts writes: its disk is neither full nor stalled, and it is serving.
+     */
     public boolean canWrite() {
         return hasSpace && !isDiskStalled && !isRefusing();
     }
 
-    /** Why every request is refused, if it is. */
+    /** Why this node refuses all requests; empty if it does not. */
     public Optional<Failure> refusal() {
         return refusal;
     }
@@ -351,14 +354,12 @@ public final class GroupScheduler implements Mailboxes {
         return requests + requestsElsewhere.getAsInt();
     }
 
-    /** Counts requests that have left their replica, and still wait for their response. */
+    /** Adds a count of requests that wait outside the replicas, such as open transactions. */
     void alsoCount(IntSupplier waiting) {
         requestsElsewhere = waiting;
     }
 
-    /**
-     * Asks for a pass, for the work that follows each. It replaces the time that was set before.
-     */
+    /** Schedules a pass, for the work that runs after each pass. Replaces the earlier time. */
     void passAt(long nanos) {
         extraPassNanos = nanos;
     }
@@ -368,7 +369,7 @@ public final class GroupScheduler implements Mailboxes {
         return refused;
     }
 
-    /** Whether none of some nodes is connected with a release that lacks a cluster version. */
+    /** Whether all of these nodes support a cluster version. Disconnected nodes are ignored. */
     boolean allSupport(Collection<NodeId> nodes, int clusterVersion) {
         return nodes.stream()
                 .map(connectedPeers::get)

@@ -5,21 +5,17 @@ import io.quorate.core.engine.Members;
 
 import java.util.Optional;
 
-/**
- * Checks that a connecting node has the incarnation, that is the data directory, by which it is
- * known.
- */
+/** Checks that a connecting node still has its known incarnation (data directory id). */
 public final class IncarnationCheck {
 
-    /** Remembers durably the data directory with which each peer was first met. */
+    /** Durably records each peer's incarnation (data directory id) at first contact. */
     public interface PeerIncarnations {
 
         /**
-         * Looks up a peer, and registers it if it is new.
+         * Looks up a peer, and records its incarnation if the peer is new.
          *
-         * @return empty if the incarnation is the peer's known one, or its first, which is
-         *     remembered from now on; else the incarnation that is known
-         * @throws java.io.UncheckedIOException if the disk cannot remember the peer now
+         * @return the recorded incarnation if it differs from this one; otherwise empty
+         * @throws java.io.UncheckedIOException if a new peer cannot be written to disk now
          */
         Optional<Long> register(NodeId peer, long incarnation);
     }
@@ -27,21 +23,20 @@ public final class IncarnationCheck {
     private IncarnationCheck() {}
 
     /**
-     * Returns the incarnation by which a node is known, if it differs from the one that it comes
-     * with. For a member, the incarnation in the log counts, whether or not its entry is committed,
-     * since a leader had met the member by then. For a node that the log does not name, this node's
-     * own record counts.
+     * Returns a node's known incarnation if it differs from the one presented. For a member, the
+     * incarnation in the log counts even if uncommitted, because a leader has met the member. For
+     * any other node, this node's own record counts.
      */
     public static Optional<Long> conflictingIncarnation(
             Members members, NodeId node, long incarnation, PeerIncarnations known) {
         Optional<Long> conflict = conflictInLog(members, node, incarnation);
         if (conflict.isPresent()) return conflict;
-        // It is registered in any case, because the entry may still be truncated.
+        // Register the node even if the log names it, because that entry may still be truncated.
         Optional<Long> registered = known.register(node, incarnation);
         return logged(members, node).isPresent() ? Optional.empty() : registered;
     }
 
-    /** The same by the log alone. It registers nothing. */
+    /** Returns a conflicting incarnation from the log alone, without registering the node. */
     public static Optional<Long> conflictInLog(Members members, NodeId node, long incarnation) {
         return logged(members, node).filter(logged -> logged != incarnation);
     }

@@ -11,9 +11,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Group commit across groups: gives the journal the requests of all groups of one pass as one
- * batch. A fast disk would otherwise get an fsync after each turn. The last turn does not wait, so
- * a lone group applies entries while the disk works. Owned by the loop.
+ * Group commit across groups: submits the journal requests of one scheduler pass as one batch, so
+ * that a fast disk does not get an fsync per turn. The last turn of a pass submits at once, so a
+ * lone group applies entries while the disk works. Owned by the event loop.
  */
 public final class JournalBatcher implements JournalPort {
 

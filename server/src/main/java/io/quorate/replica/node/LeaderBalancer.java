@@ -20,7 +20,10 @@ final class LeaderBalancer {
     private SortedSet<NodeId> votersBefore = new TreeSet<>();
     private SortedSet<GroupId> groupsBefore = new TreeSet<>();
 
-    /** Limited, because an unhealthy member of an older release transfers each leadership back. */
+    /**
+     * The leadership transfers left in this rebalancing. They are limited, because an unhealthy
+     * member of an older release transfers each leadership back.
+     */
     private int movesLeft;
 
     LeaderBalancer(NodeId self) {
@@ -28,7 +31,7 @@ final class LeaderBalancer {
     }
 
     /**
-     * @param voters those that are up and healthy
+     * @param voters the voters that are up and healthy
      */
     void rebalance(Collection<ManagedGroup> managedGroups, SortedSet<NodeId> voters) {
         var groups = new TreeSet<GroupId>();

@@ -28,9 +28,8 @@ public final class LostDiskGuard {
     public interface Owner {
 
         /**
-         * Sets the status of the data directory. If the disk is full, it becomes durable later. If
-         * the node restarts before that, it begins with the earlier status, and asks the members
-         * again.
+         * Persists the status of the data directory; on a full disk, only later. A node that
+         * restarts before then begins with the earlier status, and asks the members again.
          */
         void statusChanged(DataDirStatus status);
     }
@@ -72,14 +71,14 @@ public final class LostDiskGuard {
         };
     }
 
-    /** Time has passed. */
+    /** Lets the node take part once the wait for silent members has timed out. */
     public void tick(long nowNanos) {
         if (!(status instanceof DataDirStatus.New) || firstAcceptedNanos.isEmpty()) return;
         if (nowNanos - firstAcceptedNanos.get() >= timeoutNanos)
             setStatus(new DataDirStatus.Unconfirmed());
     }
 
-    /** Takes the current members, which may or may not have changed. */
+    /** Updates the membership, which may be unchanged. */
     public void members(Members current) {
         if (current == members) return;
         members = current;
@@ -92,7 +91,7 @@ public final class LostDiskGuard {
         acceptedBy.add(by);
         if (firstAcceptedNanos.isEmpty()) firstAcceptedNanos = Optional.of(nowNanos);
         if (status.equals(new DataDirStatus.Refused(by))) setStatus(new DataDirStatus.New());
-        // Nobody asks a node for its vote before it is a member, and its log comes from a leader.
+        // A joining node may take part at once: it has no vote yet, and gets its log from a leader.
         if (status instanceof DataDirStatus.New && members.isEmpty())
             setStatus(new DataDirStatus.Unconfirmed());
         confirmIfAllAccepted();
@@ -112,9 +111,9 @@ public final class LostDiskGuard {
     }
 
     /**
-     * A peer says that the node was removed. If its own log does not say so, the node was removed
-     * with another data directory. Members that lost their disks could then elect it beside the
-     * real cluster.
+     * Handles a peer's report that this node was removed. If the node's own log lacks the removal,
+     * it happened under an earlier data directory, so it counts as a refusal. Otherwise members
+     * that lost their disks could elect this node and form a second cluster.
      */
     public void removed(NodeId by) {
         if (!members.isRemoved(self)) refused(by);

@@ -7,8 +7,8 @@ import io.quorate.replica.api.ReplicaInput;
 public interface Mailboxes {
 
     /**
-     * Queues an input for one group. If the node does not hold it, a request is refused, and
-     * anything else is dropped.
+     * Queues an input for one group. If the node does not host the group, a request is refused, and
+     * any other input is dropped.
      */
     void post(GroupId group, ReplicaInput input);
 

@@ -29,7 +29,7 @@ import java.util.Set;
  */
 final class ManagedGroup implements ChangeCallback, WriteCallback {
 
-    /** How long a group may have no leader: far longer than an election takes. */
+    /** The time without a leader after which a group counts as unreachable: many elections long. */
     private static final long LEADERLESS_NANOS_MAX = 5_000_000_000L;
 
     final GroupId group;
@@ -62,8 +62,8 @@ final class ManagedGroup implements ChangeCallback, WriteCallback {
     }
 
     /**
-     * Takes the next step towards the cluster's members, if there is one. Steps that the group
-     * refuses give way to the others in turn.
+     * Submits the next membership change that aligns this group with the cluster, if any. After a
+     * refused change, the other possible changes are tried in rotation.
      */
     void syncMembers(Members cluster) {
         Members own = engine.view().members();
@@ -79,7 +79,7 @@ final class ManagedGroup implements ChangeCallback, WriteCallback {
         }
     }
 
-    /** Whether this node has known no leader for too long. If so, the time begins again. */
+    /** Whether this node has known no leader for too long. If so, the timeout restarts. */
     boolean leaderTimesOut(long nowNanos) {
         leaderDeadlineNanos =
                 engine.view().leader().isPresent()
@@ -90,15 +90,15 @@ final class ManagedGroup implements ChangeCallback, WriteCallback {
         return true;
     }
 
-    /** Whether a member is not known to be too unhealthy to lead. */
+    /** Whether a member is healthy enough to lead, as far as this node knows. */
     boolean mayLead(NodeId member) {
         return scheduler.mayLead(group, member);
     }
 
     /**
-     * Whether a voter is healthy, and has all that was committed at the last reconciliation, so a
-     * leadership transfer would be short. A diverged group is never transferred: to name its leader
-     * is to choose the state that stays, which only the operator may do.
+     * Whether leadership may move to a voter: it is healthy and has all entries committed at the
+     * last reconciliation, so the transfer is short. Never true in a diverged group, where a
+     * transfer chooses the surviving state, which only the operator may do.
      */
     boolean mayTransferTo(NodeId voter) {
         if (state.digestVerdict() instanceof DigestVerdict.Diverged || !mayLead(voter))
@@ -109,7 +109,10 @@ final class ManagedGroup implements ChangeCallback, WriteCallback {
                 && status.matchIndexes().getOrDefault(voter, 0L) >= earlierCommit;
     }
 
-    /** Another voter that is connected, that keeps up, and that the cluster has not removed. */
+    /**
+     * Picks a voter to transfer leadership to: connected, caught up and not removed from the
+     * cluster.
+     */
     Optional<NodeId> nextTransferee(Members cluster, Set<NodeId> connected) {
         List<NodeId> candidates =
                 engine.view().members().nextVoters().stream()
@@ -119,7 +122,7 @@ final class ManagedGroup implements ChangeCallback, WriteCallback {
                                                 && mayTransferTo(voter)
                                                 && connected.contains(voter))
                         .toList();
-        // In turn, because the transferee may have been removed too without knowing it.
+        // Rotate through the candidates, because one may have been removed without knowing it.
         return candidates.isEmpty()
                 ? Optional.empty()
                 : Optional.of(candidates.get(Math.floorMod(transferAttempts++, candidates.size())));
@@ -160,7 +163,7 @@ final class ManagedGroup implements ChangeCallback, WriteCallback {
         openRequests--;
     }
 
-    /** The next reconciliation finds what is still to do. */
+    /** Ends a failed request. The next reconciliation retries whatever is still needed. */
     @Override
     public void failed(Failure failure) {
         openRequests--;

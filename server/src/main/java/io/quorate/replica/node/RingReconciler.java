@@ -26,9 +26,9 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Reconciles a node's rings with group 1. It notifies each ring's replica of its ring and the
- * voters, and forwards the changes that replicas request to the leader. They repeat a request until
- * the change has happened.
+ * Reconciles a node's rings (quorum keyspaces) with group 1. It tells each ring's replica its
+ * current configuration and the voters, and forwards the replicas' change requests to the leader of
+ * group 1. A replica repeats its request until the change has happened.
  */
 public final class RingReconciler {
 
@@ -104,7 +104,8 @@ public final class RingReconciler {
     }
 
     /**
-     * After a switchover a ring moves by an alteration, so its old replicas serve until the end.
+     * Moves a ring to the new primary site after a switchover. It uses a keyspace alteration, so
+     * that the old replicas serve until the move is complete.
      */
     private void moveToVoters(GroupId ring) {
         ManagedGroup firstGroup = first.get();
@@ -133,7 +134,7 @@ public final class RingReconciler {
                 .ifPresent(firstGroup::propose);
     }
 
-    /** The ring of this node's replica, if it is later than the one that group 1 has applied. */
+    /** The local replica's ring configuration, if it is newer than the one in group 1. */
     private Optional<Ring> aheadOfDirectory(GroupId ring) {
         Optional<Ring> applied =
                 first.get().state.directory().find(ring).flatMap(KeyspaceLocation::ring);
@@ -151,7 +152,7 @@ public final class RingReconciler {
         }
         if (view.ringVersion != ring.version()) {
             view.ringVersion = ring.version();
-            // A removed member keeps its links until it has transferred its rows.
+            // A removed member stays connected until it has transferred its rows.
             view.outbox.connect(Members.withoutAddresses(ring.holders(), List.of()));
             scheduler.post(group, new ReplicaInput.RingUpdate(new ClusterUpdate.RingChanged(ring)));
         }
@@ -162,7 +163,7 @@ public final class RingReconciler {
         }
     }
 
-    /** A replica on this node requests a change. */
+    /** Proposes a local replica's ring change, or forwards it to the leader of group 1. */
     public void requestChange(GroupId ring, RingChange change) {
         EngineView engineView = first.get().engine.view();
         if (engineView.leads()) proposeChange(ring, change);
@@ -180,7 +181,7 @@ public final class RingReconciler {
         ManagedGroup firstGroup = first.get();
         var command = new Command.ChangeRing(ring, change);
         Directory current = firstGroup.state.directory();
-        // A newcomer's zone must be in the log before it is given a copy.
+        // Wait until a new member's zone is in the log before placing a replica on it.
         if (!current.zones().equals(zones.get())) return;
         // The directory must first catch up, or it would give one version to two different rings.
         if (aheadOfDirectory(ring).isPresent()) return;
@@ -190,10 +191,9 @@ public final class RingReconciler {
     }
 
     /**
-     * Mailboxes for the messages of peers, which intercept requests to change a ring and pass on
-     * everything else.
+     * Wraps the mailboxes for peer messages, to intercept ring change requests.
      *
-     * @param outbox for the responses of rings that are not registered yet, or not any more
+     * @param outbox sends refusals for rings that are not registered on this node
      */
     public Mailboxes intercept(Mailboxes others, Outbox outbox) {
         return new Mailboxes() {

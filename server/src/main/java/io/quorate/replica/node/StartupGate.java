@@ -9,16 +9,16 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The readiness gate: opens once after a start, when the node has caught up in every group and ring
- * that can serve. Until then the next member of a rolling restart must not stop. It never closes
- * again, so that one troubled group does not take all members out of a load balancer.
+ * The readiness gate: opens once after startup, when the node has caught up in every available
+ * group and ring. A rolling restart must wait for it before stopping the next member. It never
+ * closes again, so that one failing group does not take all members out of a load balancer.
  */
 public final class StartupGate {
 
-    /** How long a group or ring may seem unable to serve: longer than connecting and electing. */
+    /** How long the gate waits for an unavailable group or ring: enough to connect and elect. */
     static final long UNAVAILABLE_NANOS = 10_000_000_000L;
 
-    /** How far this node is in one group or ring. */
+    /** This node's catch-up progress in one group or ring. */
     public enum Progress {
         CAUGHT_UP,
         BEHIND,
@@ -32,12 +32,12 @@ public final class StartupGate {
     private boolean isOpen;
 
     /**
-     * Takes the progress in group 1 and in all that the directory names. The gate opens only after
-     * group 1 has caught up, because an older directory may lack some.
+     * Updates the progress of all groups and rings. The gate opens only after group 1 has caught
+     * up, because until then the list of groups may be incomplete.
      */
     public void update(long nowNanos, SortedMap<GroupId, Progress> all) {
         if (isOpen) return;
-        // With the majority, the other groups have a new chance to elect.
+        // Group 1 has a majority now, so restart the other groups' timeouts to let them elect.
         if (all.get(GroupId.FIRST) == Progress.CAUGHT_UP && caughtUp.add(GroupId.FIRST)) {
             unavailableSinceNanos.clear();
         }
@@ -64,7 +64,9 @@ public final class StartupGate {
         return isOpen;
     }
 
-    /** What the node still waits for. Without a majority it may be empty before the gate opens. */
+    /**
+     * The groups that the gate waits for. Without a majority it may be empty while still closed.
+     */
     public SortedSet<GroupId> awaited() {
         return Collections.unmodifiableSortedSet(awaited);
     }

@@ -1,34 +1,38 @@
 package io.quorate.replica.node;
 
 /**
- * How much longer than the election timeout a node waits before it takes silence for a failure. A
- * node that is itself delayed cannot tell a slow peer from a dead one, and elections on a busy
- * machine only add to its load. So the slack grows with the node's own delays and with elections
- * that do not last, and halves again in quiet times. Leases and closed connections do not heed it.
+ * Adaptive election timeouts: the extra time that a node waits before it treats silence as a
+ * failure. A node that is itself delayed cannot tell a slow peer from a dead one, and elections
+ * only add load to a busy machine. So the slack grows with the node's own delays and with failed
+ * elections, and halves in quiet times. It affects neither leases nor the reaction to closed
+ * connections.
  */
 final class TimeoutSlack {
 
-    /** A failure without a closed connection is found at most so much later. */
+    /** The largest slack, which bounds the extra time to detect a silent failure. */
     static final long NANOS_MAX = 2_000_000_000;
 
-    /** Shorter delays are ordinary: a collection, or a full batch. */
+    /** The shortest delay that adds slack. Shorter ones are normal: a GC pause, a full batch. */
     static final long DELAY_NANOS_MIN = 100_000_000;
 
-    /** The peers' delays add to the node's own, and an idle node notices only a part of these. */
+    /**
+     * The slack as a multiple of an observed delay. Peers are delayed too, and an idle node notices
+     * only some of its own delays.
+     */
     private static final int DELAYS_PER_SLACK = 4;
 
-    /** A timeout that comes sooner after the last one shows that its election has failed. */
+    /** Two election timeouts within this time mean that the election between them failed. */
     static final long SHORT_TERM_NANOS = 10_000_000_000L;
 
-    /** What the first failed election adds. Each further one doubles the slack. */
+    /** The slack after the first failed election. Each further one doubles it. */
     static final long BACKOFF_NANOS_MIN = 250_000_000;
 
-    /** The elections of many groups within this time have one cause, and count once. */
+    /** Failed elections of several groups within this time share a cause, and count once. */
     private static final long BACKOFF_PAUSE_NANOS = 1_000_000_000;
 
     static final long HALF_LIFE_NANOS = 15_000_000_000L;
 
-    /** The shortest delay that is a pause. Without the slack, it would end a leadership. */
+    /** The shortest delay that counts as a process pause: enough to trigger a normal election. */
     private static final long PAUSE_NANOS_MIN = 300_000_000;
 
     private long pauses;
@@ -45,19 +49,21 @@ final class TimeoutSlack {
         return nanos;
     }
 
-    /** The node could not do what was due for this long. */
+    /** Records that the event loop was delayed for this long, which may raise the slack. */
     void delayed(long nowNanos, long delayNanos) {
         if (delayNanos >= PAUSE_NANOS_MIN) pauses++;
         if (delayNanos >= DELAY_NANOS_MIN)
             raise(nowNanos, DELAYS_PER_SLACK * Math.min(delayNanos, NANOS_MAX));
     }
 
-    /** How often the node has paused. */
+    /** How many process pauses were observed. */
     long pauses() {
         return pauses;
     }
 
-    /** A group has timed out again, in a later term, this long after the last time. */
+    /**
+     * Records the time between a group's last two election timeouts, and backs off if it is short.
+     */
     void termEnded(long nowNanos, long lengthNanos) {
         if (lengthNanos >= SHORT_TERM_NANOS || nowNanos < nextBackoffNanos) return;
         nextBackoffNanos = nowNanos + BACKOFF_PAUSE_NANOS;

@@ -5,10 +5,7 @@ import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReadCallback;
 import io.quorate.replica.api.ReplicaPosition;
 
-/**
- * A read with bounded staleness that was served like a linearizable one. The state includes
- * everything that was acknowledged when the read arrived.
- */
+/** A bounded-staleness read that fell back to the linearizable path, so its staleness is 0. */
 record ConfirmedBoundedRead(ReadCallback callback) implements ReadCallback {
 
     @Override

@@ -12,19 +12,18 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 
 /**
- * The linearizable reads that wait for locks. A prepared transaction may be committed and show in
- * another group already, so a read is served only from a state in which no such transaction writes
- * one of its keys.
+ * The linearizable reads that wait for locks. A prepared transaction may already be committed and
+ * visible in another group, so a read waits until no prepared transaction writes any of its keys.
  */
 final class LockedReads implements Timed {
 
-    /** Less than clients wait for a member, so that they learn the reason. */
+    /** The longest wait for locks. It is below the client's timeout, so the client learns why. */
     static final long WAIT_NANOS_MAX = 750_000_000;
 
     /** How long a read waits before it asks for a {@link ReadBarrier}, and before it asks again. */
     static final long BARRIER_NANOS = 20_000_000;
 
-    /** The others ask when the oldest ones are served. */
+    /** The most read barriers sent at once. Newer reads get theirs once the oldest are served. */
     private static final int BARRIERS_MAX = 16;
 
     private record Waiting(ReadCallback read, KeySpan keys, long sinceNanos) {}

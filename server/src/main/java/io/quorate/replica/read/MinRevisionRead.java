@@ -6,9 +6,8 @@ import io.quorate.replica.api.ReadCallback;
 import io.quorate.replica.api.ReplicaPosition;
 
 /**
- * A read for which this node must have applied a revision. If it has not, the read waits like a
- * linearizable one. When everything is applied that was committed when the read arrived, the
- * revision is either applied or does not exist yet.
+ * A read that requires a minimum revision. If this node has not applied it, the read waits like a
+ * linearizable one. After that wait, the revision is either applied or does not exist yet.
  */
 record MinRevisionRead(long revision, ReadCallback callback) implements ReadCallback {
 

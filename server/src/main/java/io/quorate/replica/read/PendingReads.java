@@ -13,15 +13,14 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * The linearizable reads that wait. First they wait by ticket until the engine has confirmed a read
- * index, and then by that index until the state machine has applied it.
+ * The waiting linearizable reads. Each batch first waits, under its ticket (request number), for
+ * the engine to confirm a read index, and then for the state machine to apply that index.
  */
 final class PendingReads {
 
     /**
-     * How long a read may wait in all until its index is applied, which is about as long as callers
-     * wait. If the store is stalled for longer, no caller is left, and the read only takes the
-     * place of another.
+     * The longest total wait until a read index is applied, about the clients' timeout. After that
+     * the caller is gone, and the read would only occupy a request slot.
      */
     static final long WAIT_NANOS_MAX = 5_000_000_000L;
 
@@ -38,9 +37,9 @@ final class PendingReads {
     }
 
     /**
-     * Takes the reads of a turn.
+     * Registers one turn's reads under a ticket.
      *
-     * @param nowNanos the time before any member was asked for the index
+     * @param nowNanos a time before the read index was requested from any member
      */
     void requested(long ticket, long nowNanos, List<ReadCallback> callbacks) {
         requested.put(ticket, new Batch(nowNanos, callbacks));
@@ -88,7 +87,7 @@ final class PendingReads {
     /**
      * Passes every read whose index is applied to {@code serve}.
      *
-     * @param onConfirmed receives first the time at which such an index was requested
+     * @param onConfirmed is called first, with the time at which that read index was requested
      */
     void serveApplied(long appliedIndex, LongConsumer onConfirmed, Consumer<ReadCallback> serve) {
         for (int left = confirmed.size(); left > 0; left--) {

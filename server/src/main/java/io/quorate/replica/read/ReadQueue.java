@@ -17,9 +17,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Queues and serves all reads of a replica, at every consistency level. Each is served as soon as
- * its condition holds, and never before. Most conditions hold once a read index that the engine has
- * confirmed is applied. A session's read is also served as soon as its floor is reached.
+ * Queues and serves all reads of a replica, at every consistency level. A read is served as soon as
+ * its consistency requirement is met, usually when a confirmed read index is applied. A session
+ * read is also served as soon as its floor (minimum revision) is reached.
  */
 public final class ReadQueue implements Timed {
 
@@ -32,13 +32,16 @@ public final class ReadQueue implements Timed {
         /** Serves a read. */
         void serve(ReadCallback callback, ReplicaPosition position);
 
-        /** Another member that has everything that was committed, if one is known. */
+        /**
+         * The leader, if it is another member: a hint for reads that this replica lags too far to
+         * serve.
+         */
         Optional<NodeId> leader();
 
         /** Whether any key is locked. */
         boolean hasLocks();
 
-        /** Whether a prepared transaction writes one of some keys. */
+        /** Whether a prepared transaction writes any of these keys. */
         boolean isLocked(KeySpan keys);
 
         void sendToLeader(ReadBarrier barrier);
@@ -62,12 +65,12 @@ public final class ReadQueue implements Timed {
         this.locked = new LockedReads(server, observer);
     }
 
-    /** The number of waiting reads. Indexes that are confirmed on their behalf do not count. */
+    /** The number of waiting client reads, without the internal read index requests of sessions. */
     public int size() {
         return pending.size() - sessions.rounds() + sessions.size() + locked.size();
     }
 
-    /** Whether any of them waits for a lock. It must see each state in which locks have changed. */
+    /** Whether a read waits for a lock. If so, it must be retried after every change of locks. */
     public boolean awaitsUnlock() {
         return locked.size() > 0;
     }
@@ -77,17 +80,17 @@ public final class ReadQueue implements Timed {
         locked.retry();
     }
 
-    /** How many of them wait for their session's floor. */
+    /** How many reads wait for their session's minimum revision. */
     public int sessionsWaiting() {
         return sessions.size();
     }
 
-    /** How many reads have had to wait for their session's floor. */
+    /** How many reads have had to wait for their session's minimum revision since startup. */
     public long sessionWaits() {
         return sessions.waits();
     }
 
-    /** Serves a read if its condition holds. Otherwise the read waits. */
+    /** Serves a read at once if its consistency level allows, and otherwise queues it. */
     public void submit(long nowNanos, ReplicaInput.ReadRequest request) {
         switch (request) {
             case ReplicaInput.Read(ReplicaInput.ReadLevel level, ReadCallback callback) -> {
@@ -122,7 +125,7 @@ public final class ReadQueue implements Timed {
     }
 
     /**
-     * The ticket under which the engine should confirm a read index, if this turn's reads need one.
+     * Batches this turn's reads, and returns the ticket for their read index request, if needed.
      */
     public OptionalLong requestReadIndex(long nowNanos) {
         sessions.nextRound().ifPresent(arrived::add);
@@ -140,7 +143,7 @@ public final class ReadQueue implements Timed {
         observer.readsFailed(failure, pending.refused(ticket, failure));
     }
 
-    /** Serves the reads whose conditions hold now that an index is applied. */
+    /** Serves the reads that were waiting for the state to reach this applied index. */
     public void applied(long nowNanos, long appliedIndex) {
         sessions.serveReached();
         pending.serveApplied(

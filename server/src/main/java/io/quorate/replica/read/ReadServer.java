@@ -26,7 +26,7 @@ public final class ReadServer implements ReadQueue.StateAccess {
         this.position = ReplicaPosition.of(engine.round(), state);
     }
 
-    /** The same object is returned until the position changes. */
+    /** The replica's current position. The object is cached until the position changes. */
     @Override
     public ReplicaPosition position() {
         long round = engine.round();

@@ -17,14 +17,13 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Session reads (read-your-writes, monotonic reads) whose sessions have seen more than this replica
- * has applied. They wait a short time until the replica has reached their floors. After that,
- * another member is the better choice.
+ * Session reads (read-your-writes, monotonic reads) whose floor, the session's minimum revision, is
+ * ahead of this replica. They wait briefly for the replica to catch up, and then fail so that the
+ * client tries another member.
  *
- * <p>For waiting reads, the replica also asks the leader for its commit index. Everything that a
- * response can have returned was committed before the read arrived. So if that index is applied and
- * the floor is still not reached, no response of this cluster in this epoch can have produced that
- * floor.
+ * <p>For waiting reads, the replica also requests a read index. Any revision that a client has seen
+ * was committed before its read arrived. So a floor that is still not reached at that index cannot
+ * come from this cluster in this epoch.
  */
 final class SessionReads {
 
@@ -48,7 +47,7 @@ final class SessionReads {
     private long lastRequested;
     private int rounds;
 
-    /** No waiting read has an earlier deadline. */
+    /** A lower bound on the deadlines of the waiting reads. */
     private long dueNanos;
 
     SessionReads(ReadQueue.StateAccess server, ReplicaObserver observer) {
@@ -65,7 +64,7 @@ final class SessionReads {
         return lastNumber;
     }
 
-    /** How many indexes are being confirmed. */
+    /** How many read index requests are in flight. */
     int rounds() {
         return rounds;
     }
@@ -86,7 +85,7 @@ final class SessionReads {
         }
     }
 
-    /** Requests a read index on behalf of all reads that began to wait since the last one. */
+    /** Returns one read index request for all reads that began waiting since the last request. */
     Optional<ReadCallback> nextRound() {
         if (lastRequested == lastNumber) return Optional.empty();
         lastRequested = lastNumber;
@@ -146,8 +145,8 @@ final class SessionReads {
     }
 
     /**
-     * Fails the waiting reads up to a number, whose floors cannot be valid. Everything that was
-     * committed when they arrived is applied.
+     * Fails the reads up to a number that still wait after their read index is applied. Their
+     * floors cannot be valid.
      */
     private void failUnreachable(long lastOfRound) {
         Floor here = server.position().reached();

@@ -4,9 +4,9 @@ import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.Members;
 
 /**
- * Lets the only member of a group serve linearizable reads while its store takes no entries. Nobody
- * learns of an entry before a member has applied it. So for the only member, an entry that waits is
- * a write that is still under way, and a read may come before it.
+ * Lets the only member of a group serve linearizable reads while its store is stalled. No client
+ * sees an entry before some member has applied it. So with one member, an unapplied entry is a
+ * write still in progress, and a read may be ordered before it.
  */
 public final class SingleMemberReads {
 
@@ -19,7 +19,7 @@ public final class SingleMemberReads {
         this.engine = engine;
     }
 
-    /** Under Paxos a member knows how far its log reaches only when it leads. */
+    /** Records the end of the log once this member leads. Under Paxos it is unknown before that. */
     public void turnEnds() {
         if (mayBeVisibleIndex == Long.MAX_VALUE && engine.leads()) {
             mayBeVisibleIndex = engine.lastIndex();
@@ -27,8 +27,9 @@ public final class SingleMemberReads {
     }
 
     /**
-     * Whether a state holds everything that any caller may have seen. That is never sure once a
-     * member was removed, because it gets entries for a while, and may serve them.
+     * Whether the applied state includes everything that any client may have seen. Always false
+     * once a member was removed, because that member receives entries for a while and may serve
+     * them.
      */
     public boolean hasAllVisibleEntries(long appliedIndex) {
         Members members = engine.members();

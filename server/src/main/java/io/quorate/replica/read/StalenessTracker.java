@@ -3,9 +3,9 @@ package io.quorate.replica.read;
 import java.util.OptionalLong;
 
 /**
- * Tracks how stale the state may be, for reads with bounded staleness, by this node's own monotonic
- * clock alone. When a majority confirms an index in a round that began after a moment, the index
- * covers every write that was acknowledged before that moment. So does a state that has applied it.
+ * Bounds the staleness of the state, for bounded-staleness reads, using only this node's monotonic
+ * clock. A read index requested at some time covers every write acknowledged before that time, and
+ * so does a state that has applied the index.
  */
 final class StalenessTracker {
 
@@ -13,9 +13,9 @@ final class StalenessTracker {
     private long asOfNanos;
 
     /**
-     * A confirmed index was applied.
+     * Records that a confirmed read index was applied.
      *
-     * @param requestedNanos when the round was requested, before it began
+     * @param requestedNanos when the read index was requested
      */
     void confirmed(long requestedNanos) {
         if (isKnown && requestedNanos - asOfNanos <= 0) return;
@@ -24,7 +24,7 @@ final class StalenessTracker {
     }
 
     /**
-     * The state includes every write that was acknowledged at least this long ago; empty if
+     * An upper bound on the state's staleness: it has every older acknowledged write; empty if
      * unknown.
      */
     OptionalLong stalenessNanos(long nowNanos) {

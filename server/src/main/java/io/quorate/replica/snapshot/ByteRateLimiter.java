@@ -3,12 +3,11 @@ package io.quorate.replica.snapshot;
 import io.quorate.core.Alarm;
 
 /**
- * A token bucket that limits bytes per second. Unused bytes count for a tenth of a second, so that
- * no burst follows a pause. A single request may use more than is left, and the next one then waits
- * until that is made up for.
+ * A token bucket that limits bytes per second. It saves up at most a tenth of a second, so no burst
+ * follows a pause. One request may overdraw the bucket, and the next then waits for the refill.
  *
- * <p>Groups may share a rate. Each waits only for what all had spent at its own last request, so
- * they take turns. One loop owns them all, but any thread may make {@link #another}.
+ * <p>Groups may share a bucket. Each waits only for the debt at its own last request, so they take
+ * turns. One event loop owns all shares, but any thread may call {@link #another}.
  */
 public final class ByteRateLimiter {
 
@@ -31,9 +30,9 @@ public final class ByteRateLimiter {
     private long awaited;
 
     /**
-     * An unused rate.
+     * Creates a limiter with its own bucket.
      *
-     * @param burstBytesMin what may always be used at once after a long pause
+     * @param burstBytesMin the least burst that is allowed after a long pause
      */
     public ByteRateLimiter(long bytesPerSecond, long burstBytesMin) {
         this(new Bucket(bytesPerSecond, burstBytesMin));
@@ -43,7 +42,7 @@ public final class ByteRateLimiter {
         this.bucket = bucket;
     }
 
-    /** The same rate, for another group. */
+    /** Returns a limiter for another group, which shares this one's bucket. */
     public ByteRateLimiter another() {
         return new ByteRateLimiter(bucket);
     }
@@ -54,7 +53,7 @@ public final class ByteRateLimiter {
         bucket.hasBegun = true;
     }
 
-    /** Adds the bytes for the time since the last call. */
+    /** Adds the tokens earned since the last call. */
     public void refill(long nowNanos) {
         double more = (nowNanos - bucket.refilledNanos) / 1e9 * bucket.bytesPerSecond;
         if (more < 1) return;
@@ -62,18 +61,18 @@ public final class ByteRateLimiter {
         bucket.earned += Math.min((long) more, bucket.spent + bucket.burstMax - bucket.earned);
     }
 
-    /** Whether nothing may be used now. */
+    /** Whether the caller must wait for a refill. */
     public boolean isExhausted() {
         return bucket.earned <= awaited;
     }
 
-    /** Sets the alarm to a time at which {@link #refill} leaves something to use. */
+    /** Sets the timer to when {@link #refill} will make tokens available again. */
     public void arm(Alarm alarm) {
         long owedMillis = (long) ((1 + awaited - bucket.earned) * 1e3 / bucket.bytesPerSecond) + 1;
         alarm.at(bucket.refilledNanos + owedMillis * 1_000_000);
     }
 
-    /** Uses this many bytes. */
+    /** Takes this many bytes from the bucket. */
     public void spend(long bytes) {
         bucket.spent += bytes;
         awaited = bucket.spent;

@@ -16,7 +16,7 @@ public final class CatchUpTracker {
         long matchIndex;
         long progressNanos;
 
-        /** The end of the log at the last check. A member that has reached it has caught up. */
+        /** The catch-up target: the leader's last index at the previous check. */
         long goal = Long.MAX_VALUE;
 
         Member(long matchIndex, long progressNanos) {
@@ -36,19 +36,19 @@ public final class CatchUpTracker {
         this.timeoutNanos = timeoutNanos;
     }
 
-    /** A member now holds everything up to an index. */
+    /** Starts tracking a member that has installed a snapshot at this index. */
     public void begin(long nowNanos, NodeId member, long index) {
         members.put(member, new Member(index, nowNanos));
     }
 
-    /** Whether there are no such members. */
+    /** Whether no member is catching up. */
     public boolean isEmpty() {
         return members.isEmpty();
     }
 
     /**
-     * Checks the progress of the members. Those that are not members any more, or that another node
-     * leads, are dropped.
+     * Stops tracking members that have caught up, timed out or left, or that this node no longer
+     * leads.
      */
     public void tick(long nowNanos, EngineStatus engine) {
         members.entrySet()
@@ -71,8 +71,7 @@ public final class CatchUpTracker {
     }
 
     /**
-     * The journal must keep everything after this index for them; the highest possible value if
-     * there are none.
+     * The index after which the tracked members need all entries; Long.MAX_VALUE if there are none.
      */
     public long neededIndex() {
         long needed = Long.MAX_VALUE;

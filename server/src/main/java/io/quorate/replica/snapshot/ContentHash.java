@@ -7,7 +7,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** Computes the SHA-256 that names a content. Collects bytes; for one thread. */
+/** Computes a SHA-256 incrementally, to identify content. Not thread-safe. */
 public final class ContentHash {
 
     /** How many bytes a hash has. */

@@ -22,7 +22,7 @@ public record Manifest(LogId applied, long revision, List<SnapshotFile> files) {
     /** The most files, enough for a database of some terabytes. */
     public static final int FILES_MAX = 16_384;
 
-    /** "QSNP" and the version. */
+    /** The manifest's magic number, "QSNP", and its format version. */
     private static final int MAGIC = 0x51534E50;
 
     private static final int VERSION = 1;

@@ -4,19 +4,23 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lets a snapshot cross between two sites only once. A member that is offered one from another site
- * asks its neighbours first, and waits while one of them prepares its own. If none has a state that
- * is new enough, the first of them takes the offer, and the others wait for it.
+ * Lets a snapshot cross the link between two sites only once. A member that gets an offer from
+ * another site first asks its neighbors (the members of its own site), and waits while one of them
+ * prepares a snapshot. If none has a recent enough state, the first member of the site accepts the
+ * offer, and the others wait for it.
  */
 public final class NearbySource {
 
-    /** Each member waits for so many offers longer than the neighbour before it. */
+    /** The wait per rank within the site, in offer intervals, so that members accept one by one. */
     private static final int OFFERS_PER_RANK = 4;
 
-    /** A neighbour may never finish. It gets so many silent periods, and time for each byte. */
+    /**
+     * The base wait for a neighbor to prepare a snapshot, in silence timeouts. Time per byte is
+     * added.
+     */
     private static final int PREPARING_SILENCES = 3;
 
-    /** A snapshot is read and hashed before it is offered. Even a busy disk is faster than this. */
+    /** The assumed worst-case rate at which a neighbor reads and hashes a snapshot. */
     private static final long PREPARING_BYTES_PER_SECOND_MIN = 8 << 20;
 
     private final SnapshotLimits limits;
@@ -32,9 +36,9 @@ public final class NearbySource {
     }
 
     /**
-     * A neighbour has said that it will offer a snapshot. After a timeout, this is ignored until
-     * the member commits entries beyond the distant snapshot. Otherwise a stuck neighbour could
-     * delay every snapshot until the leader has dropped the log that follows it.
+     * Records that a neighbor is preparing a snapshot. After one timeout, this is ignored until the
+     * member commits beyond the remote snapshot. Otherwise a stuck neighbor could delay every
+     * snapshot until the leader has dropped the log that follows it.
      */
     public void preparing(long nowNanos, long commitIndex) {
         if (commitIndex > admittedIndex) preparingNanos = OptionalLong.of(nowNanos);

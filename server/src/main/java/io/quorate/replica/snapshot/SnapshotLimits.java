@@ -43,7 +43,7 @@ public record SnapshotLimits(
                 3);
     }
 
-    /** An unused rate for sending. */
+    /** Creates a rate limiter for sending snapshots. */
     public ByteRateLimiter newRate() {
         return new ByteRateLimiter(bytesPerSecond, chunkBytes);
     }

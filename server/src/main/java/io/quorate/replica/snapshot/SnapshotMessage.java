@@ -21,13 +21,13 @@ public sealed interface SnapshotMessage extends PeerMessage {
     }
 
     /**
-     * Requests a member's state, to replace a corrupt one or to spare the link between sites.
+     * Requests a snapshot, to replace a corrupt state or to avoid a transfer between sites.
      *
-     * @param afterIndex the snapshot must end after this entry
+     * @param afterIndex the snapshot's index must be greater than this
      */
     record Needed(long afterIndex) implements SnapshotMessage {}
 
-    /** Answers {@link Needed}: an offer will follow. That takes long if the state is large. */
+    /** The response to {@link Needed}: an offer will follow, which takes long for a large state. */
     record Preparing() implements SnapshotMessage {}
 
     /** Offers a snapshot. Repeated until there is a response. */
@@ -77,11 +77,13 @@ public sealed interface SnapshotMessage extends PeerMessage {
         }
     }
 
-    /** The result of a snapshot. */
+    /** The result of a snapshot transfer. */
     enum Outcome {
-        /** The receiver durably has everything in the snapshot, from it or from elsewhere. */
+        /** The receiver durably has everything that the snapshot covers, from whatever source. */
         HELD,
-        /** The receiver could not install it, because it is corrupt or there is no space. */
+        /**
+         * The receiver could not install the snapshot, because it is corrupt or there is no space.
+         */
         FAILED
     }
 

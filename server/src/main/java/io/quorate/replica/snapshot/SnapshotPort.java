@@ -9,9 +9,7 @@ import io.quorate.core.Bytes;
  */
 public interface SnapshotPort {
 
-    /**
-     * The index at which the state that the node started with was installed from a snapshot, or 0.
-     */
+    /** The index of the snapshot from which the state at startup was installed; 0 if none. */
     long initialSnapshotIndex();
 
     /** Takes a snapshot of the state; {@link SnapshotResult.Taken}. */

@@ -3,10 +3,11 @@ package io.quorate.replica.snapshot;
 import io.quorate.core.NodeId;
 
 /**
- * The progress of a snapshot on its way.
+ * The progress of a snapshot transfer.
  *
  * @param peer the member at the other end
- * @param bytes the size of all files; 0 while it is being taken
- * @param bytesDone the bytes that were sent; or those that are here, including earlier ones
+ * @param bytes the size of all files; 0 while the snapshot is being taken
+ * @param bytesDone on the sender, the bytes sent; on the receiver, the bytes on disk, including
+ *     reused ones
  */
 public record SnapshotProgress(NodeId peer, long bytes, long bytesDone) {}

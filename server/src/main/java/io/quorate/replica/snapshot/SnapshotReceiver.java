@@ -12,30 +12,27 @@ import java.util.OptionalLong;
 
 /**
  * Receives and installs a snapshot. After an offer, it requests the missing chunks, a few at a time
- * and each file in order. Then it has the snapshot checked and installs it. It never installs a
- * snapshot that brings nothing new.
+ * and each file in order. Then it has the snapshot verified and installs it, unless the log has
+ * meanwhile caught up with it.
  */
 public final class SnapshotReceiver {
 
-    /** The replica, as the receiver needs it. */
+    /** The callbacks and queries that the receiver needs from its replica. */
     public interface Owner {
 
         /** Sends a message, which may be lost. */
         void send(NodeId to, SnapshotMessage message);
 
-        /**
-         * The index up to which this node has the committed entries for its state. A snapshot must
-         * bring more.
-         */
+        /** The index that this node can reach from its own log. A snapshot must be newer. */
         long commitIndex();
 
-        /** Whether this node accepts a member's state. */
+        /** Whether this node accepts a snapshot from this member. */
         boolean mayComeFrom(NodeId member);
 
         /** Stops applying entries until {@link #installed}. */
         void installing();
 
-        /** Continues with the new state. The old one is closed afterwards. */
+        /** Switches the replica to the installed state. The old one is closed afterwards. */
         void installed(Manifest manifest, Store store);
 
         /** Reports an event. */
@@ -50,7 +47,7 @@ public final class SnapshotReceiver {
         INSTALLING
     }
 
-    /** A requested chunk. If it arrives before earlier ones, it waits here for its turn. */
+    /** A requested chunk. One that arrives out of order is buffered here. */
     private static final class PendingChunk {
         final int file;
         final long offset;
@@ -66,10 +63,7 @@ public final class SnapshotReceiver {
         }
     }
 
-    /**
-     * After this many silent periods without a chunk, this node gives up, even if the sender is
-     * alive.
-     */
+    /** How many silence timeouts may pass without a chunk before giving up on a live sender. */
     private static final int STARVED_SILENCES = 10;
 
     private final SnapshotPort snapshots;
@@ -86,7 +80,7 @@ public final class SnapshotReceiver {
     private long bytesReceived;
     private int corruptFiles;
 
-    /** For each file, the bytes that are here, and the position up to which more were requested. */
+    /** For each file, the bytes received and the bytes requested so far. */
     private long[] received = {};
 
     private long[] requested = {};
@@ -128,9 +122,9 @@ public final class SnapshotReceiver {
     }
 
     /**
-     * Whether an offer has to wait for the current snapshot. An older one always does. Otherwise
-     * two slow senders, such as a deposed leader and its successor, would replace each other's
-     * snapshot for ever.
+     * Whether an offer must wait for the current transfer. An older snapshot always waits;
+     * otherwise two slow senders, such as a deposed leader and its successor, would preempt each
+     * other forever.
      */
     private boolean mustWait(long nowNanos, Manifest offered) {
         if (phase == Phase.IDLE) return waitsForSpace(nowNanos);
@@ -139,8 +133,8 @@ public final class SnapshotReceiver {
     }
 
     /**
-     * Whether the current sender keeps its place. Only a silent one gives way to another offer. A
-     * sender that repeats its offer is alive, but has other receivers and a limited rate.
+     * Whether the current transfer is active, so that no other offer may preempt it. A sender that
+     * only repeats its offer still counts: it is alive, but rate-limited by other receivers.
      */
     private boolean isBusy(long nowNanos) {
         return switch (phase) {
@@ -154,7 +148,7 @@ public final class SnapshotReceiver {
         return nowNanos - Math.max(lastProgressNanos, offeredNanos);
     }
 
-    /** Whether a sender is hopeless, because it is silent or sends only offers. */
+    /** Whether the sender has timed out: it is silent, or has long sent offers but no chunks. */
     private boolean isLost(long nowNanos) {
         return silence(nowNanos) >= limits.silenceNanos()
                 || nowNanos - lastProgressNanos >= STARVED_SILENCES * limits.silenceNanos();
@@ -192,8 +186,7 @@ public final class SnapshotReceiver {
     }
 
     /**
-     * Requests more chunks as far as the window allows. When everything is here, it starts the
-     * check.
+     * Requests more chunks as far as the window allows. After the last one, starts verification.
      */
     private void requestMore(long nowNanos) {
         List<SnapshotFile> files = manifest.files();
@@ -260,9 +253,8 @@ public final class SnapshotReceiver {
     }
 
     /**
-     * The disk is full. The received part is deleted to free its space, and the sender is kept
-     * waiting. If it learned of a failure, it would take a new snapshot each time, which would not
-     * fit either.
+     * Handles a full disk: deletes the partial snapshot, and keeps the sender waiting. Reporting a
+     * failure would make the sender take new snapshots, which would not fit either.
      */
     public void noSpace(long nowNanos, SnapshotResult.NoSpace result) {
         if (phase == Phase.IDLE || !result.snapshot().equals(id)) return;
@@ -307,7 +299,7 @@ public final class SnapshotReceiver {
         return Optional.of(new SnapshotProgress(source, manifest.bytes(), here));
     }
 
-    /** The snapshot was checked. It is installed if it still brings something new. */
+    /** Installs a verified snapshot if it is still newer than the log, or aborts a bad one. */
     public void finished(SnapshotResult.Finished result) {
         if (phase != Phase.FINISHING || !result.snapshot().equals(id)) return;
         if (result.why().isPresent()) {
@@ -347,7 +339,7 @@ public final class SnapshotReceiver {
         snapshots.retire();
     }
 
-    /** Time has passed. Missing chunks are requested again, or the snapshot is aborted. */
+    /** Requests overdue chunks again, or aborts the transfer after a timeout. */
     public void tick(long nowNanos) {
         switch (phase) {
             case IDLE -> dropLeftovers();
@@ -379,8 +371,8 @@ public final class SnapshotReceiver {
     }
 
     /**
-     * Deletes received parts from before a restart or from a lost sender, once the log grows
-     * without them. Until then they wait for the next offer.
+     * Deletes a partial snapshot left by a restart or a lost sender, once the log advances without
+     * it. Until then it is kept for the next offer.
      */
     private void dropLeftovers() {
         if (commitAtStart < 0) commitAtStart = owner.commitIndex();
@@ -389,7 +381,7 @@ public final class SnapshotReceiver {
         snapshots.drop();
     }
 
-    /** Whether the next tick without a transfer has such parts to delete. */
+    /** Whether the next idle tick has a leftover partial snapshot to delete. */
     public boolean hasStaleLeftovers() {
         return mayHaveLeftovers && owner.commitIndex() != commitAtStart;
     }

@@ -16,7 +16,7 @@ public sealed interface SnapshotResult {
     record Read(long ticket, Optional<Bytes> content) implements SnapshotResult {}
 
     /**
-     * * The disk is ready to receive chunks.
+     * The disk is ready to receive chunks.
      *
      * @param received for each file, the bytes that this node already has
      */

@@ -24,14 +24,15 @@ import java.util.function.Predicate;
  */
 public final class SnapshotSender {
 
-    /** The replica, as the sender needs it. */
+    /** The callbacks and queries that the sender needs from its replica. */
     public interface Owner {
 
         /** Sends a message, which may be lost. */
         void send(NodeId to, SnapshotMessage message);
 
         /**
-         * A member that needed a snapshot now holds everything up to an entry, or has got nothing.
+         * A transfer has ended. The receiver has everything up to the base, which is empty on
+         * failure.
          */
         void ended(NodeId to, Optional<LogId> base);
 
@@ -43,7 +44,7 @@ public final class SnapshotSender {
         /** The last index that the state has applied. A snapshot that is taken now includes it. */
         long appliedIndex();
 
-        /** Whether two members share a site, and this node is in another. */
+        /** Whether two members are in the same remote site. */
         boolean areFarTogether(NodeId one, NodeId other);
 
         /** Reports an event. */
@@ -100,12 +101,12 @@ public final class SnapshotSender {
         this.rate = rate;
     }
 
-    /** A member needs a snapshot. If it is getting one already, that continues. */
+    /** Starts sending a snapshot to a member, unless a transfer to it is already running. */
     public void begin(long nowNanos, NodeId to) {
         begin(nowNanos, to, 0);
     }
 
-    /** The same, for a snapshot that has to end after an entry that is applied here. */
+    /** Starts sending a snapshot that is newer than an index, which this node must have applied. */
     public void begin(long nowNanos, NodeId to, long afterIndex) {
         if (transfers.containsKey(to)) return;
         if (transfers.isEmpty()) rate.begin(nowNanos);
@@ -128,8 +129,8 @@ public final class SnapshotSender {
     }
 
     /**
-     * A member needs a snapshot, but this node's state must not be sent. The next tick reports
-     * that, and the member may ask again.
+     * Denies a member a snapshot, because this node's state must not be sent. The next tick reports
+     * the failure, and the member may ask again.
      */
     public void deny(NodeId to) {
         denied.add(to);
@@ -140,14 +141,14 @@ public final class SnapshotSender {
         return index >= owner.releasedIndex() && index > afterIndex;
     }
 
-    /** Sends nothing more, because this node's state must not be sent. */
+    /** Aborts all transfers, because this node's state is corrupt. */
     public void stop() {
         isTakingCorrupt = isTaking;
         release();
         endAll(CORRUPT);
     }
 
-    /** Sends nothing more to some members. */
+    /** Aborts the transfers to the matching members. */
     public void stop(Predicate<NodeId> shouldStop, String why) {
         for (NodeId to : List.copyOf(transfers.keySet())) {
             if (shouldStop.test(to)) end(to, why);
@@ -159,7 +160,10 @@ public final class SnapshotSender {
         current = Optional.empty();
     }
 
-    /** A snapshot was taken, or could not be. */
+    /**
+     * Offers a newly taken snapshot to the waiting members, or fails their transfers if there is
+     * none.
+     */
     public void taken(long nowNanos, Optional<Manifest> manifest) {
         isTaking = false;
         hasTakingFailed = manifest.isEmpty();
@@ -189,7 +193,8 @@ public final class SnapshotSender {
     }
 
     /**
-     * A sender whose disk hangs falls silent. Its offers would keep a receiver from other senders.
+     * Sends an offer, unless this node's disk hangs: offers would keep the receiver from switching
+     * to another sender.
      */
     private void offer(long nowNanos, NodeId to, Transfer transfer, Manifest manifest) {
         if (chunkReads.values().stream()
@@ -199,7 +204,10 @@ public final class SnapshotSender {
         else owner.send(to, new SnapshotMessage.Offer(manifest));
     }
 
-    /** In another site, the member that has waited longest is first. The next can then ask that. */
+    /**
+     * Whether a receiver must wait for an earlier one in the same remote site, from which it can
+     * then get the snapshot locally.
+     */
     private boolean isQueued(NodeId to) {
         return transfers.keySet().stream()
                 .filter(other -> owner.areFarTogether(other, to))
@@ -219,7 +227,7 @@ public final class SnapshotSender {
         Transfer transfer = transfers.get(from);
         if (transfer == null || !isServed(request)) return;
         transfer.lastContactNanos = nowNanos;
-        // The receiver repeats its request, because the chunk is still waiting for its turn.
+        // Ignore a repeated request for a chunk that is still queued.
         if (transfer.requests.contains(request)) return;
         if (transfer.requests.size() >= 2 * limits.windowChunks()) transfer.requests.poll();
         transfer.requests.add(request);
@@ -296,7 +304,7 @@ public final class SnapshotSender {
         owner.ended(to, Optional.empty());
     }
 
-    /** Reads requested chunks from the disk, for one receiver after the other. */
+    /** Reads requested chunks from the disk, round-robin among the receivers. */
     private void serve() {
         while (!rate.isExhausted() && chunkReads.size() < limits.windowChunks()) {
             Optional<NodeId> next = nextRequester();
@@ -315,8 +323,8 @@ public final class SnapshotSender {
     }
 
     /**
-     * The next receiver with a request after the one that was served last. If the rate allows only
-     * one chunk at a time, a busy receiver must not keep the others waiting.
+     * The next receiver with a pending request, round-robin, so that a busy receiver cannot starve
+     * the others at a low rate limit.
      */
     private Optional<NodeId> nextRequester() {
         Optional<NodeId> first = Optional.empty();
@@ -332,8 +340,7 @@ public final class SnapshotSender {
     }
 
     /**
-     * Time has passed. Sends what the rate allows, and repeats offers to silent receivers or gives
-     * up on them.
+     * Sends what the rate limit allows, and repeats offers to silent receivers or times them out.
      */
     public void tick(long nowNanos) {
         while (!denied.isEmpty()) end(denied.pollFirst(), CORRUPT);
@@ -386,9 +393,9 @@ public final class SnapshotSender {
     }
 
     /**
-     * The journal must keep everything after this index, so that receivers can continue from the
-     * snapshot; the highest possible value if there is none. This also holds while the snapshot is
-     * being taken, and as long as it is kept, because a receiver that restarts comes back for it.
+     * The index after which the journal must keep all entries, so that receivers can continue from
+     * the snapshot; Long.MAX_VALUE if there is no snapshot. It applies from when the snapshot is
+     * being taken until it is released, because a restarted receiver comes back for it.
      */
     public long neededIndex() {
         if (isTaking) return takenFromIndex;

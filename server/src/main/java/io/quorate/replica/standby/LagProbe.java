@@ -12,13 +12,13 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Measures the lag of one replica, by its node's own clock. A linearizable read shows an index that
- * covers every write from before the read. The measurement counts once a restart would find that
- * index committed, because a promotion keeps no more.
+ * Measures a standby replica's lag by the local clock. A linearizable read yields an index that
+ * covers every earlier write. The measurement counts once the durable commit index reaches that
+ * index, because a promotion keeps only durably committed entries.
  */
 final class LagProbe implements ReadCallback {
 
-    /** A hung disk must not let the measurements pile up. */
+    /** The most measurements that may wait for the disk, in case it hangs. */
     private static final int PENDING_MAX = 16;
 
     private record Reading(long askedNanos, long index) {}
@@ -52,7 +52,7 @@ final class LagProbe implements ReadCallback {
     }
 
     /**
-     * The replica's disk has every write that was acknowledged before this time, if one is known.
+     * The time before which all acknowledged writes are on this replica's disk; empty if unknown.
      */
     OptionalLong asOfNanos() {
         settle();

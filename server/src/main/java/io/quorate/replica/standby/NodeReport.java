@@ -16,11 +16,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a promotion would keep of one node.
+ * A node's report on the data that it would contribute to a site promotion.
  *
- * @param sites as of its cut of group 1, like the members
- * @param groups all consensus groups that the directory names there
- * @param revisions the revision of each at its cut; empty below cluster version 9
+ * @param sites the sites in its applied state of group 1, which also supplies the members
+ * @param groups the end of its log for each consensus group in the keyspace directory
+ * @param revisions each group's revision at that point; empty below cluster version 9
  */
 public record NodeReport(
         Sites sites,
@@ -29,10 +29,10 @@ public record NodeReport(
         SortedMap<GroupId, Long> revisions) {
 
     /**
-     * Where the node's log of one group ends.
+     * The point at which a promotion would cut the node's log of one group.
      *
-     * @param index the last entry that it has applied
-     * @param lagMillis it has every write that is older; empty if it cannot tell
+     * @param index the last entry that the node has applied
+     * @param lagMillis the node has every write older than this; empty if unknown
      * @param checksums see {@link TxnTable#checksums}
      * @param committed the open transactions that the group has decided to commit
      */
@@ -70,10 +70,13 @@ public record NodeReport(
         }
     }
 
-    /** A part that will add a hash to the checksums with the other writers, if it is committed. */
+    /**
+     * A prepared part of a transaction. On commit, its hash is added to the checksums that this
+     * group shares with the other writing groups.
+     */
     public record Prepared(TxnId id, long hash, List<GroupId> writers) {}
 
-    /** The index of its cut of a group; -1 if it lacks the group. */
+    /** The last index that the node has applied in a group; -1 if it lacks the group. */
     long index(GroupId group) {
         return groups.containsKey(group) ? groups.get(group).index : -1;
     }

@@ -12,19 +12,22 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** One node's part in a promotion: it freezes, reports its logs, votes on a plan, and learns it. */
+/**
+ * The Paxos acceptor of a site promotion on one node: it freezes the node, reports its logs, votes
+ * on a plan, and learns the chosen plan.
+ */
 final class PromotionAcceptor {
 
     private final StandbyContext context;
     private final SiteMonitor monitor;
 
-    /** What the node acts on. It may not be on the disk yet. */
+    /** The current promotion state, which may not be on disk yet. */
     private PromotionState state;
 
     private PromotionState stored;
     private boolean isStoring;
 
-    /** When the coordinator that has this node's promise has asked it last. */
+    /** When the coordinator that holds this node's promise last sent a request. */
     private OptionalLong askedNanos = OptionalLong.empty();
 
     PromotionAcceptor(StandbyContext context, SiteMonitor monitor, PromotionState stored) {
@@ -47,18 +50,22 @@ final class PromotionAcceptor {
         return Math.max(state.epoch(), context.members().epoch());
     }
 
-    /** The epoch that the next promotion begins. */
+    /** The epoch that the next promotion will start. */
     long nextEpoch() {
         return context.first().state().epoch() + 1;
     }
 
-    /** Empty if this node cannot take part, or its response is not stored or final yet. */
+    /**
+     * Handles a coordinator's request. Returns no response if this node cannot take part, or its
+     * state is not yet durable or final.
+     */
     Optional<StandbyMessage.Reply> respond(long nowNanos, StandbyMessage.Request request) {
         if (request.epoch() != nextEpoch() || state.epoch() >= request.epoch() || !isFit())
             return Optional.empty();
         switch (request) {
             case StandbyMessage.Inspect _ -> {
-                // The others would freeze, and this node could not store its promise.
+                // Stay silent on a full disk: the others would freeze, but this node could not
+                // store a promise.
                 if (!context.host.hasSpace()) return Optional.empty();
             }
             case StandbyMessage.Freeze freeze ->
@@ -89,7 +96,10 @@ final class PromotionAcceptor {
         return request instanceof StandbyMessage.Freeze freeze && !state.forbids(freeze.ballot());
     }
 
-    /** It must hold all groups, with nothing corrupt or lost, and have replayed its directory. */
+    /**
+     * Whether this node is eligible for a promotion: it hosts all groups, none is corrupt or has
+     * lost entries, and its keyspace directory is replayed.
+     */
     private boolean isFit() {
         Directory directory = context.first().state().directory();
         return directory.version() == context.host.directory().version()
@@ -125,7 +135,9 @@ final class PromotionAcceptor {
                 revisions);
     }
 
-    /** A plan is chosen. A node that has joined after it must not take it for its fence. */
+    /**
+     * Learns a chosen plan. A node that joined after the plan ignores it, and is not fenced by it.
+     */
     void learn(PromotionPlan plan) {
         boolean wasMember =
                 plan.names(context.self) || context.members().find(context.self).isPresent();
@@ -143,7 +155,8 @@ final class PromotionAcceptor {
         boolean hasJustFrozen = stored.promised().isEmpty() && now.promised().isPresent();
         stored = now;
         isStoring = false;
-        // A group's only voter never steps down, and a frozen node does not campaign after a start.
+        // A sole voter never steps down, so restart it: a frozen node does not campaign after a
+        // start.
         boolean mayLead =
                 hasJustFrozen
                         && context.groups.values().stream()

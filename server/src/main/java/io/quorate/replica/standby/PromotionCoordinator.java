@@ -16,17 +16,19 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Leads one request for a promotion through its steps. It first inspects the nodes of its site,
- * which changes nothing. Then it freezes them, and has them choose a plan by one round of Paxos. It
- * repeats its requests until it has the responses, and stores nothing: any later coordinator
- * completes its work.
+ * Coordinates the promotion of a standby site to primary. It first inspects the site's nodes, which
+ * changes nothing. Then it freezes them, and has them choose a plan in one round of Paxos. It
+ * repeats its requests until they are answered, and stores nothing: any later coordinator can
+ * complete its work.
  */
 final class PromotionCoordinator {
 
-    /** How long a step may take, in periods. Freezing also waits for the standby timeout. */
+    /** The timeout of a step, in heartbeat periods. Freezing also waits for the standby timeout. */
     private static final int STEP_PERIODS_MAX = 20;
 
-    /** Once a majority has responded, the others get so many periods. They are removed if late. */
+    /**
+     * The heartbeat periods to wait for the other nodes after a majority. Late ones are removed.
+     */
     private static final int GRACE_PERIODS = 6;
 
     private static final String RIVAL = "another promotion is under way, which ";
@@ -76,8 +78,8 @@ final class PromotionCoordinator {
     }
 
     /**
-     * Repeats the current request, and takes the next step if it is due. Reports may be large, so a
-     * node that has sent one is asked only once a period.
+     * Repeats the current request, and advances to the next step when due. A node that has
+     * responded is asked again only once per period, because reports may be large.
      */
     void tick(long nowNanos) {
         if (acceptor.state().epoch() >= epoch) fail("another promotion has come first");
@@ -121,7 +123,7 @@ final class PromotionCoordinator {
     private void advance(long nowNanos) {
         long periodNanos = context.config.periodNanos();
         long waitNanos = step == Step.FREEZE ? context.sites().timeoutNanos() : 0;
-        // This node's own promise keeps it from using a ballot twice.
+        // This node must be in the quorum: its own promise keeps it from reusing a ballot.
         if (!replies.containsKey(context.self) || !reports().isQuorum()) {
             if (nowNanos - beganNanos > waitNanos + STEP_PERIODS_MAX * periodNanos)
                 fail(whyNoQuorum());
@@ -160,7 +162,7 @@ final class PromotionCoordinator {
         return voters;
     }
 
-    /** Of the plans that may be chosen already, that of the highest ballot. */
+    /** The accepted plan with the highest ballot, which Paxos requires to be proposed again. */
     private Optional<PromotionPlan> binding() {
         return replies.values().stream()
                 .flatMap(reply -> reply.state().vote().stream())
@@ -218,7 +220,7 @@ final class PromotionCoordinator {
                 binding().isPresent());
     }
 
-    /** Fails the request if its plan would tear transactions, and that is not allowed. */
+    /** Fails the request if its plan would keep only parts of transactions without permission. */
     private boolean isAllowed(PromotionRequest.Result outcome) {
         if (outcome.torn().isEmpty() || request.allowsTorn() || outcome.wasChosen()) return true;
         Directory directory = context.host.directory();
@@ -242,7 +244,7 @@ final class PromotionCoordinator {
                         new PromotionState.Vote(ballot.orElseThrow(), outcome.plan())));
     }
 
-    /** Only the nodes that have responded take the next step. */
+    /** Starts the next step, with only the nodes that responded in the last one. */
     private void begin(long nowNanos, Step next, StandbyMessage.Request message) {
         asked.retainAll(replies.keySet());
         replies.clear();
@@ -259,7 +261,7 @@ final class PromotionCoordinator {
         request.callback().done(result.orElseThrow());
     }
 
-    /** Ends the request, unless it has ended. */
+    /** Fails the promotion request, unless it has already ended. */
     void fail(String why) {
         if (hasEnded()) return;
         step = Step.ENDED;

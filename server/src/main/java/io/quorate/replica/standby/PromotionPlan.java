@@ -17,21 +17,21 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * What the nodes of a site agree on to promote it.
+ * The plan on which the nodes of a standby site agree in order to promote it.
  *
- * @param members those of every group from then on, with the new epoch
- * @param sources for each group, the log that goes on; none for a sole survivor
+ * @param members the new membership of every group, with the new epoch
+ * @param sources for each group, the node whose log survives; empty in a sole-survivor recovery
  */
 public record PromotionPlan(String site, Members members, SortedMap<GroupId, Source> sources) {
 
-    /** A node's log, up to an index. */
+    /** The node whose log survives in a group, and the last index that is kept. */
     public record Source(NodeId node, long index) {}
 
     public long epoch() {
         return members.epoch();
     }
 
-    /** Why a node that it leaves out is fenced. */
+    /** The reason given to a node that this plan leaves out, and so fences. */
     String whyFenced() {
         return sources.isEmpty()
                 ? members.ids().first() + " went on as the sole survivor"
@@ -42,19 +42,18 @@ public record PromotionPlan(String site, Members members, SortedMap<GroupId, Sou
         return members.find(node).isPresent();
     }
 
-    /** Whether a node was a member before it, or still is. */
+    /** Whether a node is a member under this plan, or a removed member. */
     public boolean names(NodeId node) {
         return includes(node) || members.isRemoved(node);
     }
 
     /**
-     * Carries it out in one group's log, before a voter starts that group. Every voter drops the
-     * entries that it does not know as committed. The source then appends the new members. This may
-     * be repeated after a crash, until the node exchanges messages.
+     * Applies the plan to one group's log, before a voter starts that group. Every voter drops the
+     * entries that it does not know to be committed, and the source then appends the new
+     * membership. It is safe to repeat after a crash, until the node exchanges messages.
      *
      * @param applied the last entry that the group's state has durably applied
-     * @throws IOException also if this node is the source, and no longer has the log that it has
-     *     reported
+     * @throws IOException also if this node is the source, and has lost the log that it reported
      */
     public void carryOut(
             NodeId self, GroupId group, EngineKind engine, Journal journal, LogId applied)

@@ -7,15 +7,15 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 
 /**
- * An operator's request to promote a site.
+ * An operator's request to promote a standby site to primary.
  *
- * @param allowsTorn whether parts of transactions across groups may stay without the others
- * @param isDryRun whether it only asks what a promotion would lose
+ * @param allowsTorn whether cross-group transactions may survive only in part
+ * @param isDryRun whether to only report what a promotion would lose
  */
 public record PromotionRequest(
         String site, boolean allowsTorn, boolean isDryRun, Callback callback) {
 
-    /** Exactly one of its methods is called, on the loop. */
+    /** Receives the promotion's result. Exactly one method is called, on the event loop. */
     public interface Callback {
 
         /** The plan is chosen, and its voters restart. After a dry run, nothing has changed. */
@@ -29,12 +29,12 @@ public record PromotionRequest(
     }
 
     /**
-     * What a promotion keeps.
+     * The data that a promotion keeps.
      *
-     * @param lagMillis for each group: it has every write that is older; empty if not known
-     * @param lastRevisions for each group, the last one that stays; absent if not known
-     * @param torn the groups with parts of transactions, or without
-     * @param wasChosen whether an earlier request has decided on the plan
+     * @param lagMillis for each group, the age beyond which all writes are kept; empty if unknown
+     * @param lastRevisions for each group, the last revision that is kept; absent if unknown
+     * @param torn the groups affected by transactions that survive only in part
+     * @param wasChosen whether an earlier request had already chosen the plan
      */
     public record Result(
             PromotionPlan plan,

@@ -7,12 +7,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What a node keeps on its disk about promotions.
+ * A node's durable state for site promotions.
  *
- * @param plan the last chosen one that it knows
- * @param isCut whether it has carried that plan out in its journal
- * @param promised its promise for the next epoch. With one, the node is frozen
- * @param vote what it has accepted for the next epoch
+ * @param plan the last chosen plan that the node knows
+ * @param isCut whether the node has applied that plan to its journal
+ * @param promised its Paxos promise for the next epoch; while it has one, the node is frozen
+ * @param vote the plan that it has accepted for the next epoch
  */
 public record PromotionState(
         Optional<PromotionPlan> plan,
@@ -20,11 +20,11 @@ public record PromotionState(
         Optional<Ballot> promised,
         Optional<Vote> vote) {
 
-    /** Of a node that has never heard of a promotion. */
+    /** The state of a node that knows of no promotion. */
     public static final PromotionState NONE =
             new PromotionState(Optional.empty(), false, Optional.empty(), Optional.empty());
 
-    /** One attempt of one coordinator. */
+    /** A Paxos ballot, which identifies one attempt of one coordinator. */
     public record Ballot(long round, NodeId coordinator) implements Comparable<Ballot> {
 
         @Override
@@ -36,12 +36,12 @@ public record PromotionState(
 
     public record Vote(Ballot ballot, PromotionPlan plan) {}
 
-    /** Of a node that has just learned a chosen plan. */
+    /** The state of a node that has just learned a chosen plan. */
     static PromotionState of(PromotionPlan chosen) {
         return new PromotionState(Optional.of(chosen), false, Optional.empty(), Optional.empty());
     }
 
-    /** Of a sole survivor, which has put these members into its journal. */
+    /** The state of a sole survivor that has written this membership to its journal. */
     public static PromotionState ofSurvivor(String site, Members alone) {
         return of(new PromotionPlan(site, alone, new TreeMap<>())).cut();
     }
@@ -51,12 +51,12 @@ public record PromotionState(
         return plan.filter(its -> !isCut && its.includes(self));
     }
 
-    /** After the {@link #pending} plan is carried out. */
+    /** The state after the {@link #pending} plan has been applied to the journal. */
     public PromotionState cut() {
         return new PromotionState(plan, true, promised, vote);
     }
 
-    /** The epoch of its plan; 0 without one. */
+    /** The epoch of the last chosen plan; 0 if there is none. */
     public long epoch() {
         return plan.map(PromotionPlan::epoch).orElse(0L);
     }
@@ -68,7 +68,7 @@ public record PromotionState(
                 : StandbyMessage.Mode.ACTIVE;
     }
 
-    /** Whether it has promised a later ballot than this one. */
+    /** Whether the node has promised a higher ballot than this one. */
     boolean forbids(Ballot ballot) {
         return promised.filter(its -> its.compareTo(ballot) > 0).isPresent();
     }

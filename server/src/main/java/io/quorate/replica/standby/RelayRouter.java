@@ -17,44 +17,48 @@ import java.util.TreeMap;
 
 /**
  * Chain replication between sites. All messages for the learners of another site go to one node
- * there, the relay, which passes them on. Equal messages travel once. Responses return directly.
- * Both directions leave in batches, because nothing waits for a learner.
+ * there, the relay, which forwards them. Identical messages cross the link once, and responses
+ * return directly. Both directions are batched, because no commit waits for a learner.
  *
- * <p>Messages between voters are never relayed or delayed. Engines repeat what a dead relay loses.
+ * <p>Messages between voters are never relayed or delayed. The engines resend what a dead relay
+ * loses.
  */
 final class RelayRouter {
 
-    /** A far node gets at most so many batches a period. */
+    /** The most batches sent to a node in another site per heartbeat period. */
     private static final int BATCHES_PER_PERIOD = 20;
 
     /**
-     * A path is broken if it delivers nothing in so many periods after its relay has the messages.
+     * The heartbeat periods that a relay gets to deliver messages before its path counts as broken.
      */
     private static final int SILENT_PERIODS_MAX = 2;
 
-    /** A relay that gets nothing for so many periods, while its neighbours do, is given up. */
+    /**
+     * The heartbeat periods for which only the relay of a site may be unreachable before it is
+     * dropped.
+     */
     private static final int UNREACHED_PERIODS_MAX = 20;
 
-    /** A broken path is not used for so many periods. */
+    /** For how many heartbeat periods a broken path is avoided. */
     private static final int AVOIDED_PERIODS = 60;
 
-    /** A batch of this size leaves at once. */
+    /** The size at which a batch is sent without further delay. */
     private static final int BATCH_BYTES = 256 << 10;
 
-    /** How far back an equal or a replaced message is looked for. */
+    /** How many queued messages are searched for a duplicate or a superseded one. */
     private static final int LOOK_BACK = 64;
 
     private record Path(NodeId relay, NodeId receiver) {}
 
-    /**
-     * The messages that wait for one far node. Each receiver gets those of a group in their order.
-     */
+    /** The messages queued for one remote node. Their order is kept per receiver and group. */
     private final class Batch {
         final List<Relayed.Item> items = new ArrayList<>();
         long bytes;
         long dueNanos = Long.MIN_VALUE;
 
-        /** Adds a receiver to an equal message that waits already, if it can. */
+        /**
+         * Queues a message, or adds the receiver to an identical queued one if the order allows.
+         */
         void share(GroupId group, NodeId receiver, PeerMessage message) {
             for (Relayed.Item item : latest().reversed()) {
                 if (!item.group().equals(group)) continue;
@@ -66,7 +70,7 @@ final class RelayRouter {
             add(group, receiver, message);
         }
 
-        /** Drops a waiting message that this one makes needless. */
+        /** Queues a message, and drops a queued one that it supersedes. */
         void replace(GroupId group, NodeId receiver, PeerMessage message) {
             List<Relayed.Item> latest = latest();
             for (int i = latest.size() - 1; i >= 0; i--) {
@@ -104,13 +108,13 @@ final class RelayRouter {
     private final SortedMap<NodeId, Batch> toRelays = new TreeMap<>();
     private final SortedMap<NodeId, Batch> responses = new TreeMap<>();
 
-    /** For each receiver, since when it has confirmed nothing of what was relayed to it. */
+    /** For each receiver, since when it has not acknowledged the messages relayed to it. */
     private final SortedMap<NodeId, Long> unconfirmedNanos = new TreeMap<>();
 
-    /** For each of these, since when its relay is known to have what it has not confirmed. */
+    /** For each receiver, since when the relay is known to have its unacknowledged messages. */
     private final SortedMap<NodeId, Long> atRelayNanos = new TreeMap<>();
 
-    /** For each site, when no node of it was last found to get heartbeats in time. */
+    /** For each site, the last time that none of its nodes echoed heartbeats in time. */
     private final SortedMap<String, Long> stalledNanos = new TreeMap<>();
 
     private final Map<Path, Long> avoidedUntilNanos = new LinkedHashMap<>();
@@ -156,7 +160,7 @@ final class RelayRouter {
         responses.computeIfAbsent(to, _ -> new Batch()).replace(group, to, message);
     }
 
-    /** No frame holds much more than its largest message, so that it fits the link's limit. */
+    /** Sends items in frames of about the batch size, so that each fits the link's frame limit. */
     private void sendInFrames(NodeId to, NodeId origin, List<Relayed.Item> items) {
         int first = 0;
         long bytes = 0;
@@ -169,7 +173,9 @@ final class RelayRouter {
         }
     }
 
-    /** Passes messages on if they come from their origin, and returns those for this node. */
+    /**
+     * Returns the relayed messages for this node, and forwards the rest if this node is the relay.
+     */
     List<Relayed.Item> receive(NodeId from, Relayed relayed) {
         SortedMap<NodeId, List<Relayed.Item>> byReceiver = new TreeMap<>();
         for (Relayed.Item item : relayed.items()) {
@@ -187,15 +193,15 @@ final class RelayRouter {
         return own;
     }
 
-    /** A receiver has got relayed messages. */
+    /** Records that a receiver has acknowledged its relayed messages. */
     void delivered(NodeId receiver) {
         unconfirmedNanos.remove(receiver);
         atRelayNanos.remove(receiver);
     }
 
     /**
-     * A link that is slow or stalls breaks no path: other paths use the same link, and direct ones
-     * would send each entry over it several times.
+     * Whether the path through a relay has failed. A slow or stalled link between the sites does
+     * not count: other paths share it, and direct ones would send each entry over it several times.
      */
     private boolean isBroken(long nowNanos, Path path, long sinceNanos) {
         long periodNanos = context.config.periodNanos();
@@ -256,7 +262,7 @@ final class RelayRouter {
                 });
     }
 
-    /** Drops what waits. */
+    /** Drops all queued messages. */
     void clear() {
         toRelays.clear();
         responses.clear();

@@ -16,10 +16,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** The reports of some nodes of one site, and the promotion that follows from them. */
+/** The reports from the nodes of one site, and the promotion plan derived from them. */
 record Reports(String site, SortedMap<NodeId, NodeReport> byNode) {
 
-    /** The report with the longest log of group 1. It has the newest sites. */
+    /** The report with the longest log of group 1, which has the newest site assignments. */
     private NodeReport newest() {
         return byNode.get(longest(GroupId.FIRST, byNode.keySet()));
     }
@@ -34,14 +34,17 @@ record Reports(String site, SortedMap<NodeId, NodeReport> byNode) {
         return byNode.isEmpty() ? new TreeSet<>() : newest().sites().members(site);
     }
 
-    /** Any two such sets of frozen nodes meet, because a site changes by one node at a time. */
+    /**
+     * Whether a majority of the site has reported. Any two such majorities intersect, because a
+     * site changes by one node at a time.
+     */
     boolean isQuorum() {
         return !byNode.isEmpty()
                 && newest().sites().isMajority(site, byNode::containsKey)
                 && !voters().isEmpty();
     }
 
-    /** The nodes that go on. */
+    /** The nodes that become the voters: the site's current members that have reported. */
     SortedSet<NodeId> voters() {
         SortedSet<NodeId> voters = electorate();
         voters.retainAll(byNode.keySet());
@@ -49,7 +52,7 @@ record Reports(String site, SortedMap<NodeId, NodeReport> byNode) {
         return voters;
     }
 
-    /** For each group, the voter with the longest log. */
+    /** Builds the plan, in which each group continues from the voter with the longest log. */
     PromotionPlan plan(long epoch) {
         SortedSet<NodeId> voters = voters();
         NodeReport first = byNode.get(longest(GroupId.FIRST, voters));
@@ -61,7 +64,9 @@ record Reports(String site, SortedMap<NodeId, NodeReport> byNode) {
         return new PromotionPlan(site, newest().members().promoted(voters, epoch), sources);
     }
 
-    /** For each group of a plan: it keeps every write that is older; empty if no voter can tell. */
+    /**
+     * For each group, the age beyond which a plan keeps every write; empty if no voter knows it.
+     */
     SortedMap<GroupId, Optional<Long>> lagMillis(PromotionPlan plan) {
         SortedMap<GroupId, Optional<Long>> lags = new TreeMap<>();
         for (GroupId group : plan.sources().keySet()) {
@@ -92,9 +97,9 @@ record Reports(String site, SortedMap<NodeId, NodeReport> byNode) {
     }
 
     /**
-     * The groups of a plan that would have a part of a transaction which another group lacks, or
-     * lack one. Committed transactions are finished where they are prepared, and all others are
-     * aborted.
+     * The groups in which a plan would tear a transaction: some groups have their part and others
+     * do not. Prepared parts of committed transactions count as finished, and all other open
+     * transactions as aborted.
      *
      * @param hasEnded whether a group was deleted
      */

@@ -13,10 +13,10 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Describes the sites to operators, and judges whether a switchover is safe now. */
+/** Reports the status of the sites to operators, and checks whether a switchover is safe now. */
 record SiteInspector(StandbyContext context, SiteMonitor monitor, PromotionAcceptor acceptor) {
 
-    /** A standby with a lag of more periods would keep a switchover waiting. */
+    /** The largest standby lag, in heartbeat periods, at which a switchover is allowed. */
     private static final int LAG_PERIODS_MAX = 6;
 
     StandbyStatus status(Optional<String> fence) {
@@ -93,7 +93,7 @@ record SiteInspector(StandbyContext context, SiteMonitor monitor, PromotionAccep
         return members;
     }
 
-    /** Why the votes must not move to a site now, as a sentence; empty if they may. */
+    /** Why a switchover to a site is unsafe now, as a message; empty if it is safe. */
     Optional<String> whyNoSwitchover(String site) {
         SortedSet<NodeId> members = members(site);
         var missing = new TreeSet<>(context.members().target().ids());

@@ -12,15 +12,15 @@ import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
 /**
- * Exchanges heartbeats with the other nodes, and so knows their lags and whether they are up.
+ * Exchanges heartbeats with the other nodes, to track their lag and liveness.
  *
- * <p>The heartbeats also carry the leases of the standby timeout. A node that echoes one grants its
- * sender a lease: until that ends, it reports to no promotion. A node serves while it holds the
- * leases of a majority of each site.
+ * <p>The heartbeats also carry the leases of the standby timeout. By echoing a heartbeat, a node
+ * grants its sender a lease, and promises to support no promotion until it expires. A node serves
+ * only while it holds leases from a majority of each site.
  */
 final class SiteMonitor {
 
-    /** Clocks may differ in their rates, so a time on another clock counts for this share only. */
+    /** The fraction of a duration from another node's clock that is trusted, to allow for drift. */
     private static final double TRUSTED_SHARE = 0.8;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -42,7 +42,7 @@ final class SiteMonitor {
     SiteMonitor(StandbyContext context) {
         this.context = context;
         startNanos = context.host.nowNanos();
-        // The process before this one may have granted a lease just now.
+        // Assume that this node granted a lease just before it restarted.
         grantEndNanos = startNanos + context.host.storedDirectory().sites().timeoutNanos();
     }
 
@@ -72,7 +72,9 @@ final class SiteMonitor {
                 to, new StandbyMessage.Heartbeat(sent, echo, stored.version(), epoch, mode, lags));
     }
 
-    /** Returns whether the sender has just started, and should be answered at once. */
+    /**
+     * Handles a heartbeat. Returns whether the sender has just started, and needs a prompt reply.
+     */
     boolean receive(long nowNanos, NodeId from, StandbyMessage.Heartbeat heartbeat) {
         Peer peer = peers.computeIfAbsent(from, _ -> new Peer());
         boolean isNew =
@@ -90,7 +92,7 @@ final class SiteMonitor {
     private void confirmed(Peer peer, StandbyMessage.Echo echo) {
         long sentNanos = echo.sent().nanos();
         peer.echoedNanos = Math.max(peer.echoedNanos, sentNanos);
-        // The majority of a site that has changed since may be another.
+        // Ignore a lease from a peer with newer site assignments: the majority may have changed.
         if (peer.last.sitesVersion() <= context.sites().version())
             peer.leaseEndNanos =
                     Math.max(
@@ -108,15 +110,18 @@ final class SiteMonitor {
         peer.asOfNanos.keySet().retainAll(context.groups.keySet());
     }
 
-    /** Forgets the nodes that are neither among some, nor up. */
+    /** Forgets the peers that are down and not in the given set. */
     void retain(long nowNanos, Set<NodeId> nodes) {
         peers.keySet().removeIf(node -> !nodes.contains(node) && !isUp(nowNanos, node));
     }
 
-    /** The lease that ends first. */
+    /** The lease from one site's majority, and when it expires. */
     record Lease(String site, long endNanos) {}
 
-    /** Until when this node may serve; empty without a standby timeout. */
+    /**
+     * The lease that expires first, until which this node may serve; empty without a standby
+     * timeout.
+     */
     Optional<Lease> lease() {
         Sites sites = context.sites();
         if (sites.timeoutNanos() == 0 || !sites.areSeveral()) return Optional.empty();
@@ -141,12 +146,12 @@ final class SiteMonitor {
         return nowNanos >= grantEndNanos;
     }
 
-    /** A node's disk has every write of a group that is older than this; empty if not known. */
+    /** A node's lag in a group: all older writes are on its disk. Empty if unknown. */
     Optional<Long> lagMillis(long nowNanos, NodeId node, GroupId group) {
         return lagMillis(nowNanos, asOfNanos(node, group));
     }
 
-    /** The same for every majority of a site, since any of them may promote it. */
+    /** A site's lag in a group: the lag that holds for every majority, since any may promote it. */
     Optional<Long> lagMillis(long nowNanos, String site, GroupId group) {
         return lagMillis(
                 nowNanos, ofMajority(context.sites(), site, node -> asOfNanos(node, group)));
@@ -170,14 +175,14 @@ final class SiteMonitor {
         return node.equals(context.self) || (peers.containsKey(node) && !isSilent(nowNanos, node));
     }
 
-    /** Whether this node has listened for long enough, and has not heard another. */
+    /** Whether no heartbeat has come from a node for the silence timeout, counted from startup. */
     boolean isSilent(long nowNanos, NodeId node) {
         long heardNanos = peers.containsKey(node) ? peers.get(node).heardNanos : startNanos;
         return nowNanos - heardNanos > context.config.silenceNanos();
     }
 
     /**
-     * Whether a peer has got a heartbeat that left after a time, and so all that was sent before.
+     * Whether a peer has echoed a heartbeat sent after this time, and so has all earlier messages.
      */
     boolean hasEchoed(NodeId node, long sinceNanos) {
         return peers.containsKey(node) && peers.get(node).echoedNanos > sinceNanos;
@@ -188,9 +193,10 @@ final class SiteMonitor {
         return Optional.ofNullable(peers.get(node)).map(peer -> peer.last);
     }
 
-    /** Whether a node has a version of the sites on its disk. */
+    /** Whether a node has persisted this version of the site assignments. */
     boolean hasStored(NodeId node, long version) {
-        // The first record names one node, so the others have its timeout before they count.
+        // The first version lists only this node, so the others store the timeout before they
+        // count.
         if (version == Sites.NONE.version()) return node.equals(context.self);
         if (node.equals(context.self))
             return context.host.storedDirectory().sites().version() >= version;

@@ -29,7 +29,7 @@ final class SiteRecorder implements WriteCallback {
         this.monitor = monitor;
     }
 
-    /** Whether any member has named a site, and all members know of sites. */
+    /** Whether sites are in use: they are recorded, or a member names one and all support them. */
     boolean areSitesUsed() {
         if (!context.sites().equals(Sites.NONE)) return true;
         return context.first().state().clusterVersion() >= ClusterVersion.WITH_SITES
@@ -41,7 +41,7 @@ final class SiteRecorder implements WriteCallback {
                                                 .equals(Sites.DEFAULT));
     }
 
-    /** Proposes the next step, if this node leads and there is one. */
+    /** Proposes the next change of the site assignments, if this node leads and one is due. */
     void tick() {
         StandbyContext.Group first = context.first();
         // Only a leader that has applied an entry of its own knows which members are removed.

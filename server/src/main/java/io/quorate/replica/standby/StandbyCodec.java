@@ -29,7 +29,7 @@ public final class StandbyCodec {
     private static final int ACCEPT = 6;
     private static final int REPLY = 7;
 
-    /** More than the groups of a cluster, or its open transactions. */
+    /** The limit on a decoded list: more than a cluster's groups or open transactions. */
     private static final int ELEMENTS_MAX = 1 << 16;
 
     private StandbyCodec() {}
@@ -49,7 +49,7 @@ public final class StandbyCodec {
         return to.done();
     }
 
-    /** Decodes bytes from any source; empty if they are no message. */
+    /** Decodes a message from untrusted bytes; empty if they are malformed. */
     public static Optional<StandbyMessage> message(Bytes bytes) {
         return RowReader.untrusted(bytes, StandbyCodec::message);
     }
@@ -74,7 +74,7 @@ public final class StandbyCodec {
         return to.done();
     }
 
-    /** Decodes bytes from any source; empty if they are no state. */
+    /** Decodes a promotion state from untrusted bytes; empty if they are malformed. */
     public static Optional<PromotionState> state(Bytes bytes) {
         return RowReader.untrusted(bytes, StandbyCodec::state);
     }

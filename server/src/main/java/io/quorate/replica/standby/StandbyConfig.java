@@ -15,12 +15,10 @@ import java.util.OptionalLong;
 public record StandbyConfig(
         NodeId self, String site, OptionalLong timeoutNanos, long periodNanos, long process) {
 
-    /** The period in production. */
+    /** The heartbeat period in production. */
     public static final long PERIOD_NANOS = 500_000_000;
 
-    /**
-     * The shortest standby timeout, in periods. A grant is up to two periods old when it arrives.
-     */
+    /** The shortest standby timeout, in heartbeat periods. A lease is up to two old on arrival. */
     public static final int TIMEOUT_PERIODS_MIN = 6;
 
     /** A node that sends no heartbeat for this long counts as down. */

@@ -70,7 +70,7 @@ final class StandbyContext {
                 .toList();
     }
 
-    /** The site that a node has named, or else its recorded one. */
+    /** The site that a node has announced, or else the one recorded for it. */
     Optional<String> siteOf(NodeId node) {
         if (node.equals(self)) return Optional.of(config.site());
         return Optional.ofNullable(host.announcedSites().get(node))
@@ -89,7 +89,7 @@ final class StandbyContext {
         return voters;
     }
 
-    /** Why a name means no site; empty if it does. */
+    /** An error message if no site has this name; otherwise empty. */
     Optional<String> whyNoSite(String site) {
         SortedSet<String> names = sites().names();
         if (names.contains(site)) return Optional.empty();

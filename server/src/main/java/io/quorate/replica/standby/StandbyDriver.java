@@ -25,13 +25,13 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Does one node's work for standby sites. It stands between the node's replicas and its peers, so
- * it can relay their messages, or stop them. In a cluster without sites it sends nothing. The loop
- * owns it. {@code docs/internals/sites.md} has the protocols.
+ * Runs the standby site protocols on one node. It sits between the node's replicas and its peers,
+ * so that it can relay or block their messages. In a cluster without sites it sends nothing. The
+ * event loop owns it. {@code docs/internals/sites.md} has the protocols.
  */
 public final class StandbyDriver {
 
-    /** A coordinator repeats its requests, and relays are checked, so many times a period. */
+    /** Ticks per heartbeat period. Each tick repeats promotion requests and checks the relays. */
     private static final int TICKS_PER_PERIOD = 5;
 
     private final StandbyContext context;
@@ -43,7 +43,7 @@ public final class StandbyDriver {
     private final RelayRouter router;
     private Optional<PromotionCoordinator> promotion = Optional.empty();
 
-    /** The status while the lease lasts, and that after it. */
+    /** The site status while the standby lease is valid, and the status after it expires. */
     private SiteStatus site;
 
     private SiteStatus expired;
@@ -54,8 +54,8 @@ public final class StandbyDriver {
     private long heartbeatNanos = Long.MIN_VALUE;
 
     /**
-     * @param stored what is on the node's disk. Its {@link PromotionState#pending} plan is carried
-     *     out before the first pass
+     * @param stored the promotion state on disk. The caller applies its {@link
+     *     PromotionState#pending} plan before the first scheduler pass
      */
     public StandbyDriver(StandbyConfig config, StandbyHost host, PromotionState stored) {
         this.host = host;
@@ -73,7 +73,7 @@ public final class StandbyDriver {
         expired = site;
     }
 
-    /** Group 1 comes before the first pass. */
+    /** Registers a consensus group. Group 1 must be registered before the first scheduler pass. */
     public void register(
             GroupId group, EngineView engine, KeyValueMachine state, GroupReplica replica) {
         context.groups.put(
@@ -92,7 +92,8 @@ public final class StandbyDriver {
     }
 
     private void updateSite(long nowNanos) {
-        // A new node has no directory yet, and needs to know this for its first snapshot.
+        // Use the announced sites: a new node needs them for its first snapshot, before it has a
+        // log.
         Map<NodeId, String> far = new TreeMap<>(host.announcedSites());
         far.values().removeIf(context.config.site()::equals);
         var neighbours = new TreeSet<>(host.connected());
@@ -142,24 +143,27 @@ public final class StandbyDriver {
         };
     }
 
-    /** Why this node serves only eventual reads, as the words that follow its name. */
+    /** Why this node serves only eventual reads, worded to follow its name; empty if not fenced. */
     public Optional<String> fence() {
         return site().fence().map(Failure.Fenced::why);
     }
 
-    /** Whether an epoch shows that a promotion may have left this node behind. */
+    /** Whether an epoch is newer than this node's, so that the node may have missed a promotion. */
     public boolean isBefore(long epoch) {
         return epoch > context.first().state().epoch() && context.sites().areSeveral();
     }
 
     /**
-     * Whether a promotion has removed a node. It must be let in, so that it learns of its fence.
+     * Whether a promotion removed a node. That node may still connect, to learn that it is fenced.
      */
     public boolean hasFenced(NodeId node) {
         return acceptor.state().plan().filter(plan -> plan.members().isRemoved(node)).isPresent();
     }
 
-    /** Does what is due. The loop calls this after each pass, before it sends. */
+    /**
+     * Runs due timers and sends due batches. The event loop calls this after each scheduler pass,
+     * before it sends messages.
+     */
     public void run(long nowNanos) {
         if (nowNanos >= tickNanos) tick(nowNanos);
         if (areSitesUsed) router.flush(nowNanos);
@@ -189,7 +193,7 @@ public final class StandbyDriver {
         if (isActive && context.sites().areSeveral()) measureLags(nowNanos);
     }
 
-    /** Sends a heartbeat, and the last plan to a node that may need it. */
+    /** Sends a peer a heartbeat, and the last promotion plan if the peer may lack it. */
     private void greet(long nowNanos, NodeId peer) {
         monitor.send(nowNanos, peer, acceptor.promotedEpoch(), acceptor.mode());
         acceptor.state()
@@ -218,7 +222,9 @@ public final class StandbyDriver {
         else host.send(group, to, message);
     }
 
-    /** Mailboxes for the messages of peers, which pass on those that the replicas may get. */
+    /**
+     * Wraps the mailboxes for peer messages, to handle standby messages and drop fenced traffic.
+     */
     public Mailboxes intercept(Mailboxes others) {
         return new Mailboxes() {
             @Override
@@ -239,7 +245,10 @@ public final class StandbyDriver {
         };
     }
 
-    /** After a promotion, the old site may have members that this one has never heard of. */
+    /**
+     * Whether to accept a peer's messages. After a promotion only nodes of the new epoch count,
+     * because the old site may have members that the plan does not name.
+     */
     private boolean listensTo(NodeId peer) {
         if (!isActive) return false;
         long epoch = acceptor.promotedEpoch();
@@ -281,7 +290,10 @@ public final class StandbyDriver {
         updateSite(now);
     }
 
-    /** The others refuse a removed standby's connections, so it takes them for lost. */
+    /**
+     * The status text for a removed standby. Its peers refuse its connections, so it would
+     * otherwise report them as down.
+     */
     private Optional<String> removal() {
         return host.isRemoved() && !context.members().voters().contains(context.self)
                 ? Optional.of("was removed from the cluster, and knows nothing of its members")
@@ -295,9 +307,9 @@ public final class StandbyDriver {
     }
 
     /**
-     * Makes the members of a site the voters of group 1. The other groups follow it.
+     * Makes the members of a site the voters of group 1; the other groups follow.
      *
-     * @param refused learns why that is not safe now. The callback is then not called
+     * @param refused receives the reason if a switchover is unsafe now, in place of the callback
      */
     public void switchOver(String to, Consumer<String> refused, ChangeCallback callback) {
         EngineView first = context.first().engine();
@@ -380,7 +392,7 @@ public final class StandbyDriver {
         acceptor.learn(plan);
     }
 
-    /** Ends the request that is under way, because the node stops. */
+    /** Fails the promotion in progress, because the node is stopping. */
     public void stop() {
         promotion.ifPresent(coordinator -> coordinator.fail(context.self + " is restarting"));
     }

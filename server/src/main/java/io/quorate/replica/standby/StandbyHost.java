@@ -19,7 +19,7 @@ public interface StandbyHost {
     /** Sends a message straight to a peer. It may be lost. */
     void send(GroupId group, NodeId to, PeerMessage message);
 
-    /** This node, and the peers whose hellos it has accepted on connections that are open. */
+    /** This node, and the peers with an open connection whose handshake it has accepted. */
     Set<NodeId> connected();
 
     /** The newest directory that this node has seen. */
@@ -28,7 +28,7 @@ public interface StandbyHost {
     /** The directory that is on this node's disk. */
     Directory storedDirectory();
 
-    /** The sites that peers have named in their hellos. */
+    /** The sites that peers have announced in their handshakes. */
     Map<NodeId, String> announcedSites();
 
     /** Whether this node was removed from the cluster, as its log or a member says. */

@@ -19,9 +19,11 @@ public sealed interface StandbyMessage extends PeerMessage {
     /** Whether a node takes part in its groups. */
     enum Mode {
         ACTIVE,
-        /** It waits for the promotion of its site. */
+        /**
+         * The node has stopped changing its logs, and waits for its site's promotion to complete.
+         */
         FROZEN,
-        /** A promotion has left it out. */
+        /** A promotion has excluded the node, which serves only eventual reads. */
         FENCED
     }
 
@@ -29,20 +31,20 @@ public sealed interface StandbyMessage extends PeerMessage {
     record Stamp(long process, long nanos) {}
 
     /**
-     * Confirms a heartbeat.
+     * Acknowledges a heartbeat.
      *
      * @param heldNanos how long ago that heartbeat arrived
-     * @param grantNanos for this long, the sender reports to no promotion
+     * @param grantNanos the granted lease: for this long, the sender supports no promotion
      */
     record Echo(Stamp sent, long heldNanos, long grantNanos) {}
 
     /**
-     * Goes to every other node once a period.
+     * The heartbeat that each node sends to every other once per period.
      *
-     * @param echo of the receiver's last heartbeat
-     * @param sitesVersion of the sites on the sender's disk
-     * @param epoch that of the last promotion which the sender knows; 0 if there was none
-     * @param lagMillis of the sender's replicas, as far as it has measured them
+     * @param echo acknowledges the receiver's last heartbeat
+     * @param sitesVersion the version of the site assignments on the sender's disk
+     * @param epoch the epoch of the last promotion that the sender knows; 0 if there was none
+     * @param lagMillis the measured lags of the sender's replicas
      */
     record Heartbeat(
             Stamp sent,
@@ -59,7 +61,7 @@ public sealed interface StandbyMessage extends PeerMessage {
         }
     }
 
-    /** Tells a relay's origin that its messages arrive. */
+    /** Tells the original sender that its relayed messages have arrived. */
     record Delivered() implements StandbyMessage {
 
         @Override
@@ -68,7 +70,7 @@ public sealed interface StandbyMessage extends PeerMessage {
         }
     }
 
-    /** A plan is chosen. Its voters carry it out, and all other nodes are fenced. */
+    /** Announces a chosen promotion plan. Its voters apply it, and all other nodes are fenced. */
     record Promoted(PromotionPlan plan) implements StandbyMessage {}
 
     /** What the coordinator of a promotion asks of the nodes of its site. */
@@ -84,7 +86,7 @@ public sealed interface StandbyMessage extends PeerMessage {
     /** Phase 1 of Paxos: the node freezes its logs, and promises a ballot. */
     record Freeze(long epoch, PromotionState.Ballot ballot) implements Request {}
 
-    /** Phase 2 of Paxos. */
+    /** Phase 2 of Paxos: asks the node to accept a promotion plan. */
     record Accept(PromotionState.Vote vote) implements Request {
 
         @Override
@@ -96,11 +98,11 @@ public sealed interface StandbyMessage extends PeerMessage {
     /**
      * The response to each {@link Request}.
      *
-     * @param state as it is on the sender's disk
-     * @param isFinal whether the sender is frozen, its report can no longer change, and its grants
-     *     have ended
-     * @param answering the voters of other sites that the sender has heard from lately
-     * @param isBusy whether the node that it has made its promise to has asked it lately
+     * @param state the promotion state on the sender's disk
+     * @param isFinal whether the sender is frozen, its report can no longer change, and the leases
+     *     that it granted have expired
+     * @param answering the voters of other sites that the sender has heard from recently
+     * @param isBusy whether the coordinator that holds the sender's promise was recently active
      */
     record Reply(
             long epoch,

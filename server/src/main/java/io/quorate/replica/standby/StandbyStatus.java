@@ -13,13 +13,13 @@ import java.util.Set;
  * The sites of a cluster, as one node sees them.
  *
  * @param timeoutNanos the standby timeout; 0 if it is off
- * @param fence why this node serves only eventual reads, as the words that follow its name; empty
- *     if it serves all
- * @param isSwitching whether a group has not followed the last switchover yet
+ * @param fence why this node serves only eventual reads, worded to follow its name; empty if it is
+ *     not fenced
+ * @param isSwitching whether some group has not completed the last switchover yet
  * @param haveLeaders whether this node knows a leader in every group, and has reached the cluster's
  *     epoch there
  * @param rings the quorum keyspaces, which have no standby
- * @param moving those of them that still have replicas outside the primary site
+ * @param moving the quorum keyspaces that still have replicas outside the primary site
  */
 public record StandbyStatus(
         List<Site> sites,
@@ -30,23 +30,23 @@ public record StandbyStatus(
         List<String> rings,
         List<String> moving) {
 
-    /** Of a cluster without sites. */
+    /** The status of a cluster without sites. */
     public static final StandbyStatus NONE =
             new StandbyStatus(List.of(), 0, Optional.empty(), false, true, List.of(), List.of());
 
     /**
-     * @param isPrimary whether it has a voter of group 1
-     * @param lags of each consensus group; none in a primary site
+     * @param isPrimary whether the site has a voter of group 1
+     * @param lags the site's lag in each consensus group; empty for a primary site
      */
     public record Site(String name, boolean isPrimary, List<Node> members, List<Lag> lags) {}
 
     /**
-     * @param mode empty if it is down
+     * @param mode the node's mode; empty if the node is down
      */
     public record Node(NodeId id, Optional<StandbyMessage.Mode> mode) {}
 
     /**
-     * @param millis every majority of the site has all writes that are older; empty if not known
+     * @param millis the lag: every majority of the site has all older writes; empty if unknown
      */
     public record Lag(GroupId group, String keyspace, Optional<Long> millis) {}
 
@@ -65,7 +65,7 @@ public record StandbyStatus(
                 .orElse(Double.NaN);
     }
 
-    /** Why the standby timeout would stop the cluster without some nodes; empty if it would not. */
+    /** Why stopping these nodes would trigger the standby timeout; empty if it would not. */
     public Optional<String> whyStopsWithout(Set<NodeId> stopped) {
         if (timeoutNanos == 0 || sites.size() < 2) return Optional.empty();
         for (Site site : sites) {
@@ -86,7 +86,7 @@ public record StandbyStatus(
         return Optional.empty();
     }
 
-    /** How operators know a group: by its keyspace, and group 1 by its first one. */
+    /** A group's name for operators: its keyspace, or the default keyspace for group 1. */
     public static String keyspaceOf(Directory directory, GroupId group) {
         if (group.isFirst()) return Keyspaces.DEFAULT_NAME;
         return directory

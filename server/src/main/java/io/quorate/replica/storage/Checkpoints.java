@@ -16,9 +16,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The snapshots that this node has taken, each in its own directory until it was released as often
- * as it was taken. Two with the same content have the same name. They do not outlive the process.
- * After a restart, members get a newer one.
+ * The snapshots that this node has taken, each in its own reference-counted directory. Snapshots
+ * with equal content have the same id. They are deleted at a restart, after which members get a
+ * newer one.
  */
 final class Checkpoints {
 

@@ -43,8 +43,8 @@ final class FileContent {
     }
 
     /**
-     * A buffer for the whole of a small file or a large part of a big one. It is never empty,
-     * because nothing could then be read.
+     * Allocates a read buffer of the file's size, up to a limit. It has at least one byte, so that
+     * reads can make progress.
      */
     private static ByteBuffer bufferFor(DiskFile file) throws IOException {
         return ByteBuffer.allocate((int) Math.clamp(file.size(), 1, BUFFER_BYTES));

@@ -30,7 +30,7 @@ final class IncomingSnapshot {
     private final Bytes id;
     private final Map<String, DiskFile> parts = new TreeMap<>();
 
-    /** The files in the directory, so that it is listed only once. */
+    /** The cached names of the files in the directory, so that it is listed only once. */
     private final Set<String> present = new TreeSet<>();
 
     /** Opens the directory, and deletes files that the snapshot does not need. */
@@ -65,12 +65,12 @@ final class IncomingSnapshot {
         }
     }
 
-    /** The name of a file until all have arrived. */
+    /** A file's temporary name, its hash, which it keeps until all files have arrived. */
     static String name(SnapshotFile file) {
         return ContentHash.hex(file.hash());
     }
 
-    /** Whether a file has such a name, complete or in part. */
+    /** Whether this is the temporary (hash) name of a complete or partial file. */
     private static boolean isHashName(String name) {
         return name.endsWith(PART) || name.length() == 2 * ContentHash.BYTES;
     }
@@ -108,9 +108,9 @@ final class IncomingSnapshot {
     }
 
     /**
-     * Writes the next bytes of a file. Other bytes change nothing.
+     * Appends a chunk to a file, and ignores a chunk at any other offset.
      *
-     * @return the bytes of the file that are here now; 0 if it was complete but corrupt
+     * @return the bytes of the file received so far; 0 if it was complete but corrupt
      */
     long write(int index, long offset, Bytes content) throws IOException {
         SnapshotFile file = manifest.files().get(index);
@@ -152,9 +152,9 @@ final class IncomingSnapshot {
     }
 
     /**
-     * Durably adds the names by which the database knows the files. The old names stay until {@link
-     * #removeHashNames}. The database rewrites some files as soon as it is open, and a restart
-     * during the check continues with the files as they arrived.
+     * Durably links or copies the files to their database names. The hash names stay until {@link
+     * #removeHashNames}, because the database rewrites some files when it opens, and a restart
+     * during verification needs the originals.
      */
     void assemble(StateDisk disk, StoreFactory stores, String directoryName) throws IOException {
         for (SnapshotFile file : manifest.files()) {
@@ -166,7 +166,7 @@ final class IncomingSnapshot {
         directory.syncDirectory();
     }
 
-    /** Removes the names by hash when the database does not need them any more. */
+    /** Deletes the temporary hash names, once the snapshot is installed. */
     static void removeHashNames(Disk directory) throws IOException {
         for (Disk.Name found : directory.list()) {
             if (found.isFile() && isHashName(found.name())) directory.delete(found.name());

@@ -5,8 +5,8 @@ import io.quorate.replica.journal.Disk;
 import java.io.IOException;
 
 /**
- * An empty file in a state's directory whose name says at which index the state was installed from
- * a snapshot. No row could say that, because all rows are the sender's.
+ * An empty marker file in a state's directory, whose name records the index of the snapshot that
+ * the state was installed from. A row cannot record that, because all rows come from the sender.
  */
 final class InstallMarker {
 
@@ -14,12 +14,12 @@ final class InstallMarker {
 
     private InstallMarker() {}
 
-    /** Durable once the directory is fsynced. */
+    /** Creates the marker, which is durable once the directory is fsynced. */
     static void write(Disk state, long index) throws IOException {
         state.create(PREFIX + index, 0).close();
     }
 
-    /** The index; 0 for a state that began on this node. */
+    /** The index in the marker; 0 if the state was not installed from a snapshot. */
     static long read(Disk state) throws IOException {
         return state.list().stream()
                 .map(Disk.Name::name)

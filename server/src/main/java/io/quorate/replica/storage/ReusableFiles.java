@@ -20,7 +20,7 @@ import java.util.TreeSet;
  */
 final class ReusableFiles {
 
-    /** The name of a file that is being read. A restart deletes it. */
+    /** The temporary name of a candidate file while it is hashed. A leftover one is deleted. */
     private static final String UNREAD = "unread";
 
     private final Disk incoming;
@@ -37,7 +37,7 @@ final class ReusableFiles {
         }
     }
 
-    /** Searches the files of another directory that are never written to again. */
+    /** Searches the live state's immutable files for the missing ones, and links the matches. */
     void findIn(StateDisk disk, String live, String directory, StoreFactory stores)
             throws IOException {
         for (Disk.Name found : disk.directory(live).list()) {
@@ -52,7 +52,7 @@ final class ReusableFiles {
         }
     }
 
-    /** Names a file by its hash if the snapshot needs it. */
+    /** Renames a candidate file to its hash if the snapshot needs it. Returns whether it did. */
     private boolean recognise(String name) throws IOException {
         Optional<SnapshotFile> wanted;
         try (DiskFile file = incoming.open(name)) {

@@ -12,7 +12,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 
 /**
- * What a snapshot says about the other groups of a backup.
+ * The parts of a snapshot that a backup checks against its other groups.
  *
  * @param txnChecksums see {@link TxnTable#checksums}
  */
@@ -25,7 +25,7 @@ public record SnapshotContents(Directory directory, SortedMap<GroupId, Long> txn
         return new SnapshotContents(state.directory(), new TreeMap<>(state.txns().checksums()));
     }
 
-    /** The groups of a backup that have a transaction which another group lacks, or lack one. */
+    /** The groups of a backup that disagree on whether a cross-group transaction happened. */
     public static SortedSet<GroupId> torn(Map<GroupId, SnapshotContents> backup) {
         GroupId last = backup.get(GroupId.FIRST).directory.last();
         Map<GroupId, SortedMap<GroupId, Long>> checksums = new TreeMap<>();

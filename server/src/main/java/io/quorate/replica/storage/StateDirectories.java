@@ -59,7 +59,7 @@ public final class StateDirectories implements AutoCloseable {
         return open(disk, stores, StateKind.KEY_VALUE);
     }
 
-    /** The same for any kind of state. */
+    /** Opens or creates the live state, of any kind, and deletes what a restart does not need. */
     public static StateDirectories open(StateDisk disk, StoreFactory stores, StateKind kind)
             throws IOException {
         long highest = 0;
@@ -118,8 +118,8 @@ public final class StateDirectories implements AutoCloseable {
     }
 
     /**
-     * The index at which the state that was live at opening was installed from a snapshot; 0 if it
-     * began here. Any thread may ask.
+     * The index of the snapshot from which the state at startup was installed; 0 if none. Any
+     * thread may call this.
      */
     public long initialSnapshotIndex() {
         return initialSnapshotIndex;
@@ -154,7 +154,10 @@ public final class StateDirectories implements AutoCloseable {
         return checkpoints.read(snapshot, file, offset, length);
     }
 
-    /** The keyspace locations that a snapshot names, which was taken here and is not released. */
+    /**
+     * The keyspace directory and transaction checksums of a local snapshot that is not released
+     * yet.
+     */
     public SnapshotContents contentsOf(Manifest snapshot) {
         return checkpoints.contentsOf(snapshot.id());
     }

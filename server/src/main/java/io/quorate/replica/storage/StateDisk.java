@@ -4,7 +4,7 @@ import io.quorate.replica.journal.Disk;
 
 import java.io.IOException;
 
-/** A directory of directories, one for each state that a group has on this node's disk. */
+/** The parent directory of a group's state directories on this node's disk. */
 public interface StateDisk {
 
     /** The parent directory. Its list includes the names of the directories. */

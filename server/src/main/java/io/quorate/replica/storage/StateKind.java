@@ -53,14 +53,14 @@ public enum StateKind {
         }
     },
 
-    /** One member's rows of a ring. They have checksums of their own. */
+    /** One member's rows of a quorum keyspace. Each row has its own checksum. */
     RING {
         @Override
         LogId durableApplied(Store store) {
             return RingStore.durable(store);
         }
 
-        // A ring without entries belongs in a backup too, and a manifest has to name one.
+        // Report at least index 1: an empty ring is backed up too, and a manifest needs an entry.
         @Override
         Summary summary(Store store) {
             return new Summary(

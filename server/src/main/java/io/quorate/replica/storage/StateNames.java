@@ -32,12 +32,12 @@ final class StateNames {
         return name.startsWith(CHECKPOINT);
     }
 
-    /** The number of a state's directory by its name; empty if it is none. */
+    /** Parses the number from a state directory's name; empty for any other name. */
     static OptionalLong stateNumber(String name) {
         return number(name, "");
     }
 
-    /** The number of a state's mark by its name; empty if it is none. */
+    /** Parses the number from a marker file's name; empty for any other name. */
     static OptionalLong markNumber(String name) {
         return number(name, LIVE);
     }

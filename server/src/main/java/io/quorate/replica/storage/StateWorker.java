@@ -17,23 +17,22 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A replica's disk work on its state (flushes, snapshots, scrubs, history reads), split into tasks
- * that run one after the other, off the loop. A thread runs them on a real node, an actor in the
- * simulator, and the test itself in unit tests. Because of this order, a flush never meets a store
- * that is being closed.
+ * Runs a replica's disk work (flushes, snapshots, scrubs, history reads) as sequential tasks off
+ * the event loop, so a flush never races with closing a store. A thread runs the tasks on a real
+ * node, an actor in the simulator, and the test itself in unit tests.
  *
- * <p>If a snapshot from another member cannot be installed, the replica gets a result that says so.
- * If work on this node's own state fails, the task throws, and its runner must handle the failure.
+ * <p>A failure to install another member's snapshot is reported to the replica as a result. If work
+ * on this node's own state fails, the task throws, and its runner must handle the failure.
  */
 public final class StateWorker implements SnapshotPort, Flusher, ScrubReads, HistoryReads {
 
-    /** What a task waits for. The simulator derives its duration from this. */
+    /** The kind of I/O that a task waits for. The simulator derives the task's duration from it. */
     public enum Cost {
         /** An fsync. */
         FORCE,
         /** The read or write of a block. */
         BLOCK,
-        /** Only the tasks before it. */
+        /** No I/O of its own: the task waits only for earlier tasks. */
         NONE
     }
 
@@ -77,8 +76,8 @@ public final class StateWorker implements SnapshotPort, Flusher, ScrubReads, His
     }
 
     /**
-     * Works on an incoming snapshot. If that fails, the snapshot is not installed, and the state
-     * stays as it is.
+     * Queues a task for an incoming snapshot. If it fails, the snapshot is not installed, and the
+     * state stays as it is.
      */
     private void postIncoming(Bytes snapshot, Cost cost, Task task) {
         runner.post(

@@ -18,9 +18,9 @@ public interface StoreFactory {
     Store openReadOnly(String directory) throws IOException;
 
     /**
-     * Copies a database into a new directory, with all families as they are at one moment of this
-     * call. The database stays in use. The copy takes space only for what the database deletes
-     * later.
+     * Copies a database into a new directory, with all column families at one point in time. The
+     * database stays in use. The copy shares its files, and so takes space only for what the
+     * database deletes later.
      *
      * @return false if there is no space
      */

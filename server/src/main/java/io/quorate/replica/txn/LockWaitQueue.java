@@ -22,25 +22,27 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Delays writes at the leader until their keys are free. Apply would refuse them, so this is no
- * part of the safety argument.
+ * Queues writes at the leader until their keys are unlocked. Safety does not depend on this,
+ * because the state machine refuses writes to locked keys anyway.
  *
- * <p>A write that takes locks also waits behind earlier writes and read barriers that want its
- * keys, so none of them starves. That makes no deadlock: each of those waits only for transactions
- * that hold locks here, and these wait only for higher groups.
+ * <p>A write that takes locks also waits behind earlier writes and read barriers on its keys, so
+ * that none starves. This cannot deadlock: those wait only for transactions that hold locks in this
+ * group, which in turn wait only for higher-numbered groups.
  *
- * <p>A write waits only briefly, so that its caller learns why. If shared locks were in its way, it
- * keeps its place for its next attempt: they can overlap for ever.
+ * <p>A write waits only briefly, so that its caller learns why it failed. If shared locks blocked
+ * it, it keeps its place in the queue for its retry, because shared locks can overlap forever.
  */
 public final class LockWaitQueue {
 
-    /** How many keys and ranges may wait in all. Each turn looks at them. */
+    /** The most keys and ranges that may wait in total, since each turn scans them all. */
     static final int SPANS_MAX = 8_192;
 
-    /** How many keys of a lease its revoke waits for. */
+    /** The most keys of a lease that are checked for locks before the lease is revoked. */
     private static final int LEASE_KEYS_MAX = 512;
 
-    /** A group ends only when all its transactions are removed, which takes several rounds. */
+    /**
+     * How long a keyspace deletion waits. Removing the group's transactions takes several rounds.
+     */
     private static final long DELETE_KEYSPACE_WAIT_NANOS = 1_000_000_000;
 
     /** How long a refused write keeps its place: longer than a client pauses between attempts. */
@@ -62,7 +64,9 @@ public final class LockWaitQueue {
     /** The locks that proposed entries will take. */
     private final LockSet proposed = new LockSet();
 
-    /** The keys of the writes that keep their place, with its end. The oldest is the first. */
+    /**
+     * The keys of refused writes that keep their place for a retry, with its expiry; oldest first.
+     */
     private final Map<Footprint, Long> places = new LinkedHashMap<>();
 
     private List<Waiting> waiting = new ArrayList<>();
@@ -97,9 +101,9 @@ public final class LockWaitQueue {
     }
 
     /**
-     * The writes that may be proposed now, in their order.
+     * Returns the writes that may be proposed now, in order.
      *
-     * @param arrived those of this turn
+     * @param arrived the writes that arrived in this turn
      * @param knowsAllLocks whether this leader has applied the entries of earlier leaders
      */
     public List<ReplicaInput.Write> admit(
@@ -123,7 +127,7 @@ public final class LockWaitQueue {
         return scan.admitted;
     }
 
-    /** A command that apply will refuse takes no lock, and must not keep others waiting. */
+    /** The keys that a command locks or waits for; none if authorization will refuse it anyway. */
     private Footprint footprint(Command command) {
         if (state.denies(command)) return new Footprint(List.of(), List.of(), false);
         return command.withoutUser() instanceof Command.RevokeLease revoke
@@ -151,8 +155,8 @@ public final class LockWaitQueue {
     }
 
     /**
-     * Ends all waits, because this node proposes nothing. Returns the writes, and then those of
-     * this turn.
+     * Empties the queue, because this node cannot propose. Returns the queued writes, followed by
+     * the newly arrived ones.
      */
     public List<ReplicaInput.Write> drain(List<ReplicaInput.Write> arrived) {
         if (waiting.isEmpty()) return arrived;
@@ -170,7 +174,7 @@ public final class LockWaitQueue {
         places.values().forEach(alarm::at);
     }
 
-    /** One pass over all that wait, the oldest first. */
+    /** One pass over the waiting writes and read barriers, oldest first. */
     private final class Scan {
 
         private final long nowNanos;
@@ -254,7 +258,7 @@ public final class LockWaitQueue {
         }
     }
 
-    /** The write, whose keys count as locked until it is applied or has failed. */
+    /** Wraps a write so that its keys count as locked until it is applied or has failed. */
     private ReplicaInput.Write holding(Footprint keys, ReplicaInput.Write write) {
         Runnable unlock = proposed.add(keys);
         return write.whenEnded(

@@ -37,8 +37,7 @@ import java.util.stream.Stream;
 public final class TxnDriver {
 
     /**
-     * How long the groups have for their votes. It is less than clients wait, so they learn of the
-     * abort.
+     * The timeout of the voting phase. It is below the client's, so the client learns of the abort.
      */
     public static final long VOTE_NANOS_MAX = 3_000_000_000L;
 
@@ -47,19 +46,19 @@ public final class TxnDriver {
      */
     private static final long TICK_NANOS = 50_000_000;
 
-    /** How long a caller waits for groups that do not finish. */
+    /** How long a caller waits for its transaction to complete before the outcome is unknown. */
     private static final long RESPONSE_NANOS_MAX = 30_000_000_000L;
 
     /** How much memory the transactions of all groups may take before new ones are refused. */
     private static final long OPEN_BYTES_MAX = 16 << 20;
 
-    /** No transaction counts less, so at most 2,048 are open. */
+    /** Each transaction is charged at least this much, which caps open ones at 2,048. */
     private static final long TXN_BYTES_MIN = 8 << 10;
 
-    /** A run reads no more results from the store once it has read so many bytes. */
+    /** The most bytes of transaction results that one run of the driver reads from the store. */
     private static final long RUN_BYTES_MAX = 16 << 20;
 
-    /** The node. */
+    /** The services that the driver needs from its node. */
     public interface Host {
 
         long nowNanos();
@@ -77,10 +76,10 @@ public final class TxnDriver {
         final EngineView engine;
         final KeyValueMachine state;
 
-        /** The steps that are in the log, or wait for it. */
+        /** The steps that are proposed, and not yet applied or failed. */
         final Set<StepName> proposed = new LinkedHashSet<>();
 
-        /** Those that have ended since the last tick. To repeat one at once would not help. */
+        /** The steps that have ended since the last tick. They are not retried before the next. */
         final Set<StepName> ended = new LinkedHashSet<>();
 
         /** The transactions that were complete at the last tick. */
@@ -126,10 +125,11 @@ public final class TxnDriver {
     }
 
     /**
-     * Makes the write that begins a transaction. The caller has to post it to the coordinator.
+     * Creates the write that begins a transaction, which the caller must post to the coordinator
+     * group.
      *
-     * @param write a valid {@link Command.MultiTxn}, which may be numbered or a user's. It gets its
-     *     outcome when the transaction is complete
+     * @param write a valid {@link Command.MultiTxn}, possibly wrapped with a client's sequence
+     *     number or a user. Its callback gets the outcome when the transaction is complete
      */
     public ReplicaInput.Write begin(GroupId coordinator, ReplicaInput.Write write) {
         Group group = groups.get(coordinator);
@@ -150,10 +150,10 @@ public final class TxnDriver {
     }
 
     /**
-     * Lets a group begin no transactions on this node for some time, in place of an earlier pause.
+     * Keeps a group from beginning transactions on this node for a time, replacing any earlier
+     * pause.
      *
-     * @return how many of those that it has begun are not complete. All that are not in its state
-     *     yet count as one
+     * @return how many of its transactions are incomplete. All those not yet applied count as one
      */
     public int pause(GroupId coordinator, long nanos) {
         Group group = groups.get(coordinator);
@@ -166,7 +166,7 @@ public final class TxnDriver {
                                 .count();
     }
 
-    /** Does what is due, and returns when more is. The loop calls this after each pass. */
+    /** Runs the due steps, and returns when to run again. Called after each scheduler pass. */
     public long run(long nowNanos) {
         boolean isIdle = callers.isEmpty() && firstSeenNanos.isEmpty();
         for (Group group : groups.values()) {
@@ -216,8 +216,8 @@ public final class TxnDriver {
     }
 
     /**
-     * Only the coordinator's leader judges the deadline, by its own clock. An abort is safe at any
-     * time.
+     * Proposes a transaction's next steps. Only the coordinator's leader checks the deadline, by
+     * its own clock; that is safe, because an abort is safe at any time.
      */
     private void advance(long nowNanos, Transaction txn) {
         openBytes += Math.max(TXN_BYTES_MIN, txn.bytes());
@@ -232,7 +232,7 @@ public final class TxnDriver {
     }
 
     /**
-     * A transaction stays for one tick, so that an earlier leader can still respond to its caller.
+     * Removes complete transactions after one tick, so that an earlier leader can still respond.
      */
     private void close(Group group) {
         Set<TxnId> earlier = group.complete;
@@ -258,7 +258,7 @@ public final class TxnDriver {
         host.post(step.group(), new ReplicaInput.TxnStep(write));
     }
 
-    /** Returns whether no complete transaction has a caller left. */
+    /** Responds to the callers of complete transactions. Returns whether all were answered. */
     private boolean respond(long nowNanos) {
         for (int left = callers.size(); left > 0; left--) {
             Caller caller = callers.remove();
@@ -343,7 +343,8 @@ public final class TxnDriver {
     }
 
     /**
-     * Describes one by its locks alone. Its coordinator has aborted it, or is behind on this node.
+     * Describes a transaction known only by its locks: its coordinator has aborted it, or lags
+     * here.
      */
     private TxnStatus describe(long nowNanos, TxnId id, List<GroupId> holders) {
         boolean isAborted =
@@ -372,7 +373,10 @@ public final class TxnDriver {
         }
     }
 
-    /** The first entry of a transaction, whose caller then waits for the others. */
+    /**
+     * The callback of a transaction's first entry. It makes the caller wait for the remaining
+     * steps.
+     */
     private final class Beginning implements WriteCallback {
 
         private final Group group;
@@ -414,7 +418,9 @@ public final class TxnDriver {
         }
     }
 
-    /** A proposed step. If it fails or changes nothing, a later run finds what is still to do. */
+    /**
+     * The callback of a proposed step. If the step fails or has no effect, a later run retries it.
+     */
     private final class Proposal implements WriteCallback {
 
         private final Group group;
@@ -440,7 +446,7 @@ public final class TxnDriver {
             group.ended.add(name);
         }
 
-        /** A vote waits for its locks as long as it is wanted. */
+        /** A prepare step waits for its locks only while its transaction is undecided. */
         @Override
         public boolean mayPropose() {
             return name.kind() != Command.Prepare.class

@@ -26,8 +26,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The rules of two-phase commit: which entries follow from the applied states of a node's groups.
- * It keeps no plan, so any leader continues where another has stopped.
+ * The rules of two-phase commit: derives the next log entries from the applied states of a node's
+ * groups. It keeps no state of its own, so any leader can continue where another has stopped.
  */
 final class TxnPlanner {
 
@@ -57,9 +57,9 @@ final class TxnPlanner {
     }
 
     /**
-     * The next entries of a transaction that its caller and its locks wait for.
+     * The next steps of a transaction: a vote, the decision, or finishing its parts.
      *
-     * @param isOverdue whether its time for votes is over
+     * @param isOverdue whether the voting phase has timed out
      */
     List<Step> next(Transaction txn, boolean isOverdue) {
         if (txn.decision().isEmpty()) return vote(txn, isOverdue).stream().toList();
@@ -71,7 +71,10 @@ final class TxnPlanner {
                 .toList();
     }
 
-    /** The groups vote one after the other, in ascending order, so their locks make no deadlock. */
+    /**
+     * The next step of the voting phase. Groups vote one by one in ascending order, to avoid
+     * deadlock.
+     */
     private Optional<Step> vote(Transaction txn, boolean isOverdue) {
         long resultBytes = 0;
         for (TxnPart part : txn.txn().parts()) {
@@ -82,8 +85,8 @@ final class TxnPlanner {
                 case PartState.Refused(Outcome response) -> {
                     return decide(txn, new Decision.Abort(response));
                 }
-                // This node's copy of the coordinator is behind, or a sole survivor has lost the
-                // decision.
+                // A finished part proves a commit: the coordinator lags here, or a recovery lost
+                // its decision.
                 case PartState.Finished _ -> {
                     return decide(txn, Decision.COMMIT);
                 }
@@ -107,7 +110,10 @@ final class TxnPlanner {
                 .map(_ -> new Step(part.group(), txn.id(), prepare));
     }
 
-    /** A group gets the cluster's version and the newest rights a moment after group 1. */
+    /**
+     * Whether a participant is ready to vote. It gets the cluster version and the newest
+     * permissions shortly after group 1.
+     */
     private static boolean mayVote(KeyValueMachine participant, Transaction txn) {
         return participant.clusterVersion() >= ClusterVersion.WITH_MULTI_TXNS
                 && participant.accounts().version() >= txn.rightsVersion()
@@ -123,7 +129,10 @@ final class TxnPlanner {
                 new Step(txn.id().coordinator(), txn.id(), new Command.Decide(txn.id(), decision)));
     }
 
-    /** A group releases a part, and ends, only after the coordinator has closed the transaction. */
+    /**
+     * Whether a group has finished its part. A released part or a deleted group counts too, because
+     * both happen only after the coordinator has closed the transaction.
+     */
     private boolean hasFinished(GroupId group, TxnId id) {
         return part(group, id).filter(PartState.Finished.class::isInstance).isPresent()
                 || states.of(group).filter(state -> state.txns().hasReleased(id)).isPresent()
@@ -139,8 +148,8 @@ final class TxnPlanner {
     }
 
     /**
-     * The response to a complete transaction. It only says "done" if this node has missed the
-     * results of a part.
+     * The response to a complete transaction. If this node lacks the results of a part, the
+     * response says only that the transaction was done.
      */
     Outcome response(Transaction txn) {
         if (txn.decision().orElseThrow() instanceof Decision.Abort(Outcome response))
@@ -177,7 +186,8 @@ final class TxnPlanner {
      * The entries that remove a participant's parts of closed transactions, one for each
      * coordinator. A participant never aborts by itself, however long it hears nothing.
      *
-     * @param worthIt the parts for which an entry is made. It removes the others too
+     * @param worthIt selects the parts that justify an entry, which then removes the other parts
+     *     too
      */
     List<Step> releases(GroupId participant, TxnTable its, Predicate<PartState> worthIt) {
         Map<GroupId, Step> steps = new TreeMap<>();

@@ -6,22 +6,22 @@ import io.quorate.core.engine.GroupId;
 import java.util.List;
 
 /**
- * A transaction across groups that is not complete, as one node sees it.
+ * An incomplete cross-group transaction, as one node sees it.
  *
- * @param groups all that have a part, ascending
- * @param waitsFor the groups that have to take its next step
- * @param ageNanos for how long this node has known it
+ * @param groups the participating groups, in ascending order
+ * @param waitsFor the groups that must take the next step
+ * @param ageNanos how long this node has known the transaction
  */
 public record TxnStatus(
         TxnId id, Stage stage, List<GroupId> groups, List<GroupId> waitsFor, long ageNanos) {
 
-    /** How far it has come. */
+    /** The transaction's phase in two-phase commit. */
     public enum Stage {
-        /** The groups vote. */
+        /** The participating groups are voting. */
         PREPARING,
-        /** It is committed, and some groups have not done their parts yet. */
+        /** The transaction is committed, but some groups have not applied their parts yet. */
         COMMITTING,
-        /** It is aborted, and some groups have not unlocked its keys yet. */
+        /** The transaction is aborted, but some groups have not released its locks yet. */
         ABORTING
     }
 }

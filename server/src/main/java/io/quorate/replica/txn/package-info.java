@@ -1,9 +1,9 @@
 /**
- * Drives two-phase commit. Every node holds every group, so groups exchange no messages for it: a
- * group's leader reads the votes and decisions of the others in its own node's replicas, and
- * proposes what follows from them. An applied state may be old, but it is never wrong.
+ * Drives two-phase commit. Every node hosts every group, so the groups exchange no messages for it:
+ * a group's leader reads the other groups' votes and decisions from its own node's replicas, and
+ * proposes the next step. An applied state may be stale, but is never wrong.
  *
- * <p>It must not know the engines, nor who calls.
+ * <p>This package must not know the engines, nor its callers.
  *
  * <p>Start reading at {@link io.quorate.replica.txn.TxnPlanner}.
  */

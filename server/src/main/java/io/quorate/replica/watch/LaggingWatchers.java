@@ -8,15 +8,16 @@ import java.util.List;
 import java.util.SequencedSet;
 
 /**
- * The watches that wait for a page from the store. It chooses those that share the next one. The
- * watch that is furthest behind goes first, so that it meets the others, and they go on together.
+ * The lagging watches that wait for a page of changes from the store. It picks the watches that
+ * share the next page, starting with the one furthest behind, so that it catches up with the others
+ * and they continue together.
  */
 final class LaggingWatchers {
 
-    /** So many watches share a page at most, because each may get a message in the same turn. */
+    /** The most watches that share a page, since each may get a message in the same turn. */
     private static final int SHARING_MAX = 512;
 
-    /** One page in so many is for the watch that has waited longest, so that none starves. */
+    /** One in this many pages goes to the watch that has waited longest, so that none starves. */
     private static final int PAGES_PER_FAIR_TURN = 4;
 
     private final SequencedSet<Watcher> waiting = new LinkedHashSet<>();
@@ -35,9 +36,9 @@ final class LaggingWatchers {
     }
 
     /**
-     * Removes the watches of the next page. At least one must wait.
+     * Removes and returns the watches that share the next page. At least one must be waiting.
      *
-     * @param revisions the most that a page can span
+     * @param revisions the most revisions that a page can span
      */
     List<Watcher> takeNext(int revisions) {
         Watcher first =

@@ -7,8 +7,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Decides when watches get a progress notification (a mark). Every message postpones the next one,
- * but that is checked only when it would be due. So a busy watch costs nothing here.
+ * Decides when watches get a progress notification. Every message postpones the next notification,
+ * but the deadline is rechecked only when it fires, so a busy watch costs nothing here.
  */
 final class ProgressNotifier {
 
@@ -44,7 +44,7 @@ final class ProgressNotifier {
         if (!checks.isEmpty()) alarm.at(checks.first().atNanos());
     }
 
-    /** Finds the watches that have got no message for as long as they allow. */
+    /** Finds the watches that have had no message for their whole progress interval. */
     void due(long nowNanos, Consumer<Watcher> owed) {
         while (!checks.isEmpty() && checks.first().atNanos() <= nowNanos) {
             Watcher watcher = checks.pollFirst().watcher();

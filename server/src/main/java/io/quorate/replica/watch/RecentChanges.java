@@ -12,7 +12,7 @@ final class RecentChanges {
 
     private static final int CAPACITY_MIN = 16;
 
-    /** The heap of an event's objects, beyond what {@link KeyEvent#bytes} counts. */
+    /** The heap overhead of an event's objects, beyond what {@link KeyEvent#bytes} counts. */
     private static final int OBJECT_BYTES = 224;
 
     private final int bytesMax;
@@ -28,7 +28,7 @@ final class RecentChanges {
         this.bytesMax = bytesMax;
     }
 
-    /** Removes all changes. The next one follows a revision. */
+    /** Empties the buffer, which then continues after this revision. */
     void reset(long revision) {
         buffer = new KeyEvent[CAPACITY_MIN];
         first = 0;
@@ -83,7 +83,7 @@ final class RecentChanges {
         return size;
     }
 
-    /** The heap that they take. */
+    /** The heap bytes that the buffered changes take. */
     long bytes() {
         return bytes + (long) size * OBJECT_BYTES;
     }

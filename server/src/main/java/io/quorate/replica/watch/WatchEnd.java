@@ -25,7 +25,7 @@ public sealed interface WatchEnd {
     /** This node's state is corrupt. Use another node. */
     record Corrupt() implements WatchEnd {}
 
-    /** The watch's user has lost its right or its credential. */
+    /** The watch's user has lost the permission, or its credential is no longer valid. */
     record Forbidden(Access why) implements WatchEnd {}
 
     /** This node is stopping. */

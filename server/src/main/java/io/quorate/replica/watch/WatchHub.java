@@ -21,18 +21,17 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The watches of one group. Applying a change only marks the watches that it concerns. Each turn
- * then sends them a bounded amount of events. The events come from the buffer of recent changes. A
- * watch that has fallen behind the buffer gets them from a page of the store, which is read off the
- * loop. A watch whose sink is not ready waits; it takes no memory but for its position in the
- * sequence of changes.
+ * The watches of one group. Applying a change only marks the matching watches, and each turn then
+ * sends them a bounded number of events from the buffer of recent changes. A watch that has fallen
+ * behind the buffer gets pages from the store, which are read off the event loop. A watch whose
+ * client is not ready waits, and keeps nothing in memory but its position.
  *
  * <p>The replica's loop owns the hub. Adapters call {@link #open} on the loop, from the callback of
  * a read. They report everything else by {@link WatchSignal}.
  */
 public final class WatchHub {
 
-    /** How often watches that wait for a leader are asked whether they still do. */
+    /** How often a node without a leader rechecks which watches may stay open. */
     private static final long LEADERLESS_CHECK_NANOS = 1_000_000_000;
 
     private final KeyValueMachine state;
@@ -64,7 +63,7 @@ public final class WatchHub {
         this(state, ports, limits, WatchShares.of(limits));
     }
 
-    /** The same for one of several groups. */
+    /** Creates a hub for one of several groups that share the node's watch limits. */
     public WatchHub(
             KeyValueMachine state, WatchPorts ports, WatchLimits limits, WatchShares shares) {
         this.state = state;
@@ -75,12 +74,12 @@ public final class WatchHub {
     }
 
     /**
-     * Begins a watch. Its first message comes at once, and says from which revision on the watch
-     * delivers changes.
+     * Opens a watch. Its first message is sent at once, and tells the starting revision.
      *
-     * @param from the first revision to deliver, at most the state's next; 0 for the state's next
+     * @param from the first revision to deliver, at most the current one plus 1; 0 for only new
+     *     changes
      * @param progressNanos the longest time between two messages while the sink is ready
-     * @return the watch's number in signals; empty if the watch has already ended
+     * @return the watch's id for signals; empty if the watch was ended at once
      */
     public Optional<Long> open(
             WatchSelector filter, long from, long progressNanos, WatchSink sink) {
@@ -128,7 +127,7 @@ public final class WatchHub {
         return behind.size() + readingWatches;
     }
 
-    /** Starts keeping events. Without watches they cost nothing. */
+    /** Starts recording events for the first watch. Without watches, none are recorded. */
     private void begin() {
         state.events().enable();
         rightsVersion = state.accounts().version();
@@ -157,8 +156,8 @@ public final class WatchHub {
     }
 
     /**
-     * A change of rights ends its batch. So a watch that is no longer allowed gets all events up to
-     * the hub's revision, and then ends.
+     * Authorizes the watches again after a permission change, which always ends its apply batch. A
+     * watch that is no longer allowed gets all events up to that revision, and then ends.
      */
     private void judgeWatches() {
         if (state.accounts().version() == rightsVersion) return;
@@ -187,12 +186,12 @@ public final class WatchHub {
         while (!watchers.isEmpty()) endSome(new WatchEnd.Corrupt(), _ -> true);
     }
 
-    /** The state may be served again. */
+    /** Allows new watches again, because the state is no longer quarantined. */
     public void cleared() {
         isQuarantined = false;
     }
 
-    /** Ends the watches of deleted keyspaces in their turn, whatever else they wait for. */
+    /** Queues the waiting watches of deleted keyspaces, so that they are ended when served. */
     private void endDeleted() {
         for (Watcher watcher : watchers.values()) {
             boolean waits =
@@ -206,10 +205,7 @@ public final class WatchHub {
         return !state.keyspaces().isLive(watcher.keyspace);
     }
 
-    /**
-     * Continues on a state that a snapshot brought. Watches read the changes in between from the
-     * store.
-     */
+    /** Continues after a snapshot install. Watches read the skipped changes from the store. */
     public void installed() {
         endDeleted();
         if (watchers.isEmpty()) return;
@@ -217,7 +213,7 @@ public final class WatchHub {
         continueFromStore(_ -> true);
     }
 
-    /** The buffer lacks the changes since the hub's revision. */
+    /** Resets the buffer after it missed changes, and lets the affected watches read the store. */
     private void continueFromStore(Predicate<Watcher> isConcerned) {
         ChangeId missed = ChangeId.first(revision + 1);
         restart();
@@ -305,7 +301,7 @@ public final class WatchHub {
         while (!watchers.isEmpty()) endSome(new WatchEnd.Stopping(), _ -> true);
     }
 
-    /** Ends only some watches at a time, so that the loop is not held up. Says how many. */
+    /** Ends a limited number of watches, so as not to block the event loop. Returns how many. */
     private int endSome(WatchEnd why, Predicate<Watcher> ends) {
         List<Watcher> some = new ArrayList<>();
         for (Watcher watcher : watchers.values()) {
@@ -337,7 +333,10 @@ public final class WatchHub {
         due.add(watcher);
     }
 
-    /** Only watches that wait for changes can be found, so a batch pays for each at most once. */
+    /**
+     * Sets what a watch waits for. Only watches that wait for changes are in the index, so a batch
+     * matches each at most once.
+     */
     private void await(Watcher watcher, WaitState what) {
         if (watcher.waits == WaitState.FOR_CHANGES) index.remove(watcher);
         if (watcher.waits == WaitState.FOR_A_READ) behind.remove(watcher);
@@ -403,7 +402,7 @@ public final class WatchHub {
         return bytes;
     }
 
-    /** Ends a watch or lets it wait for its sink, unless it can take a page now. */
+    /** Whether a watch can take a page now. If not, it is ended or waits for its sink. */
     private boolean awaitsPage(Watcher watcher) {
         long compacted = state.compactedRevision();
         if (isDeleted(watcher)) end(watcher, new WatchEnd.KeyspaceDeleted());
@@ -431,7 +430,7 @@ public final class WatchHub {
     }
 
     private void handlePage(Watcher watcher, FeedPage page) {
-        // Watches may share a sink, which the page of an earlier one has filled.
+        // Watches may share a sink, and an earlier watch's page may have filled it.
         if (!page.events().isEmpty() && !watcher.sink.isReady()) {
             watcher.waits = WaitState.FOR_ITS_SINK;
             return;
@@ -448,7 +447,7 @@ public final class WatchHub {
         }
         if (!events.isEmpty() || watcher.needsProgress) send(watcher, events);
         if (watcher.next.revision() > revision) await(watcher, WaitState.FOR_CHANGES);
-        // It stays with the others of its page, which the turns of the queue would part.
+        // Skip the queue, so that this watch keeps sharing pages with the same watches.
         else if (!recent.covers(watcher.next)) await(watcher, WaitState.FOR_A_READ);
         else queue(watcher);
     }
@@ -474,12 +473,12 @@ public final class WatchHub {
         return recent.bytes();
     }
 
-    /** The number of watches that wait for a progress notification. */
+    /** The number of watches with a progress notification timer. */
     int marks() {
         return marks.size();
     }
 
-    /** How many comparisons it has taken so far to find the watches of changes. */
+    /** The comparisons made so far to match changes to watches. */
     long work() {
         return index.work();
     }

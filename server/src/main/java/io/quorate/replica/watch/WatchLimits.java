@@ -25,10 +25,7 @@ public record WatchLimits(
         int readsMax,
         long leaderlessNanos) {
 
-    /**
-     * Capacity for 10,000 idle watches and as many again. One turn spends a few milliseconds on
-     * them.
-     */
+    /** The defaults: up to 20,000 watches, on which one turn spends a few milliseconds. */
     public static WatchLimits defaults() {
         return new WatchLimits(20_000, 16 << 20, 32 << 10, 1_024, 64, 256 << 10, 1, 5_000_000_000L);
     }

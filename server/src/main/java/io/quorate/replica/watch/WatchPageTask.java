@@ -6,12 +6,12 @@ import io.quorate.core.state.mvcc.KeyValueView;
 import java.util.List;
 
 /**
- * A request to read a page of changes from the store. It may wait for the disk, so it runs off the
- * loop.
+ * A request to read a page of changes from the store. It may block on the disk, so it runs off the
+ * event loop.
  *
- * @param watches those that share it, in the order of the readers
- * @param view a view that is taken for this page and closed after it, so that a slow watch does not
- *     keep old data from being reclaimed
+ * @param watches the ids of the watches that share the page, in the order of the readers
+ * @param view a store view that is closed after this page, so that a slow watch does not pin old
+ *     data
  */
 public record WatchPageTask(
         List<Long> watches,

@@ -1,6 +1,6 @@
 package io.quorate.replica.watch;
 
-/** The ports through which a hub uses the outside world. */
+/** The interface through which the watch hub requests store reads and turns. */
 public interface WatchPorts {
 
     /**

@@ -16,7 +16,7 @@ public sealed interface WatchSignal {
     /** The client closed its watch. */
     record Closed(long watch) implements WatchSignal {}
 
-    /** A page was read from the store for each of some watches. */
+    /** A page of changes was read from the store for each of these watches. */
     record PageRead(List<Long> watches, List<FeedPage> pages) implements WatchSignal {}
 
     /** The store was closed before the page was read. */

@@ -12,12 +12,14 @@ public interface WatchSink {
      */
     boolean isReady();
 
-    /** Whether the watch may go on. The hub asks whenever the group's rights have changed. */
+    /** Authorizes the watch again. The hub calls this whenever the group's permissions change. */
     default Access judge(KeyValueMachine state) {
         return Access.ALLOWED;
     }
 
-    /** Whether the watch stays while the node has no leader. The hub asks again each second. */
+    /**
+     * Whether the watch stays open while the node has no leader. The hub asks again each second.
+     */
     default boolean waitsForLeader() {
         return false;
     }

@@ -9,21 +9,21 @@ final class Watcher {
 
     /** What the watch waits for. */
     enum WaitState {
-        /** For a change. It has got everything that there is. */
+        /** The watch is up to date, and waits for a new change. */
         FOR_CHANGES,
-        /** For its turn to get the next events or a progress notification. */
+        /** The watch is queued to get its next events or a progress notification. */
         FOR_ITS_TURN,
-        /** For its sink to accept more. */
+        /** The watch waits until its sink can accept more. */
         FOR_ITS_SINK,
-        /** For its turn to read changes from the store that the buffer does not have any more. */
+        /** The watch has fallen behind the buffer, and is queued to read from the store. */
         FOR_A_READ,
-        /** For a page that is being read. */
+        /** The watch waits for a page that is being read from the store. */
         FOR_A_PAGE,
-        /** For nothing, because it has ended. */
+        /** The watch has ended. */
         FOR_NOTHING
     }
 
-    /** A watch counts once more against the limit for this many bytes of its bounds. */
+    /** For every this many bytes in its key range, a watch counts once more against the limit. */
     private static final int BYTES_PER_WEIGHT = 2 << 10;
 
     final long id;
@@ -31,7 +31,7 @@ final class Watcher {
     final long progressNanos;
     final WatchSink sink;
 
-    /** The keyspace of its keys. */
+    /** The id of the watched keyspace. */
     final int keyspace;
 
     /** The first change that the watch has neither got nor skipped, if there is one. */
@@ -39,10 +39,10 @@ final class Watcher {
 
     WaitState waits = WaitState.FOR_ITS_TURN;
 
-    /** Whether its user may still watch. */
+    /** Whether the watch's user is still authorized. */
     Access access = Access.ALLOWED;
 
-    /** The last revision before its user lost the right. */
+    /** The last revision to deliver, if the watch's user has lost the permission. */
     long lastRevision = Long.MAX_VALUE;
 
     /** Whether the watch should get a message in its turn, even if only to report its position. */
@@ -62,7 +62,7 @@ final class Watcher {
         this.sink = sink;
     }
 
-    /** How many times it counts against the node's limit of watches. */
+    /** How many times this watch counts against the node's limit of watches. */
     int weight() {
         return 1 + (filter.span().from().size() + filter.span().to().size()) / BYTES_PER_WEIGHT;
     }

@@ -47,7 +47,9 @@ final class WatcherIndex {
         return found;
     }
 
-    /** About how many comparisons all searches have made. This is what apply pays for watches. */
+    /**
+     * The approximate number of comparisons in all lookups: the cost that watches add to applying.
+     */
     long work() {
         return ofAll.work() + ofPuts.work() + ofDeletes.work();
     }

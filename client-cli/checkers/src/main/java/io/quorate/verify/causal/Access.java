@@ -3,14 +3,13 @@ package io.quorate.verify.causal;
 import java.util.List;
 
 /**
- * One read or write of a key. Operations that were surely not done are left out.
+ * One read or write of a key. Operations that definitely failed are left out.
  *
  * @param session 0 outside of sessions. The operations of one session never overlap
  * @param replicas how many replicas responded to a read or stored a write; 0 if its outcome is
  *     unknown
- * @param value of a put, which no other put has; otherwise empty. {@link DataTypeCheck} has its own
- *     rule
- * @param seen the values that a read showed, or that a write replaces
+ * @param value the unique value of a put; otherwise empty. {@link DataTypeCheck} has its own rule
+ * @param seen the values that a read returned, or that a write replaces
  */
 public record Access(
         Kind kind,

@@ -14,11 +14,12 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Holds each read to each {@link Promise}. The work grows with the square of a key's operations.
+ * Checks each read against each {@link Promise}. The cost is quadratic in the number of operations
+ * on a key.
  */
 public final class CausalCheck {
 
-    /** More anomalies of one promise add nothing. */
+    /** The most anomalies to report for one promise. */
     private static final int ANOMALIES_MAX = 100;
 
     private record Pair(int reader, int writer) {}
@@ -32,7 +33,7 @@ public final class CausalCheck {
         for (Promise promise : Promise.values()) verdicts.put(promise, new Verdict.Holds(0));
     }
 
-    /** The verdict on each promise. It counts the reads that the promise demanded something of. */
+    /** The verdict on each promise. Each verdict counts the reads to which its promise applied. */
     public static Map<Promise, Verdict> of(Collection<Access> history, int copies) {
         List<Access> all =
                 history.stream().sorted(Comparator.comparingLong(Access::begunNanos)).toList();

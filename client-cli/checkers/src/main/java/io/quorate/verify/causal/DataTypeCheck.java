@@ -14,17 +14,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Checks the history of counters or of sets in a quorum keyspace. One operation sees another if
- * that was done before it began, and their replicas add up to more than the copies. A write reads
- * as many replicas as it writes.
+ * Checks the history of counters or of sets in a quorum keyspace. An operation must see another if
+ * the other completed before it began, and their replica counts add up to more than the replication
+ * factor. A write reads as many replicas as it writes.
  *
  * <p>For a set, a put adds the element in its value. A delete removes the element in its value, or
- * all if that is empty. For a counter, a put adds an {@link #amount} that no other put of its key
- * has. So a sum shows which increments it has, and how often.
+ * all if the value is empty. For a counter, a put adds an {@link #amount} that no other put of its
+ * key has, so a sum shows which increments it includes, and how often.
  */
 public final class DataTypeCheck {
 
-    /** How many amounts there are. */
+    /** The number of distinct amounts by which a counter can be incremented. */
     public static final int AMOUNTS = 31;
 
     private static final int ANOMALIES_MAX = 10;
@@ -41,17 +41,17 @@ public final class DataTypeCheck {
         removals = ofKey.stream().filter(it -> it.kind() == Access.Kind.DELETE).toList();
     }
 
-    /** A power of four, for a number from 0 to below {@link #AMOUNTS}. */
+    /** The increment 4^number, where number is at least 0 and below {@link #AMOUNTS}. */
     public static long amount(int number) {
         return 1L << (2 * number);
     }
 
-    /** Each increment counts once, until a delete has seen it. */
+    /** Checks that each increment counts exactly once, until a delete that saw it removes it. */
     public static Verdict ofCounters(Collection<Access> history, int copies) {
         return check(history, copies, true);
     }
 
-    /** An element is there if, and only if, it has an addition that no removal has seen. */
+    /** Checks that an element is present if and only if it has an add that no removal saw. */
     public static Verdict ofSets(Collection<Access> history, int copies) {
         return check(history, copies, false);
     }
@@ -106,7 +106,10 @@ public final class DataTypeCheck {
                 .map(lost -> "it lacks " + lost);
     }
 
-    /** The amounts in a sum, each as often as it counts. What is no such sum stays as it is. */
+    /**
+     * Splits a sum into its amounts, each as often as it was counted. Input that is not a single
+     * number is returned unchanged.
+     */
     private static List<String> amounts(List<String> values) {
         if (values.size() != 1 || !values.getFirst().matches("[0-9]{1,19}")) return values;
         long sum = Long.parseUnsignedLong(values.getFirst());
@@ -133,8 +136,9 @@ public final class DataTypeCheck {
     }
 
     /**
-     * An increment that is concurrent with a delete may keep what its replica had counted, and so
-     * may what another delete has left of that.
+     * Whether a counter's delete may have been undone. An increment that is concurrent with the
+     * delete may preserve its replica's earlier count, and so may the state left by a concurrent
+     * delete.
      */
     private boolean isOverruled(Access delete, Access read) {
         return isCounter
@@ -153,7 +157,10 @@ public final class DataTypeCheck {
                 && later.replicas() + earlier.replicas() > copies;
     }
 
-    /** A write with an unknown outcome may arrive at any later time. */
+    /**
+     * Whether {@code later} may have seen {@code earlier}. A write with an unknown outcome may take
+     * effect at any later time.
+     */
     private static boolean maySee(Access later, Access earlier) {
         return !later.isDoneBefore(earlier.begunNanos());
     }

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Which values of one key replace which. Each set of values is a set of bits. */
+/** Tracks which values of one key replaced which. Sets of values are stored as bit sets. */
 final class Lineage {
 
     private final List<Access> accesses;
@@ -16,7 +16,7 @@ final class Lineage {
     private final Map<String, BitSet> ancestors = new HashMap<>();
 
     /**
-     * @param accesses all of the key, in the order in which they began
+     * @param accesses all accesses to the key, in the order in which they began
      */
     Lineage(List<Access> accesses) {
         this.accesses = accesses;
@@ -31,7 +31,7 @@ final class Lineage {
         return accesses;
     }
 
-    /** The put that a read can have got a value from. */
+    /** The put that stored a value, if it began early enough for the read to see it. */
     Optional<Access> source(String value, Access read) {
         return Optional.ofNullable(puts.get(value))
                 .filter(put -> put.begunNanos() <= read.endedNanos());
@@ -46,7 +46,7 @@ final class Lineage {
         };
     }
 
-    /** The values that whoever knows of an operation knows to be gone. */
+    /** The values that are known to be replaced once this operation has been seen. */
     BitSet replaced(Access access) {
         BitSet gone = access.isRead() ? new BitSet() : setOf(access.seen());
         for (String value : access.seen()) gone.or(ancestors.getOrDefault(value, gone));

@@ -3,30 +3,35 @@ package io.quorate.verify.causal;
 import java.util.Locale;
 
 /**
- * What a quorum keyspace promises. A read knows an earlier operation if it shows no value that the
- * operation knew to be replaced, and lacks none of its values unless a write has replaced it.
+ * The guarantees of a quorum keyspace. A read <em>reflects</em> an earlier operation if it returns
+ * no value that the operation knew to be replaced, and lacks none of the operation's values unless
+ * a write has replaced it.
  */
 public enum Promise {
-    /** A read shows only values that were put, and none beside a value that replaced it. */
+    /** A read returns only values that were put, and never both a value and its replacement. */
     EXACT_SIBLINGS,
-    /** A read knows each earlier write whose replicas must overlap with its own. */
+    /** A read reflects each earlier write whose replicas must overlap with its own. */
     QUORUMS_MEET,
-    /** A read of a majority knows each earlier read of a majority that was no larger. */
+    /** A majority read reflects each earlier majority read that used no more replicas. */
     READS_STAY,
-    /** A session's read knows the session's writes. */
+    /** A read reflects the earlier writes of its session. */
     READ_YOUR_WRITES,
-    /** A session's read knows the session's reads. */
+    /** A read reflects the earlier reads of its session. */
     MONOTONIC_READS,
-    /** A session that has read a value knows what its writer had written before. */
+    /**
+     * After a session reads a value, its reads reflect the earlier writes of that value's writer.
+     */
     MONOTONIC_WRITES,
-    /** A session that has read a value knows what its writer had read before. */
+    /**
+     * After a session reads a value, its reads reflect the earlier reads of that value's writer.
+     */
     WRITES_FOLLOW_READS;
 
     /**
-     * Whether a read has to know an operation on its key that was done before it began.
+     * Whether this promise requires a read to reflect an earlier, completed operation on its key.
      *
-     * @param observedNanos when the last put began that the reader's session has seen of the other
-     *     operation's session
+     * @param observedNanos the start of the latest put by the other operation's session that the
+     *     reader's session has seen
      */
     boolean binds(Access read, Access other, int copies, long observedNanos) {
 

@@ -17,10 +17,10 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Finds cycles, and gives each the worst name that fits. G0 has only writes. G1c also has reads of
- * what was written. G-single has one dependency of a reader on a later writer, and G2 has several
- * (Adya 1999, sections 4.2 and 4.4.2). If the cycle needs real time, its name ends in "in real
- * time": it breaks strict serializability only.
+ * Finds dependency cycles, and names each after the most severe anomaly that it matches. G0 has
+ * only write-write dependencies, and G1c also write-read ones. G-single has one anti-dependency
+ * (read-write), and G2 has several (Adya 1999, sections 4.2 and 4.4.2). If the cycle needs a
+ * real-time edge, its name ends in "in real time": it breaks only strict serializability.
  */
 final class Cycles {
 
@@ -77,9 +77,9 @@ final class Cycles {
     }
 
     /**
-     * Reports cycles within components. Each begins with a dependency of the named kind, and
-     * returns over dependencies of the given kinds. It skips cycles that a worse name covers
-     * already.
+     * Reports one cycle per component. Each begins with a dependency of kind {@code first}, and
+     * returns over dependencies of the kinds {@code back}. Skips components in which a more severe
+     * anomaly was already reported.
      */
     private void each(Set<Kind> kinds, Kind first, Set<Kind> back, String name) {
         for (List<Integer> component : Components.of(graph, kinds)) {

@@ -5,11 +5,11 @@ package io.quorate.verify.cycle;
  *
  * @param from the number of the first
  * @param to the number of the second
- * @param why in words, about both
+ * @param why the reason in words
  */
 record Dependency(int from, int to, Kind kind, String why) {
 
-    /** Adya's kinds of dependency, and time. */
+    /** Adya's kinds of dependency, plus real-time order. */
     enum Kind {
         /** The second wrote the version after the first's. */
         WRITE_WRITE,

@@ -36,8 +36,8 @@ final class Graph {
     }
 
     /**
-     * Failed transactions have no effect. If a read shows one all the same, {@link Versions}
-     * reports it without a cycle.
+     * Adds an edge, unless either transaction failed. {@link Versions} reports reads of failed
+     * transactions, without a cycle.
      */
     private void add(int one, int other, Kind kind, String why) {
         if (one < 0 || other < 0 || one == other) return;

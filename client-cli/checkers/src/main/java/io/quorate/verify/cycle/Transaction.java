@@ -58,7 +58,7 @@ record Transaction(Operation operation, List<Step> steps) {
         return steps.isEmpty() ? Optional.empty() : Optional.of(new Transaction(operation, steps));
     }
 
-    /** The elements that it appended to each list, in order. */
+    /** The elements that this transaction appended to each list, in order. */
     Map<String, List<String>> appends() {
         Map<String, List<String>> appends = new LinkedHashMap<>();
         for (Step step : steps) {
@@ -70,8 +70,8 @@ record Transaction(Operation operation, List<Step> steps) {
     }
 
     /**
-     * What it read of each list before it appended to that list: the state that other transactions
-     * left.
+     * What this transaction read from each list before appending to it: the state that other
+     * transactions left.
      */
     Map<String, List<String>> readsOfOthers() {
         Map<String, List<String>> reads = new LinkedHashMap<>();

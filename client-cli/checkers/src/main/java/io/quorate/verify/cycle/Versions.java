@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Finds the order of each list's versions and the transactions that made them. It also reports what
- * single reads prove wrong, without a cycle.
+ * Finds the order of each list's versions and the transactions that made them. Also reports the
+ * anomalies that can be found without a cycle.
  */
 final class Versions {
 
@@ -161,7 +161,7 @@ final class Versions {
         return elements.subList(0, before).stream().noneMatch(later::contains);
     }
 
-    /** Two transactions read the same version and both appended to it, so one update is lost. */
+    /** Reports lost updates: two transactions read the same version and both appended to it. */
     private void lostUpdates() {
         Map<Element, Operation> updated = new HashMap<>();
         for (Transaction transaction : transactions) {
@@ -216,8 +216,8 @@ final class Versions {
     }
 
     /**
-     * An element that one read has returned is not searched for again: other checks compare the
-     * orders.
+     * Reports completed appends that the read lacks. Each element is checked against one read only,
+     * since other checks compare the orders.
      */
     private void checkDue(
             Operation reader,

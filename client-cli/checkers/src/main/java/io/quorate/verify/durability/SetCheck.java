@@ -36,7 +36,7 @@ public final class SetCheck {
         }
     }
 
-    /** The name of the set of all ranges' keys. No list has this name. */
+    /** The name of the set that holds the keys of all ranges. No list has this name. */
     private static final String KEYS = "";
 
     private SetCheck() {}

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A list that grows at its end. The longest list in any reply fixes the order of its appends in
- * every linearization. So the state is how much of that list exists, and an append that is not next
- * in it leads nowhere. Appends that no reply shows come after all of these, in any order.
+ * The model of an append-only list. The longest list in any response fixes the order of its appends
+ * in every linearization. The state is therefore a prefix of that list, and an append that is not
+ * next in it is rejected. Appends that no response shows come after all of these, in any order.
  */
 public final class AppendList implements Model<AppendList.Prefix> {
 
@@ -116,7 +116,7 @@ public final class AppendList implements Model<AppendList.Prefix> {
         return elements(operation);
     }
 
-    /** Every read shows all that was appended. */
+    /** Always true, since a read of the list returns every element that was appended. */
     @Override
     public boolean isUnseenWithoutTrace(List<Operation> operations) {
         return true;

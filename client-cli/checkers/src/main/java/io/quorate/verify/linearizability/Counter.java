@@ -49,7 +49,7 @@ public final class Counter implements Model<Long> {
         return Optional.empty();
     }
 
-    /** A sum does not show which adds made it. */
+    /** Always empty, since a sum does not show which adds made it. */
     @Override
     public Optional<String> mark(Operation operation) {
         return Optional.empty();

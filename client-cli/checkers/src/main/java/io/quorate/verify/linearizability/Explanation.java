@@ -11,9 +11,9 @@ import java.util.Set;
 
 /**
  * Explains why a key is not linearizable. A prefix of a linearizable history is linearizable
- * (Herlihy and Wing 1990, section 2.3), so there is a first reply that does not fit. A binary
- * search finds it. The explanation shows this reply, the end of an order of all operations that
- * completed before it, and the operations that were in flight at the same time.
+ * (Herlihy and Wing 1990, section 2.3), so a binary search can find the first response that breaks
+ * linearizability. The explanation shows this response, the tail of a linearization of the
+ * operations that completed before it, and the operations that were concurrent with it.
  */
 final class Explanation {
 
@@ -72,7 +72,7 @@ final class Explanation {
         return new Anomaly("not linearizable", text.toString(), window(culprit));
     }
 
-    /** The reply that does not fit, and the operations that could come before or after it. */
+    /** The operation that breaks linearizability, and the operations concurrent with it. */
     private List<Operation> window(Operation culprit) {
         Set<Operation> window = new LinkedHashSet<>();
         window.add(culprit);

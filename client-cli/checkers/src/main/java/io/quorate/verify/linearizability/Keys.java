@@ -111,7 +111,7 @@ final class Keys {
                 outcome);
     }
 
-    /** The model that a key's operations suggest. */
+    /** Chooses a key's model (list, counter or register) from the kinds of its operations. */
     static Model<?> model(String key, List<Operation> operations) {
         boolean isList = false;
         boolean isCounter = false;

@@ -13,9 +13,9 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * Checks that a history is linearizable. It ignores reads of lower levels, which promise less. It
- * checks each key of a range or a transaction separately: {@code revision} and {@code cycle} check
- * that these operations were atomic.
+ * Checks that a history is linearizable. Ignores reads at weaker consistency levels. Each key of a
+ * range or a transaction is checked separately: the packages {@code revision} and {@code cycle}
+ * check that these operations were atomic.
  */
 public final class Linearizability {
 
@@ -25,10 +25,7 @@ public final class Linearizability {
      */
     public static final long STEPS_MAX_DEFAULT = 2_000_000;
 
-    /**
-     * How many times more steps the search with narrowed operations may take, because no other
-     * search follows it.
-     */
+    /** The factor by which the step limit grows for the second and last search of a key. */
     private static final int NARROWED_STEPS = 4;
 
     /** Chooses the model for a key. */
@@ -41,15 +38,15 @@ public final class Linearizability {
     private Linearizability() {}
 
     /**
-     * Checks with the models that the operations suggest, and the default bound.
+     * Checks with the default step limit, and infers each key's model from its operations.
      *
-     * @throws IllegalArgumentException if a key is used in two ways
+     * @throws IllegalArgumentException if a key is used as two data types
      */
     public static Verdict check(History history) {
         return check(history, STEPS_MAX_DEFAULT);
     }
 
-    /** Checks with the models that the operations suggest, and another bound. */
+    /** Checks with the given step limit, and infers each key's model from its operations. */
     public static Verdict check(History history, long stepsMax) {
         return check(history, Keys::model, stepsMax);
     }
@@ -69,12 +66,12 @@ public final class Linearizability {
     }
 
     /**
-     * Checks with another limit, and searches a key twice if needed. If the first search reaches
-     * the limit, the second one runs longer, on operations with narrower spans. An order of the
-     * narrowed operations is also an order of the original ones.
+     * Checks with the given step limit, and searches a key twice if needed. If the first search
+     * reaches the limit, a second one runs longer, on operations with narrower time intervals. A
+     * valid order of the narrowed operations is also one of the original ones.
      *
-     * @param places the narrower spans, as {@code narrowed} of {@link #check(History, String,
-     *     UnaryOperator)}; called only if a key needs them. A violation is only reported if the
+     * @param places narrows the intervals, like {@code narrowed} of {@link #check(History, String,
+     *     UnaryOperator)}; called only if a key needs it. A violation is only reported if the
      *     original operations prove it
      */
     public static Verdict check(
@@ -102,10 +99,10 @@ public final class Linearizability {
     }
 
     /**
-     * Checks one key alone, with what ranges and transactions say about it.
+     * Checks one key, including its part of ranges and transactions.
      *
-     * @param narrowed gives an operation, or its part for this key, a narrower span between call
-     *     and response, if more is known about when it took effect
+     * @param narrowed shortens an operation's interval between call and response, if more is known
+     *     about when it took effect
      */
     public static Verdict check(History history, String key, UnaryOperator<Operation> narrowed) {
         List<Operation> operations = Keys.split(history).getOrDefault(key, List.of());

@@ -17,8 +17,8 @@ public interface Model<S> {
     S initial();
 
     /**
-     * The state after an operation whose outcome is ok or unknown. An unknown operation took effect
-     * here, with any response.
+     * The state after an operation whose outcome is ok or unknown. An operation with an unknown
+     * outcome is assumed to take effect here, with any response.
      *
      * @return empty if the operation cannot have this response in this state
      */
@@ -31,16 +31,20 @@ public interface Model<S> {
     Optional<String> nameNeeded(Operation operation);
 
     /**
-     * The mark that replies show if this operation took effect; empty if replies cannot show that.
+     * The operation's mark: the value by which responses show that it took effect. Empty if they
+     * cannot show that.
      */
     Optional<String> mark(Operation operation);
 
-    /** The marks in this operation's reply: the operations that it proves to have taken effect. */
+    /**
+     * The marks (written values) in this operation's response, which prove that their writes took
+     * effect.
+     */
     List<String> marksSeen(Operation operation);
 
     /**
-     * Whether an unknown operation can be left out of the history if no reply shows its mark. That
-     * holds if no reply shows its effect in another way either.
+     * Whether a write with an unknown outcome can be dropped from the history if no response shows
+     * its mark (its written value). True if responses cannot show its effect in any other way.
      */
     boolean isUnseenWithoutTrace(List<Operation> operations);
 }

@@ -1,9 +1,9 @@
 package io.quorate.verify.linearizability;
 
 /**
- * The set of operations that the search has placed. The search places operations roughly in their
- * order, so a short form is enough to store and compare: the number of full words, and then the
- * words up to the last one in use.
+ * A bit set of the operations that the search has linearized. The search goes roughly in invocation
+ * order, so a compact form is enough to store and compare: the number of leading all-ones words,
+ * then the remaining words up to the last nonzero one.
  */
 final class PlacedSet {
 
@@ -31,9 +31,7 @@ final class PlacedSet {
         while (used > 0 && bits[used - 1] == 0) used--;
     }
 
-    /**
-     * The short form. It is equal for equal sets only, because its first word says how many follow.
-     */
+    /** The compact form of the set. Its first word holds the length, so it is unambiguous. */
     long[] words() {
         int length = Math.max(0, used - full);
         long[] words = new long[length + 1];

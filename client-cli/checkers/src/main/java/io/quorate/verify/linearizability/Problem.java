@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The operations of a key that must be put in order.
+ * The operations of one key that the search must linearize.
  *
  * @param bound operations that take effect between invocation and response; ordered by invocation
  * @param open operations that take effect at any time after their invocation, or never; ordered by
@@ -20,9 +20,9 @@ import java.util.TreeMap;
 record Problem(List<Operation> bound, List<Operation> open) {
 
     /**
-     * The problem for all operations of a key. It leaves out failed operations and unknown reads.
-     * It also leaves out an unknown write if replies would have shown it and none does: the history
-     * is linearizable with it if and only if it is without it.
+     * Builds the problem from all operations of a key. Drops failed operations, and reads with an
+     * unknown outcome. Also drops a write with an unknown outcome if responses would have shown it
+     * and none does, which does not change the verdict.
      */
     static Problem of(Model<?> model, List<Operation> operations) {
         List<Operation> bound = new ArrayList<>();
@@ -38,7 +38,7 @@ record Problem(List<Operation> bound, List<Operation> open) {
         return new Problem(bound, open);
     }
 
-    /** The marks that only one operation writes, and that no reply shows. */
+    /** The marks (written values) that only one operation writes, and that no response shows. */
     private static Set<String> unseen(
             Model<?> model, List<Operation> operations, List<Operation> done) {
         Map<String, Integer> writers = new TreeMap<>();

@@ -37,17 +37,17 @@ final class Readers<S> {
         return known == null ? numbers.size() - 1 : known;
     }
 
-    /** The search has removed a bound operation from the order. */
+    /** Records that the search has backtracked over a completed operation. */
     void waits(int operation) {
         if (needs[operation] != NONE) left[needs[operation]]++;
     }
 
-    /** The search has placed a bound operation. */
+    /** Records that the search has linearized a completed operation. */
     void placed(int operation) {
         if (needs[operation] != NONE) left[needs[operation]]--;
     }
 
-    /** Whether an operation still needs a state that this step leaves for ever. */
+    /** Whether this step permanently leaves a state that another operation still needs. */
     boolean areLeftBehind(S before, S after) {
         if (before.equals(after)) return false;
         Optional<String> name = model.name(before);

@@ -14,11 +14,13 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * A key with get, put, delete and conditional put. {@link #ofValues} compares only values. {@link
- * #ofRevisions} also compares the revisions in replies, and knows conditions on them.
+ * The model of a key with get, put, delete and conditional put. {@link #ofValues} compares only
+ * values. {@link #ofRevisions} also compares the revisions in responses, and supports conditions on
+ * them.
  *
- * <p>The revision of an unknown put is known once a reply shows its value, if no other operation
- * stored the same value. A value that no reply shows has revision 0, which matches any revision.
+ * <p>The revision of a put with an unknown outcome is known once a response shows its value, if no
+ * other operation stored the same value. A value that no response shows has revision 0, which
+ * matches any revision.
  */
 public final class Register implements Model<Cell> {
 
@@ -34,18 +36,18 @@ public final class Register implements Model<Cell> {
     }
 
     /**
-     * A register that compares values. It cannot judge a condition on a revision.
+     * A register that compares only values. It cannot check a condition on a revision.
      *
-     * @param operations all of the key's
+     * @param operations all operations on the key
      */
     public static Register ofValues(List<Operation> operations) {
         return new Register(false, writtenOnce(operations), Map.of());
     }
 
     /**
-     * A register that compares values and revisions: the cas-register.
+     * A compare-and-set register that compares values and revisions.
      *
-     * @param operations all of the key's, which show each other's revisions
+     * @param operations all operations on the key; their responses reveal the revisions of writes
      */
     public static Register ofRevisions(List<Operation> operations) {
         Set<String> writtenOnce = writtenOnce(operations);
@@ -186,7 +188,10 @@ public final class Register implements Model<Cell> {
                 : List.of();
     }
 
-    /** Deletes and conditional puts depend on the earlier value without showing it. */
+    /**
+     * True only for gets and puts: deletes and conditional puts depend on the earlier value without
+     * returning it.
+     */
     @Override
     public boolean isUnseenWithoutTrace(List<Operation> operations) {
         return operations.stream()

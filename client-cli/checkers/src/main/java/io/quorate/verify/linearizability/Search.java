@@ -14,20 +14,20 @@ import java.util.Set;
 
 /**
  * Searches for an order of a {@link Problem}'s operations that its model allows, as Wing and Gong
- * do: it takes any operation that no other one must precede, continues with the rest, and undoes
- * the choice if that fails. The calls and returns form a linked list, from which the search removes
+ * do: it takes any operation that no other one must precede, continues with the rest, and
+ * backtracks if that fails. The calls and returns form a linked list, from which the search removes
  * the operations that it has placed. The next operation is one whose call comes before the first
  * return in the list. Lowe's addition: the search remembers each combination of placed operations
  * and state, and tries it only once.
  *
- * <p>An operation that changes nothing goes first if it can. Waiting would gain nothing, so the
- * search never undoes that choice. The search does not try an operation that leaves a state for
- * ever while another operation still needs that state.
+ * <p>An operation that changes nothing is placed as early as possible. Delaying it would gain
+ * nothing, so the search never revisits that choice. The search skips an operation that permanently
+ * leaves a state that another operation still needs.
  *
- * <p>Open operations can wait for any time and need no place. The search tries them after the bound
- * ones, and only right before an operation that needs them. Of equal open operations, the one that
- * was invoked first goes first, because it could take the other's place. Without this rule, a
- * history with many unknown outcomes could not be decided.
+ * <p>Open operations (writes with an unknown outcome) may take effect late or never. The search
+ * tries them after the bound (completed) ones, and only right before an operation that needs them.
+ * Of equal open operations, the one that was invoked first goes first, because it could take the
+ * other's place. Without this rule, a history with many unknown outcomes could not be decided.
  */
 final class Search<S> {
 
@@ -38,7 +38,10 @@ final class Search<S> {
         OUT_OF_STEPS
     }
 
-    /** The placed operations, the resulting state, and the last operation if that was open. */
+    /**
+     * A search state: the placed operations, the model's state, and the last placed operation if
+     * its outcome is unknown.
+     */
     @SuppressWarnings("ArrayRecordComponent") // equals and hashCode read its elements
     private record Configuration(long[] placed, Object state, int lastOpen) {
 
@@ -199,7 +202,8 @@ final class Search<S> {
     }
 
     /**
-     * Places the first open operation, from a number on, that was called before a time and fits.
+     * Places the first operation with an unknown outcome, from index {@code from} on, that was
+     * invoked by the time {@code before} and that the model allows.
      */
     private boolean placeNextOpen(int from, long before) {
         for (int i = from; i < twins.length; i++) {
@@ -220,8 +224,7 @@ final class Search<S> {
     }
 
     /**
-     * The state after one more operation; empty if the operation does not fit or leads to a
-     * combination that was tried before.
+     * The state after one more operation; empty if the model rejects it or the branch is pruned.
      */
     private Optional<S> stepped(int next) {
         steps++;
@@ -234,10 +237,10 @@ final class Search<S> {
     }
 
     /**
-     * Whether an open operation could as well have waited: the next operation also fits without it,
-     * and either hides its effect or has the same effect before it. The search tries the order in
-     * which it waits, too, and that is enough. Of two open operations that can be swapped, the
-     * first goes first.
+     * Whether the open (unknown outcome) operation could just as well come after the next one: the
+     * next is also valid without it, and either hides its effect or commutes with it. The search
+     * tries that other order too, so this one can be pruned. Of two open operations that commute,
+     * the earlier goes first.
      */
     private boolean couldPrecede(int open, int next, S after) {
         steps++;
@@ -314,7 +317,7 @@ final class Search<S> {
         return longestTail;
     }
 
-    /** The state after that order. */
+    /** The state after the longest order that the search has found. */
     S longestState() {
         return longestState;
     }

@@ -14,8 +14,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Checks that the holders of one lock write one after the other, and that none writes after its
- * lock has ended. Each puts behind its fence, and the values name the fences.
+ * Checks that the holders of one lock write one after the other, and that none writes after losing
+ * the lock. Each put is guarded by the holder's fencing token, and its value contains the token.
  */
 public final class FenceOrder {
 

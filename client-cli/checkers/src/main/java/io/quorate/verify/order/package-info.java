@@ -1,6 +1,6 @@
 /**
- * Checks orders that linearizability does not demand: that of the overlapping calls of a pipeline,
- * and that of the holders of a lock.
+ * Checks orderings that linearizability does not require: of the overlapping calls of a pipeline,
+ * and of the holders of a lock.
  *
  * <p>Start reading at {@link io.quorate.verify.order.PipelineOrder}.
  */

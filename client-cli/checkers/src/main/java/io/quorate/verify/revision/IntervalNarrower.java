@@ -13,13 +13,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Replaces the span between call and response of each operation by the place of its revision: one
- * after the other, writes before the reads of their revision. A write with an unknown revision has
- * no end, and begins after all operations that completed before its call. So a search only has to
- * place those writes.
+ * Replaces each operation's interval between call and response by a disjoint slot in revision
+ * order, writes before the reads of their revision. A write with an unknown revision has no end,
+ * and begins after all operations that completed before its call. A search then only has to order
+ * those writes.
  *
- * <p>Use this only for a history whose revisions agree with real time. Then an order of the
- * narrowed operations is also an order of the original ones.
+ * <p>Use this only for a history whose revisions agree with real time. Then a valid order of the
+ * narrowed operations is also one of the original ones.
  */
 final class IntervalNarrower {
 
@@ -51,7 +51,7 @@ final class IntervalNarrower {
         for (Operation operation : ordered) times.put(operation.id(), time += 2);
     }
 
-    /** An operation, or a part of one, in its place. */
+    /** The operation, or its part for one key, with its narrowed interval. */
     Operation of(Operation operation) {
         Long invoked = times.get(operation.id());
         if (invoked == null) return operation;
@@ -69,7 +69,9 @@ final class IntervalNarrower {
                 outcome);
     }
 
-    /** A put whose value a read has returned at a revision has succeeded. */
+    /**
+     * The outcome, where an unknown put counts as successful if a read has revealed its revision.
+     */
     private Outcome outcome(Operation operation) {
         long revision = placement.revisionOf(operation);
         boolean isObservedPut =

@@ -49,7 +49,7 @@ final class Placement {
         return placement;
     }
 
-    /** The unknown operations that are the only ones to store a value under a key. */
+    /** The puts with an unknown outcome whose key and value no other operation stores. */
     private static Map<Stored, Operation> unknownPuts(History history) {
         Map<Stored, Operation> unknown = new HashMap<>();
         Set<Stored> once = new HashSet<>();
@@ -92,7 +92,7 @@ final class Placement {
         }
     }
 
-    /** Learns from a reply the revision of an unknown put. */
+    /** Infers the revisions of puts with an unknown outcome from a response that shows them. */
     private void learn(Operation reader, Map<Stored, Operation> unknown) {
         if (!(reader.outcome() instanceof Outcome.Ok(Response response, long revision))) return;
         List<Invocation> steps = Steps.of(reader.invocation());
@@ -137,7 +137,7 @@ final class Placement {
         return writes;
     }
 
-    /** The unknown writes that no reply shows at a revision. */
+    /** The writes with an unknown outcome whose revision no response reveals. */
     List<Operation> unplaced() {
         return unplaced;
     }
@@ -153,7 +153,7 @@ final class Placement {
         return revisions.getOrDefault(operation.id(), -1L);
     }
 
-    /** Whether no write is known to have one of the revisions within the bounds. */
+    /** Whether at least one revision in {@code (after, upTo]} belongs to no known write. */
     boolean isFreeBetween(long after, long upTo) {
         if (after >= upTo) return false;
         return writes.subMap(after, false, upTo, true).size() < upTo - after;

@@ -21,9 +21,7 @@ final class RealTime {
         this.anomalies = anomalies;
     }
 
-    /**
-     * Visits the invocations in order, and knows the highest revision that completed before each.
-     */
+    /** Compares each operation with the highest revision that was returned before it began. */
     void check() {
         List<Operation> completed =
                 history.operations().stream()

@@ -51,7 +51,7 @@ final class Replay {
         }
     }
 
-    /** Writes come before the reads of their revision. Reads of one revision keep their order. */
+    /** Replays by revision: a write, then the reads of its revision in their original order. */
     void run() {
         if (!unplaced.isEmpty()) prepare();
         List<Operation> placed = new ArrayList<>();
@@ -65,8 +65,8 @@ final class Replay {
     }
 
     /**
-     * What the placement of unknown writes needs: the revisions that they must come after, and the
-     * order of lists.
+     * Computes what is needed to place writes with an unknown outcome: the revision that each must
+     * follow, and the order of each list.
      */
     private void prepare() {
         List<Operation> completed =
@@ -127,9 +127,9 @@ final class Replay {
     }
 
     /**
-     * The outcomes of unknown conditional puts can depend on each other in ways that a single pass
-     * cannot resolve. A search decides such a key. It skips weak reads, so a read that no order can
-     * explain is never left to it.
+     * Whether to leave the step's key to the linearizability search, because it has conditional
+     * puts with unknown outcomes, which one pass cannot resolve. The search skips weak reads, so a
+     * read that no order can explain is never left to it.
      */
     private boolean isDoubtful(Operation operation, Invocation step, Response response, long upTo) {
         if (step instanceof Invocation.Get get && !mayShow(operation, get, response, upTo)) {
@@ -147,7 +147,10 @@ final class Replay {
         return hasUnknownConditions;
     }
 
-    /** A key holds what its last placed write left, or what an unplaced write left after that. */
+    /**
+     * Whether a get could return this response: the result of the last write with a known revision,
+     * or of a later write with an unknown one.
+     */
     private boolean mayShow(Operation operation, Invocation.Get get, Response response, long upTo) {
         if (certain.explains(get, response, 0, 0)) return true;
         for (Operation unknown : placement.unplaced()) {
@@ -211,14 +214,18 @@ final class Replay {
     }
 
     /**
-     * Whether an unknown write can have taken effect between the last change of a key and a bound.
+     * Whether a write with an unknown outcome can have taken effect after the key's last change,
+     * and by revision {@code upTo}.
      */
     private boolean canPrecede(Operation unknown, Operation operation, String key, long upTo) {
         long after = Math.max(floors.get(unknown.id()), changed.getOrDefault(key, 0L));
         return unknown.invoked() < operation.completed() && placement.isFreeBetween(after, upTo);
     }
 
-    /** Lists show their order, so an unknown append that is next in that order goes first. */
+    /**
+     * Applies the appends with an unknown outcome that the list's observed order puts before this
+     * step.
+     */
     private void placeUnknownAppends(
             Operation operation, Invocation step, Response response, long upTo) {
         String key = step.onlyKey().orElse("");
@@ -252,12 +259,12 @@ final class Replay {
         return Steps.of(operation.invocation()).contains(new Invocation.Append(key, element));
     }
 
-    /** A key's row, and the unknown writes that lead to it. */
+    /** A key's row, and the writes with an unknown outcome that lead to it. */
     private record Reached(Optional<Response.Found> row, List<Operation> used) {}
 
     /**
-     * Places unknown writes right before a reply that only they can explain, and as few of them as
-     * possible.
+     * Tries to explain a response by applying as few writes with an unknown outcome as possible
+     * right before it.
      */
     private boolean isExplainedByUnknowns(
             Operation operation, Invocation step, Response response, long upTo) {

@@ -11,21 +11,21 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * Checks a history by the revisions in its replies, in O(n log n):
+ * Checks a history by the revisions in its responses, in O(n log n):
  *
  * <ol>
  *   <li>The revisions give one total order: no two writes share a revision, and no write has two.
  *   <li>That order agrees with real time: an operation that began after another completed does not
- *       come before it. Reads of a lower level than linearizable are exempt.
+ *       come before it. Reads weaker than linearizable are exempt.
  *   <li>A replay in that order gives the same responses as the store.
  * </ol>
  *
- * Replies that show a write with an unknown outcome give it its place. A write that no reply shows
- * may have any free revision after its invocation, once, and the replay places it only where a
- * reply needs it. Three things are not exact. A free revision may serve unknown writes of several
- * keys. A counter with unknown adds is only checked against the bounds that they allow. And if the
- * replay cannot explain a key with unknown conditional puts, {@link Linearizability} decides it,
- * with each operation at the place of its revision.
+ * A write with an unknown outcome gets its revision from the responses that show it. If none does,
+ * it may take any one unused revision after its invocation, and the replay applies it only where a
+ * response needs it. Three things are not exact. An unused revision may be assigned to such writes
+ * of several keys. A counter with unknown adds is only checked against the bounds that they allow.
+ * And if the replay cannot explain a key with unknown conditional puts, {@link Linearizability}
+ * decides it, with the operations ordered by revision.
  */
 public final class RevisionOrder {
 
@@ -47,16 +47,16 @@ public final class RevisionOrder {
         IntervalNarrower narrowing = new IntervalNarrower(history, placement, replay.floors());
         for (String key : replay.doubtful()) {
             Verdict searched = Linearizability.check(history, key, narrowing::of);
-            // What was counted already is not counted again.
+            // The replay has already counted these operations as checked.
             verdict = verdict.and(searched.holds() ? new Verdict.Holds(0) : searched);
         }
         return verdict;
     }
 
     /**
-     * The places that the revisions give to the operations, as a help for {@link Linearizability}.
-     * An order that it finds with these places counts only if the history {@linkplain #check is
-     * right by its revisions}.
+     * Narrows each operation's interval to the position of its revision, to speed up {@link
+     * Linearizability}. An order found this way counts only if the history {@linkplain #check
+     * passes the revision check}.
      */
     public static UnaryOperator<Operation> places(History history) {
         Placement placement = Placement.of(history);

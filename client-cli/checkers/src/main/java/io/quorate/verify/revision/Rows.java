@@ -188,7 +188,7 @@ final class Rows {
                 response instanceof Response.Found found ? Optional.of(found) : Optional.empty());
     }
 
-    /** The present content, for people. */
+    /** The current content of the step's keys, for an anomaly's message. */
     String describe(Invocation step) {
         return switch (step) {
             case Invocation.ReadList(String key, Level level) -> list(key).toString();

@@ -1,8 +1,8 @@
 /**
- * A fast and exact check for histories whose replies carry revisions. The revisions say in which
- * order the operations took effect, and the check is whether that order explains every reply. Since
- * it believes the revisions it must not be the only check: {@code linearizability} judges the same
- * history without them.
+ * A fast and exact check for histories whose responses carry revisions. The revisions say in which
+ * order the operations took effect, and the check is whether that order explains every response.
+ * Since it trusts the revisions, it must not be the only check: {@code linearizability} checks the
+ * same history without them.
  *
  * <p>Start reading at {@link io.quorate.verify.revision.RevisionOrder}.
  */

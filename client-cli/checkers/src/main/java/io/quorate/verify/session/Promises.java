@@ -4,7 +4,7 @@ import io.quorate.verify.Operation;
 
 import java.util.Set;
 
-/** Says which guarantees an operation has. Each session may have others. */
+/** Says which guarantees apply to an operation. They may differ between sessions. */
 public interface Promises {
 
     /** Whether the operation has the guarantee. */

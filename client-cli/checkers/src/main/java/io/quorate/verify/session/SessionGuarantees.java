@@ -15,9 +15,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Checks session guarantees in O(n log n). One revision counts the changes of all keys, so a
- * guarantee across keys is a comparison of two numbers. Operations with the same session number
- * form a session, and the operations of a client without one form another. "Before" means that one
+ * Checks session guarantees in O(n log n). All keys share one revision counter, so a guarantee
+ * across keys is a comparison of two numbers. Operations with the same session number form a
+ * session, and each client's operations without a number form another. "Before" means that one
  * operation completed before the other began.
  */
 public final class SessionGuarantees {

@@ -15,7 +15,7 @@ public sealed interface Shown {
         }
     }
 
-    /** A mark: all changes up to a revision have been sent. */
+    /** A progress notification: all changes up to a revision have been sent. */
     record Mark(long through) implements Shown {}
 
     /**

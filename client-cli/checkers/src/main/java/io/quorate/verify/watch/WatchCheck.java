@@ -17,14 +17,16 @@ import java.util.TreeMap;
  * the events are
  *
  * <ul>
- *   <li>ordered: revisions and marks ascend, and the events of a revision follow its operations;
+ *   <li>ordered: revisions and progress notifications ascend, and the events of a revision are in
+ *       the order of its operations;
  *   <li>unique: no revision comes twice;
  *   <li>atomic: a revision comes whole;
- *   <li>complete: every wanted change came, from the beginning to the last revision or mark;
+ *   <li>complete: every requested change came, from the start to the last revision or progress
+ *       notification;
  *   <li>resumable: all this holds across the watcher's streams, and no event is older than the
- *       requested beginning;
- *   <li>right: each event was made, is wanted, and has the previous value if the watcher requested
- *       it.
+ *       requested start revision;
+ *   <li>correct: each event really happened, was requested, and has the previous value if the
+ *       watcher asked for it.
  * </ul>
  *
  * The time is proportional to changes times watchers.

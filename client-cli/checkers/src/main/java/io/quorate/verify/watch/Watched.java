@@ -5,15 +5,15 @@ import java.util.List;
 /**
  * What one watcher requested and received, across all its streams.
  *
- * @param name of the watcher
+ * @param name the watcher's name
  * @param start the first key
- * @param end the key after the last; empty: no end
- * @param from the first revision that it requested; 0: changes from now on
+ * @param end the exclusive end of the range; empty for no end
+ * @param from the first revision that it requested; 0 for changes from now on
  * @param floor the highest revision that was known to exist when the watch began; a watch from now
- *     on shows nothing up to it
+ *     on must show only later ones
  * @param kinds the changes that it requested
  * @param previous whether it requested the previous value of each change
- * @param shown in the order in which it came
+ * @param shown the updates that it received, in order
  */
 public record Watched(
         String name,
@@ -37,9 +37,9 @@ public record Watched(
 
     /** Whether a watcher requested previous values. */
     public enum Previous {
-        /** It did. */
+        /** Events include the previous value. */
         SHOWN,
-        /** It did not. */
+        /** Events omit the previous value. */
         LEFT_OUT
     }
 

@@ -16,7 +16,10 @@ import java.util.Optional;
  */
 final class AddressBook {
 
-    /** A call without a leader asks all addresses, and most that a name ever had are gone. */
+    /**
+     * The most addresses kept from DNS names. A call without a leader tries them all, and most that
+     * a name ever had are gone.
+     */
     private static final int ALSO_GIVEN_MAX = Routing.ADDRESSES_MAX / 2;
 
     private final List<Endpoint> endpoints = new ArrayList<>();
@@ -26,7 +29,7 @@ final class AddressBook {
     /** For each endpoint, the count of {@link #mentions} when it last answered or was named. */
     private final long[] lastMention = new long[Routing.ADDRESSES_MAX];
 
-    /** The same count when it was added. */
+    /** For each endpoint, the value of {@code mentions} when it was added. */
     private final long[] firstMention = new long[Routing.ADDRESSES_MAX];
 
     private long mentions;
@@ -34,7 +37,7 @@ final class AddressBook {
     /** A bit for each endpoint that did not answer its last request. */
     private long silent;
 
-    /** A bit for each endpoint that stands for a configured one, as an address of its name does. */
+    /** A bit for each endpoint that is an alias of a configured one, such as an IP of its name. */
     private long alsoGiven;
 
     /** A bit for each endpoint that belongs to another cluster. */
@@ -44,7 +47,7 @@ final class AddressBook {
 
     private boolean usesTokens;
 
-    /** The latest epoch that a member of that cluster has shown. */
+    /** The latest epoch that a member of the client's cluster has reported. */
     private long epoch;
 
     /** The members' own client addresses, by node, as a member last reported them. */
@@ -67,7 +70,7 @@ final class AddressBook {
         return usesTokens;
     }
 
-    /** The endpoint of an address. Empty if it is empty, or if configured ones fill the table. */
+    /** Finds or adds an address's endpoint. Empty for a blank one, or if no slot is free. */
     Optional<Endpoint> endpointOf(String address) {
         Optional<Endpoint> known = mention(address);
         if (known.isPresent() || address.isEmpty()) return known;
@@ -77,7 +80,7 @@ final class AddressBook {
         return Optional.of(blank(added));
     }
 
-    /** Adds an address that stands for a configured one. */
+    /** Adds an address as an alias of a configured endpoint. */
     void alsoGiven(String address) {
         boolean isFull = Long.bitCount(alsoGiven) >= ALSO_GIVEN_MAX;
         mention(address)
@@ -157,7 +160,7 @@ final class AddressBook {
         return endpoints.stream().filter(its -> nodeAt(its).equals(node)).max(by(firstMention));
     }
 
-    /** From now on, an endpoint counts neither as silent nor as one of another cluster. */
+    /** Clears an endpoint's marks for being unresponsive or belonging to another cluster. */
     void trust(Endpoint endpoint) {
         if (!has(endpoint)) return;
         long others = ~(1L << endpoint.index());
@@ -199,7 +202,7 @@ final class AddressBook {
         return foreign != 0;
     }
 
-    /** The client adopts the cluster of the foreign endpoints. */
+    /** Switches to the cluster that the endpoints marked as foreign belong to. */
     void adoptForeignCluster(long theirCluster) {
         clusterId = theirCluster;
         epoch = 0;

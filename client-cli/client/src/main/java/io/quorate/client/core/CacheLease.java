@@ -3,15 +3,15 @@ package io.quorate.client.core;
 import java.util.ArrayDeque;
 
 /**
- * Until when a copy of some keys has every write that is older than a bound. A linearizable read
- * names a revision that includes all writes before it was sent. Once the copy has reached that
- * revision, it is valid until the bound has passed since then.
+ * Tracks how long a cache stays within its staleness bound. A linearizable read returns a revision
+ * that includes all writes from before it was sent. Once the cache has reached that revision, it is
+ * valid for the length of the bound, counted from when the read was sent.
  */
 public final class CacheLease {
 
     /**
-     * A time by two clocks. The first one stops while the machine is suspended, and the second one
-     * may be set back. Reading the time since boot would cost more than a hit.
+     * A time by both the monotonic clock, which stops during a suspension, and the wall clock,
+     * which may be set back. Reading the time since boot would cost more than a cache hit.
      */
     public record Moment(long nanos, long wallMillis) {
 
@@ -27,32 +27,32 @@ public final class CacheLease {
     private Moment since;
     private long reached;
 
-    /** Begins with a copy that a linearizable read has made. */
+    /** Starts the lease of a cache that a linearizable read has just loaded. */
     public CacheLease(long boundNanos, Moment sent, long revision) {
         this.boundNanos = boundNanos;
         this.since = sent;
         this.reached = revision;
     }
 
-    /** A linearizable read has shown a revision. Each was sent after the one before. */
+    /** Records the revision that a linearizable read returned. Call in the order of sending. */
     public void renew(Moment sent, long revision) {
         ahead.add(new Renewal(sent, revision));
         reach(reached);
     }
 
-    /** The copy has all changes up to a revision. */
+    /** Records that the cache has applied all changes up to a revision. */
     public void reach(long revision) {
         reached = revision;
         while (!ahead.isEmpty() && ahead.peek().revision() <= reached)
             since = ahead.remove().sent();
     }
 
-    /** Whether the copy has every write that is older than the bound. */
+    /** Whether the cache has every write that is older than the staleness bound. */
     public boolean isValid(Moment now) {
         return now.nanosSince(since) < boundNanos;
     }
 
-    /** For how long the copy has missed a revision that the cluster has. */
+    /** How long the cache has lacked a revision that the cluster is known to have. */
     public long lagNanos(Moment now) {
         return ahead.isEmpty() ? 0 : now.nanosSince(ahead.peek().sent());
     }

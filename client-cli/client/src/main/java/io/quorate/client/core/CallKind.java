@@ -2,7 +2,7 @@ package io.quorate.client.core;
 
 /** The kind of a call, which decides where the client sends it and when it retries. */
 public enum CallKind {
-    /** A write. It goes to the leader, and the client never repeats it once it may have left. */
+    /** A write. It goes to the leader, and is never retried once it may have been sent. */
     WRITE,
     /**
      * A write that takes effect once however often it is sent, or that does no harm if repeated. It

@@ -21,19 +21,18 @@ public final class CallMachine {
     /** How long a read may stay unanswered before another endpoint is asked; doubles each time. */
     public static final long READ_PATIENCE_NANOS = 1_000_000_000L;
 
-    /** The same for a slow read: a comparison of digests takes a member up to four seconds. */
+    /** How long a slow read may stay unanswered: comparing digests takes up to four seconds. */
     static final long SLOW_READ_TIMEOUT_NANOS = 5_000_000_000L;
 
     /**
-     * The client does not repeat a refused write in the last tenth of its time, and at most this
-     * long before its end. A response could hardly come in time, and "not done" would become
-     * "unknown".
+     * Caps the period before the deadline, a tenth of the timeout, in which a rejected write is not
+     * retried. A response could hardly come in time, and "not done" would become "unknown".
      */
     public static final long LAST_WORDS_NANOS_MAX = 500_000_000L;
 
     private static final int NO_RETRY_FRACTION = 10;
 
-    /** A year, as no deadline: the call has none while the caller works on a page. */
+    /** A year, which stands for no deadline while the caller works on a page. */
     private static final long NO_DEADLINE_NANOS = 365L * 24 * 3600 * 1_000_000_000L;
 
     private static final List<Effect> NOTHING = List.of();
@@ -93,7 +92,7 @@ public final class CallMachine {
         return call;
     }
 
-    /** A sign-in. Any member checks a password, and a wrong one is not tried again. */
+    /** A sign-in call. Any member may serve it, and a wrong password is not retried. */
     public static CallMachine signIn(Routing routing, long deadlineNanos) {
         var call = new CallMachine(routing, CallKind.SLOW_LOCAL_READ, deadlineNanos);
         call.credentialRetries = routing.credentialRetriesMax();
@@ -209,7 +208,7 @@ public final class CallMachine {
         };
     }
 
-    /** An endpoint that sends parts of a response is not silent. */
+    /** Notes that part of a response has arrived, which restarts the read timeout. */
     private List<Effect> partArrived(long now) {
         lastActivityNanos = now;
         return NOTHING;
@@ -260,8 +259,8 @@ public final class CallMachine {
     }
 
     /**
-     * Asks the same member again, with the credential that the driver has then. The driver
-     * continues a range after the pages that the caller has.
+     * Retries at the same member with a fresh credential, up to a limit. The driver resumes a range
+     * after the pages that the caller already has.
      */
     private List<Effect> unauthenticated(long now, Input.Refused refused) {
         if (credentialRetries >= routing.credentialRetriesMax() || cancelled)
@@ -287,8 +286,8 @@ public final class CallMachine {
     }
 
     /**
-     * Asks the leader again after a pause. If it is not the leader, the round continues with
-     * others, because this one may stay overloaded.
+     * Backs off after an overload. The leader is then asked again; after any other member, the
+     * round continues with the rest, because that member may stay overloaded.
      */
     private List<Effect> overloaded(long now, long retryAfterNanos) {
         if (mayNotRetry(now)) return failUndone();
@@ -301,7 +300,7 @@ public final class CallMachine {
         return mayNotRetry(now) ? failUndone() : sendToNext(now);
     }
 
-    /** Whether the client may repeat it although an attempt may have taken effect. */
+    /** Whether the call may be retried although an attempt may have taken effect. */
     private boolean isIdempotent() {
         return kind == CallKind.WRITE_ONCE || kind == CallKind.WAIT;
     }
@@ -327,9 +326,9 @@ public final class CallMachine {
     }
 
     /**
-     * The cluster is unreachable only if no attempt of the call has found a member. A member's
-     * refusal says more than a later silence, unless the call has since done what the refusal asked
-     * for.
+     * Updates the failure reason after an attempt got no response. It is UNREACHABLE only if no
+     * attempt reached a member. An earlier rejection stays the reason, unless the call has since
+     * acted on it by following the redirect or signing in.
      */
     private void noteSilence(Sent sent, Reason silence) {
         hasConnected |= sent == Sent.MAYBE;
@@ -360,9 +359,11 @@ public final class CallMachine {
     }
 
     /**
-     * Not connected in time: ask another. Connected: a write waits on, a read not for ever. Those
-     * that were asked before may help in the next round, if any member has refused the call. If all
-     * were silent, the last one has the rest of the time. But it goes on connecting without a call.
+     * Decides whether to abandon a silent attempt. An unconnected one moves to another endpoint.
+     * Once connected, a write waits until its deadline, and a read until its read timeout.
+     * Endpoints already tried count as alternatives only if some member has responded; otherwise
+     * the last one gets the remaining time. An abandoned endpoint keeps connecting in the
+     * background.
      */
     private List<Effect> stillSilent(long now, Sent sent) {
         if (sent == Sent.MAYBE) noteSilence(sent, Reason.DEADLINE_PASSED);
@@ -384,7 +385,7 @@ public final class CallMachine {
             dueNanos = Math.min(deadlineNanos, timeoutEnds);
             return NOTHING;
         }
-        // After a balancer the next attempt may reach the same member, so it gets no more time.
+        // Do not double the timeout on first leaving a load balancer: it may pick the same member.
         if (mayReconnect && !hasLeftBalancer) hasLeftBalancer = true;
         else silences++;
         return abandon();
@@ -410,7 +411,8 @@ public final class CallMachine {
     }
 
     /**
-     * The cluster records an abort under the transaction's number, so it holds for all attempts.
+     * The outcome of a final rejection. An abort is recorded under the transaction's sequence
+     * number, so it proves that no attempt took effect.
      */
     private Outcome finalOutcome(Input.Refused refused) {
         return refused.reason() == Reason.TXN_ABORTED ? Outcome.NOT_DONE : undone();

@@ -10,20 +10,20 @@ final class EndpointErrors {
     private Map<String, String> refusals = Map.of();
     private String ofSignIn = "";
 
-    /** A member has refused the call. */
+    /** Records that a member rejected the call. */
     void refused(Endpoint endpoint, String message) {
         if (refusals.isEmpty()) refusals = new LinkedHashMap<>();
         refusals.put(endpoint.address(), message);
         note(endpoint, message);
     }
 
-    /** A member fell silent, perhaps after it had refused the call. */
+    /** Records that a member did not respond, keeping any earlier rejection from it. */
     void silent(Endpoint endpoint, String what) {
         String said = refusals.getOrDefault(endpoint.address(), "");
         note(endpoint, said.isEmpty() ? what : said + ", then " + what);
     }
 
-    /** The call waits for a sign-in, whose problems count until an endpoint has another. */
+    /** Records why the sign-in failed. That is reported until an endpoint has a newer error. */
     void notSignedIn(String problems) {
         ofSignIn = problems;
     }
@@ -34,7 +34,7 @@ final class EndpointErrors {
         last.put(endpoint.address(), problem);
     }
 
-    /** A member has answered, so earlier problems do not matter. */
+    /** Forgets all errors, after a member has answered. */
     void clear() {
         last = Map.of();
         refusals = Map.of();

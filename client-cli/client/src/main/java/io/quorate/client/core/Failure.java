@@ -7,7 +7,7 @@ import java.util.Optional;
  *
  * @param outcome whether the operation took effect
  * @param reason why it failed
- * @param message the facts, for people: one line
+ * @param message human-readable details, in one line
  * @param leader the leader that the client last heard of
  * @param receipt if the operation was done: a revision that contains it
  */
@@ -18,7 +18,7 @@ public record Failure(
         LeaderHint leader,
         Optional<Floors.Place> receipt) {
 
-    /** A failure without a receipt. */
+    /** A failure that names no revision containing the operation. */
     public Failure(Outcome outcome, Reason reason, String message, LeaderHint leader) {
         this(outcome, reason, message, leader, Optional.empty());
     }

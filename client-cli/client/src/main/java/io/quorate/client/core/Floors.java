@@ -9,16 +9,17 @@ import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 
 /**
- * What a session has read and written. For each consensus group these are two numbers: the highest
- * revision that a read showed, and the highest that a write made. For each quorum keyspace they are
- * two sets of writes. Immutable, and small, because it keeps only the greater of two numbers. Terry
- * and others (1994, section 5.1) keep sets of writes, or vectors where the sets grow.
+ * What a session has read and written, which sets the lower bounds (floors) for its later reads.
+ * For each consensus group these are two numbers: the highest revision read, and the highest
+ * written. For each quorum keyspace they are two sets of writes. Immutable, and small, because it
+ * keeps only the greater of two numbers. Terry and others (1994, section 5.1) keep sets of writes,
+ * or vectors where the sets grow.
  *
  * @param clusterId the cluster that the revisions belong to; 0 before the first response
  * @param epoch how often that cluster had been restored, promoted or left to a sole survivor. The
- *     same revision of another epoch is another change
+ *     same revision in another epoch is a different change
  * @param groups the floors of each group, by its number
- * @param vectors not used; tokens keep them
+ * @param vectors unused, but preserved in tokens
  * @param rings the floors of each quorum keyspace, by the number of its ring
  */
 public record Floors(
@@ -62,15 +63,15 @@ public record Floors(
      */
     public record Place(long clusterId, long epoch, long revision, int group) {
 
-        /** A place in group 1. */
+        /** The origin of a response from group 1. */
         public Place(long clusterId, long epoch, long revision) {
             this(clusterId, epoch, revision, FIRST_GROUP);
         }
     }
 
     /**
-     * The floors in one quorum keyspace. Each is a set of the numbers of writes, as runs: the first
-     * number of a run, the one after its last, and so on.
+     * The floors in one quorum keyspace: the sets of write numbers read and written. Each set is a
+     * flat list of half-open ranges: start, end, start, end.
      */
     public record RingFloor(List<Long> read, List<Long> written) {
 
@@ -91,7 +92,7 @@ public record Floors(
         }
     }
 
-    /** Without quorum keyspaces. */
+    /** The floors of a session that has used no quorum keyspace. */
     public Floors(
             long clusterId,
             long epoch,
@@ -133,9 +134,9 @@ public record Floors(
     }
 
     /**
-     * A member refuses a session of another cluster or epoch. So if the origin of a response
-     * differs from the floors, a new session begins. A response of an earlier epoch is late and
-     * changes nothing.
+     * Raises the floors after a response. A response from another cluster or a later epoch starts a
+     * new session, because members reject the old one. A response from an earlier epoch is late,
+     * and changes nothing.
      */
     private Floors after(Place place, Floor floor) {
         if (place.epoch() < epoch) return this;
@@ -147,10 +148,10 @@ public record Floors(
     }
 
     /**
-     * Without the groups and rings that a member has taken out of a token, because they have ended.
+     * Drops the groups and rings that a member removed from the token because they were deleted.
      *
      * @param sent the floors of a request
-     * @param answered those of its response
+     * @param answered the floors of its response
      */
     public Floors withoutEnded(Floors sent, Floors answered) {
         if (answered.clusterId != clusterId || answered.epoch != epoch || sent.epoch != epoch)
@@ -181,8 +182,8 @@ public record Floors(
                     switch (guarantee) {
                         case READ_YOUR_WRITES -> floor.write();
                         case MONOTONIC_READS -> floor.read();
-                        // These two are about writes. Every write goes through the log, and gets a
-                        // revision above all that were ever answered.
+                        // These two need no floor: every write goes through the log, and gets a
+                        // revision above all that were ever returned.
                         case MONOTONIC_WRITES, WRITES_FOLLOW_READS -> 0;
                     };
             demand = Math.max(demand, its);

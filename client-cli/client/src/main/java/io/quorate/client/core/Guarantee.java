@@ -20,7 +20,7 @@ public enum Guarantee {
         this.words = words;
     }
 
-    /** For people: its name in small letters. */
+    /** The guarantee's human-readable name, in lower case. */
     public String words() {
         return words;
     }

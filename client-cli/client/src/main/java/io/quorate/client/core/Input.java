@@ -19,8 +19,8 @@ public sealed interface Input {
     record PartArrived() implements Input {}
 
     /**
-     * The caller has received a page of a streamed response. From now on the call makes no other
-     * attempt, and its deadline does not count until the caller wants the next page.
+     * The caller has received a page of a streamed response. From now on the call retries only to
+     * renew its credential, and its deadline does not count until the caller wants the next page.
      */
     record PageArrived() implements Input {}
 
@@ -44,7 +44,7 @@ public sealed interface Input {
             long clusterId)
             implements Input {
 
-        /** A refusal without a receipt, from a member that does not name its cluster. */
+        /** A rejection that names neither a revision nor the member's cluster. */
         public Refused(
                 Outcome outcome,
                 Reason reason,

@@ -5,7 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 
-/** Sets of numbers as lists of bounds: where a range begins, where it ends, and so on. */
+/** Sets of numbers, stored as flat lists of half-open ranges: start, end, start, end. */
 final class NumberRanges {
 
     private NumberRanges() {}

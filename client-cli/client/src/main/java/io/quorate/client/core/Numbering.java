@@ -31,7 +31,7 @@ public final class Numbering {
         return unanswered.isEmpty() ? last + 1 : unanswered.first();
     }
 
-    /** The caller knows the outcome of this write and will not repeat it. */
+    /** Marks a write as answered: the caller knows its outcome and will not retry it. */
     public void ended(long sequence) {
         unanswered.remove(sequence);
     }

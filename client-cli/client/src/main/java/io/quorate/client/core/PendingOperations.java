@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 
 /**
  * The unanswered operations of a pipeline in the order of the calls: first those that a member
- * refused, then those on the stream, then those that wait for it. If a caller has its failure
- * before the result comes, the operation keeps its place on the stream and is not sent again.
+ * rejected, then those in flight, then those not yet sent. An operation that times out or is
+ * cancelled in flight keeps its place until its result comes, and is not sent again.
  */
 final class PendingOperations<O> {
 
@@ -87,7 +87,7 @@ final class PendingOperations<O> {
         }
     }
 
-    /** Takes the refused operations, because a later operation was done. */
+    /** Removes and returns the rejected operations, once a later operation has overtaken them. */
     List<Piped<O>> overtaken() {
         if (rejected.isEmpty()) return List.of();
         List<Piped<O>> all = List.copyOf(rejected);
@@ -102,7 +102,7 @@ final class PendingOperations<O> {
     }
 
     /**
-     * The stream has ended. Its operations wait again, in their order and before all others.
+     * Requeues the operations of an ended stream, in their order and before all others.
      *
      * @param unanswered receives each operation that had no result
      */
@@ -119,7 +119,7 @@ final class PendingOperations<O> {
         }
     }
 
-    /** Takes all operations, to end them. Those on the stream keep their places there. */
+    /** Returns all operations for failing. Those in flight stay queued, to match their results. */
     List<Piped<O>> giveUp() {
         List<Piped<O>> all = new ArrayList<>(rejected);
         all.addAll(sent);

@@ -38,7 +38,7 @@ public final class Piped<O> {
         this.lastSendNanos = deadlineNanos - CallMachine.noRetryNanos(deadlineNanos - nowNanos);
     }
 
-    /** What the driver knows it by. */
+    /** The driver's object for this operation. */
     public O operation() {
         return operation;
     }
@@ -60,7 +60,7 @@ public final class Piped<O> {
         return bytes;
     }
 
-    /** Whether it is on the current stream and has no result yet. */
+    /** Whether the operation is in flight on the current stream. */
     boolean isSent() {
         return isSent;
     }
@@ -74,7 +74,7 @@ public final class Piped<O> {
         batch = inBatch;
     }
 
-    /** Its result has come, or its stream has ended. */
+    /** Marks the operation as no longer in flight, after its result or the end of its stream. */
     void leaveStream() {
         isSent = false;
     }
@@ -88,12 +88,12 @@ public final class Piped<O> {
         isCompleted = true;
     }
 
-    /** A member refused it as not done. */
+    /** Records that a member rejected the operation as not done. */
     void markRejected() {
         wasRejected = true;
     }
 
-    /** A member refused its credential. Returns how often that has happened. */
+    /** Counts a rejection of the operation's credential, and returns the total. */
     int countCredentialRefusal() {
         return ++credentialRefusals;
     }
@@ -106,17 +106,17 @@ public final class Piped<O> {
         return isLastMoment || nowNanos >= deadlineNanos;
     }
 
-    /** An attempt was lost. Even if a member refuses it later, it may have been done. */
+    /** Records a lost attempt: an exactly-once write may have been done, even if later rejected. */
     void lost() {
         mayBeDone = kind == CallKind.WRITE_ONCE;
     }
 
-    /** Its outcome if a member refuses the last attempt. */
+    /** The operation's outcome if a member rejects its last attempt. */
     Outcome undone() {
         return mayBeDone ? Outcome.UNKNOWN : Outcome.NOT_DONE;
     }
 
-    /** Its outcome if the client ends it now. */
+    /** The operation's outcome if the client abandons it now. */
     Outcome ifDropped() {
         boolean isWrite = kind == CallKind.WRITE || kind == CallKind.WRITE_ONCE;
         return isSent && isWrite ? Outcome.UNKNOWN : undone();

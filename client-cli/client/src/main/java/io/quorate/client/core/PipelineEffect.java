@@ -18,7 +18,7 @@ public sealed interface PipelineEffect<O> {
      */
     record ProbeLeader<O>(LeaderHint leader, Endpoint at) implements PipelineEffect<O> {}
 
-    /** Give the stream a batch. */
+    /** Send a batch on the stream. */
     record Send<O>(List<O> batch) implements PipelineEffect<O> {}
 
     /** Send nothing more on the stream. The server ends it after its last response. */

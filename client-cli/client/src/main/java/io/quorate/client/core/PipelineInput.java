@@ -51,7 +51,7 @@ public sealed interface PipelineInput<O> {
     /** Another call of this client has found the leader. */
     record LeaderFound<O>() implements PipelineInput<O> {}
 
-    /** The answer to {@link PipelineEffect.ProbeLeader}. */
+    /** The connection that {@link PipelineEffect.ProbeLeader} asked for is established. */
     record LeaderConnected<O>(LeaderHint leader) implements PipelineInput<O> {}
 
     /** The caller has closed the pipeline. */

@@ -7,17 +7,19 @@ import java.util.function.Function;
 
 /**
  * The rules of a pipeline, whose operations take effect in the order of the calls, even if it needs
- * several streams. All operations that wait when the stream can take a batch leave together.
+ * several streams. All operations that wait when the stream can take a batch are sent together.
  * Results come in the order of sending. When a stream ends, the next one begins with the operations
- * that have no result, in their order. Only a plain write that may have left is not repeated,
- * because it might be done twice: its outcome is unknown. A numbered write keeps its number.
+ * that have no result, in their order. The exception is a write without a sequence number that may
+ * have been sent: it might be done twice, so its outcome is unknown. A numbered write keeps its
+ * number.
  *
- * <p>The order holds across streams: once a server refuses an operation that another member could
+ * <p>The order holds across streams: once a server rejects an operation that another member could
  * do, it does no later operation of that stream. Only a write with an unknown outcome may take
  * effect late or never.
  *
- * <p>A busy stream never ends by itself. So while a member forwards it, the client connects to the
- * leader beside it. Once that works, the stream waits for its results, and the next goes there.
+ * <p>A busy stream never ends by itself, so a forwarded one would stay forwarded. The client
+ * therefore also tries to connect to the leader directly. Once that works, the stream drains its
+ * results, and the next stream goes to the leader.
  *
  * @param <O> an operation
  */
@@ -29,7 +31,7 @@ public final class PipelineMachine<O> {
     /** A batch ends at this size, because a server accepts little more in one message. */
     public static final int BATCH_BYTES_MAX = 512 << 10;
 
-    /** The most unanswered batches. It lets one travel while the server works on others. */
+    /** The most unanswered batches. One can be in transit while the server works on others. */
     public static final int BATCHES_UNANSWERED_MAX = 4;
 
     private enum State {
@@ -65,7 +67,7 @@ public final class PipelineMachine<O> {
     private boolean isStuck;
     private boolean isClosed;
 
-    /** How many streams in a row have ended for their credential, without a result between. */
+    /** How many streams in a row ended with a rejected credential, with no result in between. */
     private int credentialRetries;
 
     private Reason lastReason = Reason.DEADLINE_PASSED;
@@ -92,8 +94,8 @@ public final class PipelineMachine<O> {
     }
 
     /**
-     * When to close an unused stream, or to give up a silent one. The latter never while a caller
-     * waits for a plain write on it, because the outcome would be unknown.
+     * When to close an idle stream, or abandon a silent one. A stream is never abandoned while a
+     * caller waits for a write that cannot be retried, because its outcome would be unknown.
      */
     private long silenceEndsNanos() {
         boolean isIdle = state == State.OPEN && !pending.anyIsSent();
@@ -208,7 +210,7 @@ public final class PipelineMachine<O> {
         return close(State.CLOSING_UNUSED);
     }
 
-    /** Each pause is as long as all before it, within the bounds of the time of forwarding. */
+    /** Probes for a direct connection to the leader, with exponential backoff between probes. */
     private Optional<PipelineEffect<O>> probe(long now, String node) {
         long pauseNanos =
                 Math.max(
@@ -252,8 +254,8 @@ public final class PipelineMachine<O> {
     }
 
     /**
-     * A server of release 0.1.0 may do later operations after it has refused a write. The client
-     * does not repeat that write, because it would take effect after the later ones.
+     * Fails rejected writes that a later write has overtaken, as a server of release 0.1.0 allows.
+     * A retry would take effect out of order.
      */
     private void failOvertaken(List<PipelineEffect<O>> effects) {
         for (Piped<O> each : pending.overtaken()) {
@@ -383,7 +385,7 @@ public final class PipelineMachine<O> {
         return effects;
     }
 
-    /** The stream has ended as the client wanted, and all its results have come. */
+    /** Requeues rejected operations and backs off, after the stream has drained as requested. */
     private List<PipelineEffect<O>> endedAsAsked(long now) {
         pending.streamEnded(Piped::markRejected);
         return pause(now, 0);
@@ -404,7 +406,7 @@ public final class PipelineMachine<O> {
         };
     }
 
-    /** If there is nobody else to ask, now or in the next round, this one may take its time. */
+    /** Abandons a stream that is slow to open, unless there is no other endpoint to try. */
     private List<PipelineEffect<O>> stillUnopened(long now) {
         if (routing.next(kind, 1L << target.index()).isPresent()) return close(State.ABANDONING);
         dueNanos = now + CallMachine.READ_PATIENCE_NANOS;
@@ -416,7 +418,7 @@ public final class PipelineMachine<O> {
         return List.of(new PipelineEffect.Abandon<>());
     }
 
-    /** If the stream is silent too, later calls take another one. */
+    /** Fails a timed-out operation. If the stream is silent too, later calls take another one. */
     private List<PipelineEffect<O>> expired(long now, Piped<O> operation) {
         if (operation.isCompleted()) return List.of();
         if (!operation.isSent()) return drop(operation, reasonFor(operation), errors.toString());
@@ -474,7 +476,7 @@ public final class PipelineMachine<O> {
         if (reason != Reason.UNREACHABLE) memberFoundNanos = now;
     }
 
-    /** The cluster is unreachable only if no member was found since the operation began. */
+    /** An operation's failure reason: UNREACHABLE only if no member was reached since it began. */
     private Reason reasonFor(Piped<O> operation) {
         boolean hasLostMember =
                 lastReason == Reason.UNREACHABLE && memberFoundNanos >= operation.submittedNanos();

@@ -33,7 +33,7 @@ public enum Reason {
     WOULD_LOSE_QUORUM(RetryAction.NONE),
     /** Too few of the voters that would remain after the change have a healthy state. */
     WOULD_LOSE_SOUND_MAJORITY(RetryAction.NONE),
-    /** The members do not allow this change of them. The message says why. */
+    /** The cluster does not allow this membership change. The message says why. */
     UNFIT_CHANGE(RetryAction.NONE),
     /** The leader did not find a successor in time, and has given up. */
     NOT_HANDED_OVER(RetryAction.NONE),
@@ -89,7 +89,7 @@ public enum Reason {
     CANCELLED(RetryAction.ANOTHER_MEMBER),
     /** The server's response does not follow the protocol. */
     PROTOCOL_BROKEN(RetryAction.NONE),
-    /** A newer member's reason, which this client does not know. The facts have its words. */
+    /** A reason from a newer server that this client does not know. The message has its text. */
     OTHER(RetryAction.NONE),
     /** Fewer replicas of a quorum keyspace answered than R or W asks for. */
     TOO_FEW_REPLICAS(RetryAction.ANOTHER_MEMBER),
@@ -98,17 +98,17 @@ public enum Reason {
     /** A get found several values of the key. */
     CONFLICT(RetryAction.NONE),
     /**
-     * The password, API key or certificate is wrong or has ended. Or the client has none, and the
-     * user {@code anonymous} lacks a right. The client has already tried again.
+     * The password, API key or certificate is wrong, expired or revoked. Or the client has none,
+     * and the user {@code anonymous} lacks a permission. The client has already retried.
      */
     UNAUTHENTICATED(RetryAction.SIGN_IN),
-    /** The user lacks a right, or has none in a keyspace of this name, which may not exist. */
+    /** The user lacks a permission, or has none in the named keyspace, which may not even exist. */
     PERMISSION_DENIED(RetryAction.NONE),
-    /** The request needs users, and they are off. */
+    /** The request needs authentication to be enabled, and it is disabled. */
     USERS_OFF(RetryAction.NONE),
     /** The user, role, API key or grant does not exist. */
     ACCOUNT_NOT_FOUND(RetryAction.NONE),
-    /** A user, role or API key with this name already exists, or users are already on. */
+    /** A user, role or API key with this name exists, or authentication is already enabled. */
     ACCOUNT_EXISTS(RetryAction.NONE),
     /** A transaction across groups has kept a key of the request locked. */
     KEY_LOCKED(RetryAction.TIME),
@@ -130,10 +130,9 @@ public enum Reason {
         return remedy;
     }
 
-    /** Whether this reason may pass, so that the same call can succeed later. */
+    /** Whether this reason is transient, so that the same call can succeed later. */
     public boolean mayPass() {
-        // Waiting neither takes a cancellation back, nor brings a write that the client has given
-        // up.
+        // Waiting cannot undo a cancellation, or fill the sequence gap of an abandoned write.
         boolean isFinal = remedy == RetryAction.NONE || remedy == RetryAction.SIGN_IN;
         return this == TXN_ABORTED || (!isFinal && this != CANCELLED && this != SEQUENCE_SKIPPED);
     }

@@ -2,14 +2,14 @@ package io.quorate.client.core;
 
 /** How to retry after a member refused an operation as not done. */
 enum RetryAction {
-    /** Nothing: every member would refuse it again. */
+    /** Do not retry: every member would reject the operation again. */
     NONE,
-    /** Time: the same member may accept it in a moment. */
+    /** Back off and retry: the same member may accept the operation in a moment. */
     TIME,
-    /** The member that the refusal names or, if it names none, another member. */
+    /** Retry at the member that the rejection names or, if it names none, at another member. */
     NAMED_MEMBER,
-    /** Another member. */
+    /** Retry at another member. */
     ANOTHER_MEMBER,
-    /** A fresh credential, a few times at most. */
+    /** Retry with a fresh credential, a few times at most. */
     SIGN_IN
 }

@@ -38,23 +38,22 @@ public final class Routing {
     public static final long UNUSED_NANOS_MAX = 5_000_000_000L;
 
     /**
-     * How long members forward calls before the client tries to reach the leader directly. At first
-     * that is short, because a client that has just started may only have been slow to connect. It
-     * doubles each time.
+     * How long members forward calls before the client tries the leader directly again. It starts
+     * short, because a new client may only have been slow to connect, and doubles each time.
      */
     static final long FORWARDING_NANOS_FIRST = 1_000_000_000L;
 
     static final long FORWARDING_NANOS_MAX = 30_000_000_000L;
 
     /**
-     * How long a connection may take to an endpoint that did not answer when it was asked last. A
-     * name may have had many addresses that are gone, and a call without a leader asks them all.
+     * The connect timeout for an endpoint that did not answer its last request. It is short,
+     * because a name may have many stale addresses, and a call without a leader tries them all.
      */
     private static final long SILENT_CONNECT_TIMEOUT_NANOS = 50_000_000L;
 
     /**
-     * Pauses grow by their original length with each such number of waiting calls. So many calls
-     * together retry no more often than a few do.
+     * The backoff grows by its base length for every 16 waiting calls, so that many calls together
+     * retry no more often than a few do.
      */
     private static final int CROWD = 16;
 
@@ -62,15 +61,15 @@ public final class Routing {
     static final long AWAY_NANOS = 10_000_000_000L;
 
     /**
-     * How many new tokens in a row a call tries. Its user may be signed out again between a sign-in
-     * and the call, and a wrong password ends the call earlier. The limit is for a proxy that
-     * replaces the token.
+     * How many fresh tokens in a row a call tries, as its user may be signed out between a sign-in
+     * and the call. The limit stops a loop with a proxy that replaces the token; a wrong password
+     * fails sooner.
      */
     static final int TOKEN_RETRIES_MAX = 5;
 
     /**
-     * For how long members may know no leader before the client asks the others at their own
-     * addresses. An election takes less. A site that a promotion has fenced never has one again.
+     * How long members may report no leader before the client also tries all members' own
+     * addresses. An election takes less, but a site fenced by a promotion never has a leader again.
      */
     static final long LEADERLESS_NANOS_MAX = 3_000_000_000L;
 
@@ -82,18 +81,18 @@ public final class Routing {
     private String leaderNode = "";
     private int preferred;
 
-    /** A bit for each endpoint that could not do its last request for this group. */
+    /** A bit for each endpoint that failed to serve its last request for this group. */
     private long avoided;
 
     /** When calls go to the nearest member again; empty before the first call. */
     private OptionalLong nextReturnNanos = OptionalLong.empty();
 
-    /** When they did so last. The answer to a request from before must not lead them away again. */
+    /** When calls last returned to the nearest member. Older responses must not undo that. */
     private long lastReturnNanos = Long.MIN_VALUE;
 
     private boolean isRing;
 
-    /** Silent endpoints are asked in turn, so that one that hangs hides none that is back. */
+    /** The unresponsive endpoint to try first. It rotates, so a hung one hides no other. */
     private int firstOfSilent;
 
     /** The node that answered the last write; empty if there was none. */
@@ -102,7 +101,7 @@ public final class Routing {
     /** The leader that this client cannot reach, so that members forward calls to it; or none. */
     private LeaderHint unreachable = LeaderHint.NONE;
 
-    /** When to try that leader directly again. */
+    /** When to stop forwarding, and try the unreachable leader directly again. */
     private long forwardedUntilNanos;
 
     private long forwardingNanos = FORWARDING_NANOS_FIRST;
@@ -123,7 +122,8 @@ public final class Routing {
     }
 
     /**
-     * @param succeeded is notified of each leader that answers writes after another one did
+     * @param succeeded called with the new leader whenever a different member starts answering
+     *     writes
      */
     public Routing(List<String> addresses, RandomGenerator random, Consumer<LeaderHint> succeeded) {
         this(new AddressBook(addresses), random, succeeded);
@@ -141,7 +141,7 @@ public final class Routing {
         return new Routing(book, random, itsSucceeded);
     }
 
-    /** The client has a password, and signs in again after each refused token. For all groups. */
+    /** Notes, for all groups, that the client has a password and can replace a rejected token. */
     public void useTokens() {
         book.useTokens();
     }
@@ -162,9 +162,9 @@ public final class Routing {
     }
 
     /**
-     * A member has reported the client addresses of all members, by node. The client uses them only
-     * when a configured endpoint is silent or stays without a leader, because its own network may
-     * have other addresses.
+     * Records the client addresses that a member reported for all members, by node id. They are
+     * used only when a configured endpoint is unresponsive or stays without a leader, because the
+     * client's network may need other addresses.
      */
     public void learnMembers(Map<String, String> addresses) {
         book.noteMembers(addresses);
@@ -178,13 +178,16 @@ public final class Routing {
         lookForSilent();
     }
 
-    /** Whether a member does not answer where the client knows it. It may have moved. */
+    /** Whether some member is unresponsive at its known address, and so may have moved. */
     public boolean missesMember() {
         if (book.silent() == 0) return false;
         return book.members().isEmpty() || book.isAnySilent(book.members().values());
     }
 
-    /** Adds the members' own addresses. One that was at a silent endpoint takes its place. */
+    /**
+     * If a configured endpoint is unresponsive, adds the members' own addresses. The new address of
+     * the member that was there becomes that endpoint's alias.
+     */
     private void lookForSilent() {
         for (Endpoint endpoint : configured()) {
             if (!book.isSilent(endpoint)) continue;
@@ -213,7 +216,7 @@ public final class Routing {
                 && Collections.frequency(book.members().values(), endpoint.address()) != 1;
     }
 
-    /** Whether an endpoint is known to be no member's own address, and there are several. */
+    /** Whether an endpoint seems to be a load balancer in front of several members. */
     boolean seemsBalanced(Endpoint endpoint) {
         return mayBeBalanced(endpoint) && book.members().size() > 1;
     }
@@ -223,7 +226,7 @@ public final class Routing {
         return book.isSilent(endpoint) || !isUntried(endpoint, avoided);
     }
 
-    /** The group has no leader. Its calls stay with the member that wrote last, for a while. */
+    /** Marks the group as a leaderless ring, whose calls stick to the last writer a while. */
     public void markAsRing() {
         isRing = true;
     }
@@ -233,12 +236,12 @@ public final class Routing {
         return book.clusterId();
     }
 
-    /** A member has named its cluster. The first one decides. */
+    /** Records the cluster id that a member reported. Only the first one counts. */
     public void met(long itsCluster) {
         book.met(itsCluster);
     }
 
-    /** A member has responded in an epoch of its cluster. */
+    /** Records the cluster id and the epoch of a response. */
     public void met(long itsCluster, long epoch) {
         book.met(itsCluster, epoch);
     }
@@ -249,10 +252,10 @@ public final class Routing {
     }
 
     /**
-     * An endpoint has refused a request because it belongs to another cluster. If all endpoints
-     * that answer do, another cluster has replaced this one, as after a restore from a backup. The
-     * client then continues with that one. Only a configured endpoint can bring this about: an
-     * address from a hint may mean another machine here than on the member that sent the hint.
+     * Records that an endpoint rejected a request because it belongs to another cluster. If all
+     * responsive endpoints do, the cluster was replaced, as after a restore from a backup, and the
+     * client switches to the new one. Only a configured endpoint can trigger that: an address from
+     * a hint may mean a different machine here than on the member that sent the hint.
      *
      * @param itsCluster its cluster; 0 if it did not name one
      */
@@ -271,10 +274,10 @@ public final class Routing {
     }
 
     /**
-     * The endpoint that a call asks next. First comes the leader, if that helps the call, then the
-     * configured endpoints, from the one that last worked on, and then those from hints. Endpoints
-     * that did not answer their last request come after all others, so that one that hangs does not
-     * delay every call. Before them come those that are avoided, except for local reads.
+     * The endpoint that a call tries next. The order is: the leader, if that helps the call; the
+     * configured endpoints, starting with the one that last worked; those from hints; those being
+     * avoided, which local reads do not demote; and last the unresponsive ones, so that one that
+     * hangs does not delay every call.
      *
      * @param tried a bit for each endpoint that the call has asked in this round
      */
@@ -304,7 +307,7 @@ public final class Routing {
                 && (anywhere || endpoint.index() < configured || book.isAlsoGiven(endpoint));
     }
 
-    /** The member that a watch asks next. Any will do; those that answered last come first. */
+    /** The endpoint that a watch tries next. Any member will do; responsive ones come first. */
     Optional<Endpoint> nextOfAll(long tried) {
         return nextOf(tried, true);
     }
@@ -323,7 +326,7 @@ public final class Routing {
         return leader != null && leader.address().equals(endpoint.address());
     }
 
-    /** A member has named the leader. The client believes it until that address fails. */
+    /** Adopts a leader hint. The client trusts it until that address fails. */
     Optional<Endpoint> learnLeader(LeaderHint hint) {
         Optional<Endpoint> named = endpointOf(hint.address());
         named.ifPresent(
@@ -336,16 +339,16 @@ public final class Routing {
     }
 
     /**
-     * Where to go after a refusal of one that does not lead: to the named leader, or back to the
-     * same member, which then forwards the request. Empty if this leads nowhere new.
+     * Where to retry after a non-leader rejected a request: at the named leader, or at the same
+     * member, which then forwards it. Empty if the hint leads to no untried endpoint.
      *
-     * @param isHandedOn whether the member was to forward the refused request
+     * @param isHandedOn whether the member was asked to forward the rejected request
      * @param tried a bit for each endpoint's index that was asked in this round
      */
     Optional<Endpoint> follow(
             long nowNanos, Endpoint asked, Input.Refused refused, boolean isHandedOn, long tried) {
         notLeading(asked);
-        // The member was to forward the request, so it cannot reach the leader.
+        // Avoid a member that was asked to forward and did not: it cannot reach the leader.
         if (isHandedOn) avoid(nowNanos, asked);
         if (!isHandedOn && isOutOfReach(nowNanos, asked, refused)) return Optional.of(asked);
         Optional<Endpoint> leader =
@@ -381,14 +384,14 @@ public final class Routing {
                 : new LeaderHint(node, book.members().getOrDefault(node, ""));
     }
 
-    /** Whether members are to forward calls to the leader. */
+    /** Whether members should forward calls to the leader, instead of redirecting the client. */
     public boolean isHandedOn(long nowNanos) {
         return !unreachable.node().isEmpty() && nowNanos - forwardedUntilNanos < 0;
     }
 
     /**
-     * A write was answered. The member that answered is the leader. The asked endpoint may have
-     * forwarded the write to it.
+     * Records that a write succeeded, so the member that answered is the leader. The asked endpoint
+     * may have forwarded the write to it.
      */
     void writeAnswered(Endpoint asked, long askedNanos, String node) {
         leaderlessNanos = OptionalLong.empty();
@@ -408,8 +411,8 @@ public final class Routing {
     }
 
     /**
-     * A read was answered by the member asked. That the leader answered a linearizable one does not
-     * make it the member for local reads.
+     * Records that a read succeeded, and prefers that endpoint for later reads. An endpoint that
+     * was asked only because it leads does not become the preferred one.
      */
     void readAnswered(CallKind kind, Endpoint asked, long askedNanos, String node) {
         book.noteNode(asked, node);
@@ -419,7 +422,7 @@ public final class Routing {
         if (asked.index() < configured && !wasAskedAsLeader) preferred = asked.index();
     }
 
-    /** An endpoint does not answer. Others come first until it does. */
+    /** Marks an endpoint as unresponsive. Others are tried first until it answers. */
     void failed(Endpoint endpoint) {
         notLeading(endpoint);
         book.markSilent(endpoint);
@@ -428,9 +431,7 @@ public final class Routing {
         lookForSilent();
     }
 
-    /**
-     * A member has refused a request. If the cause may be its own, others come first for a while.
-     */
+    /** Records a rejection. If the cause may lie with that member, it is avoided for a while. */
     void refused(long nowNanos, Endpoint endpoint, Outcome outcome, Reason reason) {
         responded(endpoint);
         boolean isUnready =
@@ -442,18 +443,14 @@ public final class Routing {
             book.members().values().forEach(this::endpointOf);
     }
 
-    /**
-     * Others come first until the endpoint does a request, or the client returns to the nearest.
-     */
+    /** Demotes an endpoint until it serves a request, or calls return to the nearest member. */
     void avoid(long nowNanos, Endpoint endpoint) {
         notLeading(endpoint);
         if (book.has(endpoint)) avoided |= 1L << endpoint.index();
         nextReturnNanos = OptionalLong.of(nowNanos + AWAY_NANOS);
     }
 
-    /**
-     * A call begins. From time to time it tries the nearest member again, unless that is silent.
-     */
+    /** Periodically sends calls back to the nearest member, unless that is unresponsive. */
     void returnIfDue(long nowNanos) {
         if (nextReturnNanos.isPresent()) {
             if (nowNanos - nextReturnNanos.getAsLong() < 0) return;
@@ -472,13 +469,13 @@ public final class Routing {
                 : CallMachine.CONNECT_PATIENCE_NANOS;
     }
 
-    /** An endpoint has answered. */
+    /** Records that an endpoint has answered, so that it is no longer avoided. */
     void responded(Endpoint endpoint) {
         book.trust(endpoint);
         avoided &= ~(1L << endpoint.index());
     }
 
-    /** An endpoint is not the leader, or cannot serve as one. */
+    /** Forgets the leader if it is this endpoint, which has turned out not to serve as one. */
     void notLeading(Endpoint endpoint) {
         if (isLeader(endpoint)) {
             leader = null;
@@ -486,7 +483,7 @@ public final class Routing {
         }
     }
 
-    /** A call begins to wait. Returns for how long. */
+    /** Counts a call as waiting, and returns its jittered backoff. */
     long pauseNanos(int rounds) {
         long pause = PAUSE_MAX_NANOS;
         if (rounds < 8) pause = Math.min(pause, PAUSE_FIRST_NANOS << (rounds - 1));

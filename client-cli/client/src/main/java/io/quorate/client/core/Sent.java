@@ -2,8 +2,8 @@ package io.quorate.client.core;
 
 /** Whether a request may have reached a server. */
 public enum Sent {
-    /** The client gave no byte of it to a connection, so it cannot take effect. */
+    /** No byte of the request was given to a connection, so it cannot take effect. */
     NEVER,
-    /** It may have reached the server. */
+    /** The request may have reached the server. */
     MAYBE
 }

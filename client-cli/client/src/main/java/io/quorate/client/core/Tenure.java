@@ -1,18 +1,19 @@
 package io.quorate.client.core;
 
 /**
- * The registration of a client with the cluster. The client renews it several times within its time
- * to live, until the cluster answers that it does not know the client.
+ * The renewal schedule of a client's registration for exactly-once writes. The client renews
+ * several times within the time to live, until the cluster answers that it does not know the
+ * client.
  *
  * @param client the client's id
- * @param ttlNanos how long the cluster keeps the registration after the last sign of the client
+ * @param ttlNanos how long the cluster keeps the registration after it last heard from the client
  */
 public record Tenure(long client, long ttlNanos) {
 
-    /** How often the client renews it within its time to live. */
+    /** How many times the client renews its registration within one time to live. */
     private static final int RENEWALS_PER_TTL = 3;
 
-    /** After a failure, the client tries again after this part of the time to live. */
+    /** A failed renewal is retried after the time to live divided by this number. */
     private static final int RETRIES_PER_TTL = 30;
 
     /** The time between two renewals. */

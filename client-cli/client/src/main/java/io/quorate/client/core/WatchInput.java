@@ -18,7 +18,7 @@ public sealed interface WatchInput<E> {
     /**
      * A response has arrived.
      *
-     * @param through with it, all events up to this revision were sent
+     * @param through the revision up to which all events have now been sent
      */
     record Arrived<E>(List<Dated<E>> events, long through) implements WatchInput<E> {}
 

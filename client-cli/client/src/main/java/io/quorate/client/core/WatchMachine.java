@@ -24,10 +24,10 @@ public final class WatchMachine<E> {
     /** How long a stream may take to begin before the watch asks another endpoint. */
     public static final long OPEN_PATIENCE_NANOS = 2_000_000_000L;
 
-    /** How late a progress mark may be. */
+    /** How late a progress notification may be before the stream counts as dead. */
     public static final long SILENCE_SLACK_NANOS = 5_000_000_000L;
 
-    /** How many events of an incomplete revision the watch holds. A transaction has fewer. */
+    /** The most events buffered for an incomplete revision. No transaction makes as many. */
     public static final int HELD_EVENTS_MAX = 1 << 20;
 
     /** The first pause after every endpoint has refused the watch, before jitter. */
@@ -95,9 +95,7 @@ public final class WatchMachine<E> {
         return next;
     }
 
-    /**
-     * The cluster whose changes it shows. In another cluster, the same revisions are other changes.
-     */
+    /** The cluster that the watch is bound to: in another, the same revisions are other changes. */
     public long clusterId() {
         return hasBegun ? clusterId : routing.clusterId();
     }

@@ -29,11 +29,14 @@ final class CsvDump {
     private static final List<String> KNOWN =
             List.of("key", "key_base64", "value", "value_base64", "ttl_ms");
 
-    /** To leave out such a column would change what a key means. */
+    /** Column names that suggest an expiry. They are refused, as ignoring them would lose TTLs. */
     private static final Pattern EXPIRY =
             Pattern.compile("ttl(?!e)|expir|(?<!re)lease$|time.to.live");
 
-    /** Many programs write tab-separated text without quoting, so a quote may be data. */
+    /**
+     * Matches a cell that seems to contain whole rows. Many programs write tab-separated text
+     * without quoting, so its opening quote may be data.
+     */
     private static final Pattern ROWS_IN_CELL = Pattern.compile("\n[^\t\n]+\t");
 
     private static final String ONE_BY_ONE = "; import each table by itself";
@@ -75,7 +78,8 @@ final class CsvDump {
                 long before = line;
                 line = row.getStartingLineNumber();
                 if (before < layout.headerLine() && layout.headerLine() < line) {
-                    // No row begins there, so it is inside a quoted cell.
+                    // No row begins on the supposed header line, so that line is inside a quoted
+                    // cell.
                     line = layout.headerLine();
                     throw wrong(DOUBTFUL_HEADER);
                 }
@@ -152,7 +156,7 @@ final class CsvDump {
         int at = columns.indexOf("ttl_ms");
         String millis = at < 0 || at >= cells.size() ? "" : cells.get(at).strip();
         if (millis.isEmpty()) return KeyTtl.ENDLESS;
-        // 30.000 is 30 in one country, and 30000 in another.
+        // Refuse separators: 30.000 is 30 in one country, and 30000 in another.
         if (!millis.matches("\\d{1,18}(\\.0)?")) {
             throw wrong("ttl_ms is not a whole number of 0 or more, without separators");
         }
@@ -205,7 +209,9 @@ final class CsvDump {
                 MoveException.Why.NOT_SOUND, name + ", line " + line + ": " + problem);
     }
 
-    /** Ends a text with an empty line. Only a quote that is not closed hides that line. */
+    /**
+     * Appends an empty line to a text. If the parser does not return it, a quote was not closed.
+     */
     private static final class EmptyLastLine extends FilterReader {
 
         private final Reader end = new StringReader("\r\n\r\n");

@@ -15,7 +15,7 @@ record CsvLayout(char separator, int headerLine) {
     private static final List<Character> SEPARATORS = List.of(',', ';', '\t', '|');
 
     /**
-     * Looks for the header. Only a table whose format is named may lack one.
+     * Looks for the header. A table may lack one only if --format is csv or tsv.
      *
      * @param head the beginning of the text
      */
@@ -33,8 +33,8 @@ record CsvLayout(char separator, int headerLine) {
     }
 
     /**
-     * Whether a line above the header has two cells in a format that may lack a header. What looks
-     * like one may then be data.
+     * Whether a line above the header has two cells, in a format that may lack a header. The
+     * supposed header may then be data.
      */
     boolean isBelowAPair(String head, DumpFormat format) {
         if (format == DumpFormat.AUTO || headerLine == 0) return false;
@@ -45,7 +45,7 @@ record CsvLayout(char separator, int headerLine) {
                 .anyMatch(cells -> cells.count() > 1);
     }
 
-    /** The name of a column, however its header is typed. */
+    /** Normalizes a header cell: lowercase, without quotes, spaces or a byte order mark. */
     static String columnName(String cell) {
         return cell.replaceAll("^[\"\\h\\uFEFF]+|[\"\\h]+$", "").toLowerCase(Locale.ROOT);
     }

@@ -62,7 +62,7 @@ public final class DumpFile implements Source {
         }
     }
 
-    /** Copies a stream to a file that has no name, and so ends with the process. */
+    /** Copies a stream to an unlinked temporary file, which disappears with the process. */
     public static DumpFile copyOf(String name, InputStream in, DumpFormat format, Path temporary)
             throws IOException {
         Path path = Files.createTempFile(temporary, "kvctl-import", "");
@@ -147,7 +147,8 @@ public final class DumpFile implements Source {
 
     private List<String> parse(JsonParser json, Entry.Sink sink) throws IOException {
         try {
-            // A program that fails leaves nothing in its pipe. An empty store has a dump.
+            // Empty input means that the program that wrote it failed: even an empty store has a
+            // dump.
             if (json.nextToken() == null) throw invalid(" is empty");
             if (format != DumpFormat.REDIS) {
                 var dump = new ObjectDump(json, format, sink);
@@ -171,7 +172,7 @@ public final class DumpFile implements Source {
         return ", line " + json.currentLocation().getLineNr();
     }
 
-    /** Leaves out what Jackson says of its own settings, and what would disturb a terminal. */
+    /** Jackson's error message, without hints about its settings and without control characters. */
     private static String words(JsonProcessingException wrong) {
         if (wrong instanceof JsonEOFException) return "the JSON is cut off";
         return wrong.getOriginalMessage()

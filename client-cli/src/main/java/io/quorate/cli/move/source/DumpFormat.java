@@ -4,12 +4,12 @@ import java.util.Locale;
 
 /** The program that wrote a dump. */
 public enum DumpFormat {
-    /** A table with a header, or one of the next three: the fields of each object tell which. */
+    /** Detects a table with a header, or a dump of Quorate, etcd or Consul by its fields. */
     AUTO,
     QUORATE,
     ETCD,
     CONSUL,
-    /** Never guessed: any object looks like a hash of Redis. */
+    /** A Redis hash. It is never detected automatically, since any JSON object looks like one. */
     REDIS,
     CSV,
     TSV;

@@ -15,7 +15,7 @@ import java.nio.charset.Charset;
 import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 
-/** Text as people save it: in UTF-8 or UTF-16, with a byte order mark, or in gzip. */
+/** Decodes a dump's text: UTF-8 or UTF-16, with or without a byte order mark or gzip. */
 final class DumpText {
 
     private static final int BUFFER_BYTES = 1 << 16;
@@ -42,7 +42,7 @@ final class DumpText {
         return UnsupportedFormat.describe(magic);
     }
 
-    /** The beginning of the text, to tell its format. The reader has it too. */
+    /** Peeks at the beginning of the text to detect its format, without consuming it. */
     String head() throws IOException {
         return new String(peek(in, BUFFER_BYTES), charset);
     }

@@ -8,9 +8,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A key on its way from one store to another.
+ * A key that is being copied from one store to another.
  *
- * @param value absent if the source has no string there, but for example a list of Redis
+ * @param value empty if the source's value is not a string, such as a Redis list
  * @param siblings its further values, if it comes from a quorum keyspace
  */
 public record Entry(Bytes key, Optional<Bytes> value, KeyTtl ttl, List<Entry> siblings) {
@@ -20,7 +20,7 @@ public record Entry(Bytes key, Optional<Bytes> value, KeyTtl ttl, List<Entry> si
         this(key, value, ttl, List.of());
     }
 
-    /** The key that has the values of all these entries. */
+    /** Combines entries of one key into one entry with siblings. */
     public static Entry of(List<Entry> values) {
         Entry first = values.getFirst();
         return new Entry(

@@ -5,7 +5,7 @@ import io.quorate.client.Tls;
 
 import java.util.Optional;
 
-/** Where an etcd is, and what it demands of a client. */
+/** The address of an etcd, and the TLS settings and credentials to connect to it. */
 public record EtcdAccess(HostPort address, Optional<Tls> tls, Optional<User> user) {
 
     /** One of etcd's users. */

@@ -34,7 +34,7 @@ final class EtcdClient implements TtlLookup, AutoCloseable {
 
     private static final int RESPONSE_BYTES_MAX = 32 << 20;
 
-    /** As a start, the first key of all. As an end, no end. */
+    /** etcd's key {@code \0}: as a range's start it means the first key, and as its end no end. */
     private static final Bytes UNBOUNDED = Bytes.wrap(new byte[1]);
 
     // The numbers of the fields in etcd's rpc.proto and kv.proto.
@@ -60,7 +60,7 @@ final class EtcdClient implements TtlLookup, AutoCloseable {
     private static final Metadata.Key<String> TOKEN =
             Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** Keys without their revisions, and the state of the cluster that sent them. */
+    /** A page of keys (without their revisions), with the cluster's id and latest revision. */
     record Page(long cluster, long latestRevision, List<KeyValue> kvs, boolean more) {}
 
     private final ManagedChannel channel;
@@ -92,7 +92,7 @@ final class EtcdClient implements TtlLookup, AutoCloseable {
                         .with(RANGE_REVISION, revision));
     }
 
-    /** Asks for the state of the cluster, by a key that need not exist. */
+    /** Fetches the cluster's id and latest revision, by reading a key that need not exist. */
     Page now(Bytes key) {
         return readKey(key.isEmpty() ? UNBOUNDED : key);
     }
@@ -102,7 +102,10 @@ final class EtcdClient implements TtlLookup, AutoCloseable {
         return readKey(key).kvs().stream().findFirst();
     }
 
-    /** etcd rounds down to seconds. Rounding up keeps the promise that no lease ends early. */
+    /**
+     * The lease's remaining time. etcd rounds it down, so this adds a second: no lease may end
+     * early.
+     */
     @Override
     public Optional<KeyTtl> ofLease(long lease) {
         var request = EtcdMessage.EMPTY.with(LEASE_ID, lease);
@@ -130,7 +133,7 @@ final class EtcdClient implements TtlLookup, AutoCloseable {
         return new KeyValue(kv.bytes(KV_KEY), kv.bytes(KV_VALUE), 0, 0, 0, kv.number(KV_LEASE));
     }
 
-    /** A token expires, so a call that etcd refuses for it signs in again, once. */
+    /** Calls etcd. If the token has expired, signs in again and retries once. */
     private EtcdMessage call(String name, EtcdMessage request) {
         if (user.isEmpty()) return send(channel, name, request);
         String first = token(Optional.empty());
@@ -142,7 +145,7 @@ final class EtcdClient implements TtlLookup, AutoCloseable {
         }
     }
 
-    /** Calls at the same time share one sign-in, which costs etcd a hash of the password. */
+    /** The auth token. Concurrent calls share one sign-in, which costs etcd a password hash. */
     private synchronized String token(Optional<String> refused) {
         if (token.isEmpty() || token.equals(refused)) {
             var request =

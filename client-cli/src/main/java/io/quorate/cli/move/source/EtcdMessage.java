@@ -9,7 +9,7 @@ import io.quorate.client.Bytes;
 
 import java.util.List;
 
-/** A protobuf message by the numbers of its fields. Three calls do not need etcd's whole schema. */
+/** A protobuf message accessed by field numbers, to avoid etcd's whole schema for three calls. */
 record EtcdMessage(UnknownFieldSet fields) {
 
     static final EtcdMessage EMPTY = new EtcdMessage(UnknownFieldSet.getDefaultInstance());

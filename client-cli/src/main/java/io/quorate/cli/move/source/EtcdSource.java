@@ -15,12 +15,14 @@ import java.util.function.BooleanSupplier;
 /** A running etcd, read page by page at one revision. */
 public final class EtcdSource implements Source {
 
-    /** etcd limits a page only by its keys, so the size of each page sets the limit of the next. */
+    /**
+     * The target size of a page. etcd limits only the key count, so that adapts after each page.
+     */
     private static final long PAGE_BYTES_AIM = 4 << 20;
 
     private static final int PAGE_KEYS_FIRST = 16;
 
-    /** etcd walks the rest of the range for each page, so small pages would be slow. */
+    /** The most keys in a page. It is high since etcd scans the rest of the range for each page. */
     private static final int PAGE_KEYS_MAX = 8_192;
 
     private final HostPort address;
@@ -31,8 +33,8 @@ public final class EtcdSource implements Source {
     /**
      * Connects at the first request.
      *
-     * @param prefix of the keys to copy; etcd's user may have no right to others
-     * @param timeout for each request
+     * @param prefix the prefix of the keys to copy; etcd's user may not be allowed to read others
+     * @param timeout the timeout of each request
      */
     public EtcdSource(EtcdAccess access, Bytes prefix, Duration timeout) {
         this.address = access.address();

@@ -51,7 +51,7 @@ public final class ExportMarkers {
         keys++;
     }
 
-    /** Two exports may use one id for different leases. */
+    /** A lease's id, prefixed by its export's number: two exports may use one id differently. */
     String leaseName(String id) {
         return id.isEmpty() ? id : exports + "/" + id;
     }

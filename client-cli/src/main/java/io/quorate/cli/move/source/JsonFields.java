@@ -15,10 +15,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The fields of one JSON object. One that is null is absent; a list or an object has no text. */
+/** The fields of one JSON object. A null field counts as absent; lists and objects have no text. */
 public final class JsonFields {
 
-    /** No format has as many. */
+    /** The most fields in one object. No supported format has this many. */
     private static final int FIELDS_MAX = 32;
 
     private static final int NAME_CHARS_SHOWN = 40;
@@ -69,7 +69,7 @@ public final class JsonFields {
         return has(name) && text(name).equals("true");
     }
 
-    /** Whether the object has the field, also as null. That still tells who wrote the object. */
+    /** Whether the object has the field, even as null, which still identifies the dump's format. */
     boolean mentions(String name) {
         return has(name) || nulls.contains(name);
     }
@@ -101,14 +101,14 @@ public final class JsonFields {
         throw error(shown(name) + " is not a whole number of 0 or more");
     }
 
-    /** A number that only names something, as it is written; empty if it is absent or 0. */
+    /** A numeric id, as the text in which it is written; empty if it is absent or 0. */
     String id(String name) throws JsonParseException {
         if (!has(name) || number(name).equals("0")) return "";
         if (text(name).matches("[-+.eE\\d]{1,32}")) return text(name);
         throw error(shown(name) + " is not a number");
     }
 
-    /** Tools for tables write 5.0 for 5. */
+    /** A number's text without a trailing ".0", which spreadsheet tools add to integers. */
     private String number(String name) throws JsonParseException {
         String text = text(name);
         return text.endsWith(".0") ? text.substring(0, text.length() - 2) : text;
@@ -138,7 +138,7 @@ public final class JsonFields {
         return "the field '" + shortened(name) + "'";
     }
 
-    /** A name as a message can show it. */
+    /** A name for an error message: truncated, and without control characters. */
     static String shortened(String name) {
         return name.substring(0, Math.min(name.length(), NAME_CHARS_SHOWN))
                 .replaceAll("\\p{Cc}", "?");

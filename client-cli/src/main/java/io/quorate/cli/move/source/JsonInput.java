@@ -18,12 +18,12 @@ import java.util.Optional;
 /** Reads JSON within bounds on its memory. */
 public final class JsonInput {
 
-    /** Holds the longest value even if each of its bytes is an escape, and bounds the memory. */
+    /** The longest JSON string. It fits the largest value even if each byte is escaped. */
     static final int STRING_CHARS_MAX = 16 << 20;
 
     private static final JsonFactory PARSERS =
             new JsonFactoryBuilder()
-                    // A dump of Redis may have millions of names.
+                    // Do not cache field names: a Redis dump may have millions of distinct ones.
                     .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
                     .streamReadConstraints(
                             StreamReadConstraints.builder()
@@ -42,7 +42,7 @@ public final class JsonInput {
         return PARSERS.createParser(text);
     }
 
-    /** The bytes of a string. Java would put a question mark for half a surrogate pair. */
+    /** Encodes a string as UTF-8. Rejects a lone surrogate, which Java would replace by '?'. */
     static Bytes utf8(JsonParser json, String text) throws JsonParseException {
         byte[] bytes = text.getBytes(UTF_8);
         if (new String(bytes, UTF_8).equals(text)) return Bytes.wrap(bytes);

@@ -2,7 +2,7 @@ package io.quorate.cli.move.source;
 
 import java.util.function.BooleanSupplier;
 
-/** An export or an import cannot go on, for another reason than the cluster or a failed disk. */
+/** An export or import has failed, for a reason other than a cluster error or an I/O error. */
 public final class MoveException extends RuntimeException {
 
     private static final long serialVersionUID = 1;
@@ -32,7 +32,7 @@ public final class MoveException extends RuntimeException {
         return why;
     }
 
-    /** Ends work that calls no member, and so would not notice Ctrl-C. */
+    /** Throws after Ctrl-C. It is for work that calls no member, and so would not notice. */
     public static void check(BooleanSupplier isInterrupted) {
         if (isInterrupted.getAsBoolean()) throw new MoveException(Why.CANCELLED, "interrupted");
     }

@@ -15,7 +15,7 @@ import java.util.Optional;
 
 /**
  * Reads the dumps that have an object for each key: those of Quorate, etcd and Consul. The objects
- * may follow each other or stand in lists, so that a dump may have gone through jq.
+ * may follow each other or be in arrays, so that a dump may have been processed by jq.
  */
 final class ObjectDump {
 
@@ -29,7 +29,7 @@ final class ObjectDump {
                     "lease",
                     ExportMarkers.MORE_VALUES);
 
-    /** More than the values of a key in a quorum keyspace can have, with some bytes for each. */
+    /** The most bytes for one key's values, with overhead. No quorum keyspace accepts this much. */
     private static final int SIBLING_BYTES_MAX = 8 << 20;
 
     private static final List<String> OF_ETCD =
@@ -43,7 +43,9 @@ final class ObjectDump {
     private final Entry.Sink sink;
     private final ExportMarkers frame = new ExportMarkers();
 
-    /** Of each key. Consul itself holds all its keys in memory. */
+    /**
+     * The Consul namespace of each key. It fits in memory, since Consul holds all keys there too.
+     */
     private final Map<Bytes, String> consulNamespaces = new HashMap<>();
 
     /** The values so far of a key that has several. */
@@ -83,7 +85,7 @@ final class ObjectDump {
         return warnings;
     }
 
-    /** The highest revision of etcd that it has read; 0 if there was none. */
+    /** The highest etcd revision in the dump so far; 0 if there was none. */
     long etcdRevision() {
         return etcdRevision;
     }
@@ -213,7 +215,7 @@ final class ObjectDump {
         }
     }
 
-    /** etcdctl leaves out a value that is empty. */
+    /** Parses a key of an etcd dump. A missing value is empty, since etcdctl omits empty values. */
     private Entry ofEtcd(JsonFields fields) throws JsonParseException {
         fields.allowOnly(OF_ETCD);
         etcdKeys++;

@@ -15,14 +15,14 @@ import java.nio.charset.CoderResult;
 import java.util.regex.Pattern;
 
 /**
- * Decodes UTF-8, and carries each other byte as half of a surrogate pair, as Python's
- * "surrogateescape" does. redis-cli writes binary values into its JSON as they are.
+ * Decodes UTF-8, and maps each invalid byte to a lone surrogate, as Python's "surrogateescape"
+ * does. redis-cli writes binary values into its JSON unescaped.
  */
 final class RawBytesDecoder extends CharsetDecoder {
 
     private static final int CARRIER = 0xDC00;
 
-    /** A pattern sees whole code points, so this matches no half of a pair. */
+    /** The lone surrogates that stand for raw bytes. Halves of valid pairs do not match. */
     private static final Pattern CARRIED = Pattern.compile("[\\x{DC80}-\\x{DCFF}]");
 
     private final CharsetDecoder strict = UTF_8.newDecoder();

@@ -69,7 +69,9 @@ final class RedisDump {
         sink.accept(new Entry(key, value, keyTtl));
     }
 
-    /** A script's "no value" arrives as null or as false, by the version of the protocol. */
+    /**
+     * Reads a row's value. A script's "no value" is null or false, depending on the RESP version.
+     */
     private Optional<Bytes> nextValue() throws IOException {
         JsonToken token = json.nextToken();
         if (token == JsonToken.END_ARRAY) throw unexpected();

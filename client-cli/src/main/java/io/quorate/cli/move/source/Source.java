@@ -11,20 +11,21 @@ import java.util.function.BooleanSupplier;
 public interface Source extends Closeable {
 
     /**
-     * How far an import has come.
+     * An import's progress.
      *
      * @param revision the revision that it reads; 0 if the source has none
-     * @param entries how many entries it has dealt with
+     * @param entries how many entries it has processed
      * @param lastKey the key of the last of them
      */
     record Position(long revision, long entries, Bytes lastKey) {}
 
     /**
-     * What a source turned out to be.
+     * The result of checking a source.
      *
      * @param identity differs for a source with other keys
      * @param revision its latest revision; 0 if it has none
-     * @param etcdRevision the highest one that it shows of the etcd that its keys come from, or 0
+     * @param etcdRevision the highest etcd revision that the source shows; 0 if its keys are not
+     *     from etcd
      */
     record Checked(String identity, long revision, long etcdRevision) {}
 

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Asks a running store for the time to live of keys. A store keeps the past of its keys, but only
- * the present of its leases. Several threads ask at once.
+ * Asks a running store for the time to live of keys. Keys can be read at a past revision, but
+ * leases only as they are now. Is called by several threads at once.
  */
 public interface TtlLookup {
 
@@ -20,7 +20,9 @@ public interface TtlLookup {
     /** The key as it is now. */
     Optional<KeyValue> latest(Bytes key);
 
-    /** The time to live of a key that still has a lease which the store does not show. */
+    /**
+     * The time to live of a key that is still attached to a lease that the store does not report.
+     */
     default KeyTtl ofHiddenLease(long lease) {
         return new KeyTtl.Left(0, "");
     }
@@ -42,8 +44,8 @@ public interface TtlLookup {
     }
 
     /**
-     * A key outlives its lease if a client has put it again, so it gets the time that it has now.
-     * If its next lease is gone too, the time stays unknown, and an import says so.
+     * The TTL of a key whose lease has ended. If a client has put the key again, that is its
+     * current TTL. If its new lease is gone too, the TTL is unknown, and an import says so.
      */
     private KeyTtl afterLeaseEnded(KeyValue old) {
         Optional<KeyValue> now = latest(old.key());

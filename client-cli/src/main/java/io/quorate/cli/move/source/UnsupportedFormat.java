@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Files that people bring and that an import cannot read, each with the command that works. */
+/** File formats that an import recognizes but cannot read, each with advice on what to do. */
 enum UnsupportedFormat {
     ETCD_SNAPSHOT(
             ".{16}\\xED\\xDA\\x0C\\xED",
@@ -26,7 +26,7 @@ enum UnsupportedFormat {
             "PK\\x03\\x04|\\xD0\\xCF\\x11\\xE0",
             "a workbook or a zip file. Save the sheet as CSV in UTF-8, or unpack the file");
 
-    /** Enough of a file to tell. */
+    /** How many bytes of a file are needed to recognize its format. */
     static final int HEAD_BYTES = 20;
 
     private final Pattern magic;

@@ -8,14 +8,15 @@ import java.util.ServiceLoader;
 /** The server and {@code kvctl} in this JVM. The artifact {@code quorate-embedded} provides it. */
 public interface EmbeddedRuntime {
 
-    /** Empty if that artifact is not on the class path. */
+    /** Loads the runtime. Empty if {@code quorate-embedded} is not on the class path. */
     static Optional<EmbeddedRuntime> find() {
         ClassLoader loader = EmbeddedRuntime.class.getClassLoader();
         return ServiceLoader.load(EmbeddedRuntime.class, loader).findFirst();
     }
 
     /**
-     * A node that does not run yet. It logs through SLF4J, so the file gets only why it has ended.
+     * Creates a node without starting it. It logs through SLF4J, so the log file only gets the
+     * reason for its exit.
      *
      * @see NodeRunner#NodeRunner
      */

@@ -22,14 +22,12 @@ public final class FreePorts {
     private static final int END = 32_000;
     private static final int BLOCK = 100;
 
-    /**
-     * The claims of this process, by their ports. Each lasts while a port of its block is taken.
-     */
+    /** The sockets that claim blocks, by first port. Each stays open while its block is in use. */
     private static final Map<Integer, ServerSocket> CLAIMS = new HashMap<>();
 
     private static final NavigableSet<Integer> TAKEN = new TreeSet<>();
 
-    // Another process likely begins elsewhere.
+    // The next port to try. It starts from the pid, so that processes likely begin apart.
     private static int next = FIRST + (int) (ProcessHandle.current().pid() * 97 % (END - FIRST));
 
     private FreePorts() {}
@@ -44,7 +42,7 @@ public final class FreePorts {
         throw new IllegalStateException("no free port from " + FIRST + " to " + END);
     }
 
-    /** Gives a port back. It is taken again only after all others. */
+    /** Gives a port back. It is reused only after all other ports were tried. */
     public static synchronized void release(int port) {
         TAKEN.remove(port);
         int block = port - port % BLOCK;

@@ -49,7 +49,7 @@ public final class NodeProcess extends NodeRunner {
         return process.filter(Process::isAlive).isPresent();
     }
 
-    /** Sends it a signal, named without SIG, and returns whether that succeeded. */
+    /** Sends the process a signal, named without SIG, and returns whether that succeeded. */
     public boolean signal(String name) {
         var kill = new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid());
         return started(kill).onExit().join().exitValue() == 0;

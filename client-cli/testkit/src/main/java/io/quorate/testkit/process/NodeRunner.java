@@ -38,10 +38,10 @@ public abstract class NodeRunner {
     private final String httpAddress;
 
     /**
-     * Nothing runs yet.
+     * Creates a runner without starting the node.
      *
-     * @param id what messages call the node
-     * @param httpAddress where its flags make it serve HTTP: host:port
+     * @param id the node's name in messages
+     * @param httpAddress the host:port at which its flags make it serve HTTP
      * @param log the file to which each start appends its output
      */
     protected NodeRunner(String id, String httpAddress, Path log) {
@@ -50,13 +50,13 @@ public abstract class NodeRunner {
         this.log = log;
     }
 
-    /** Starts it without more variables. Does not wait. */
+    /** Starts the node with the inherited environment. Does not wait. */
     public final void start(List<String> command) {
         start(command, inherited -> {});
     }
 
     /**
-     * Starts it. Does not wait.
+     * Starts the node. Does not wait.
      *
      * @param command the flags. For a process the program comes first; if that wraps {@code kvd},
      *     it must {@code exec} it, so that signals arrive
@@ -64,40 +64,40 @@ public abstract class NodeRunner {
      */
     public abstract void start(List<String> command, Consumer<Map<String, String>> environment);
 
-    /** Whether it has started and not ended; true while it is paused. */
+    /** Whether the node is running or paused. */
     public abstract boolean isAlive();
 
-    /** Ends it as SIGKILL does. Waits for the end of an embedded node, but not of a process. */
+    /** Kills the node as SIGKILL does. Waits for the exit of an embedded node only. */
     public abstract void kill();
 
-    /** Kills it, if it runs. Waits for the end, even if this thread is interrupted. */
+    /** Kills the node if it runs. Waits for its exit, even if this thread is interrupted. */
     public abstract void killAndWait();
 
     /** Begins a graceful shutdown, as SIGTERM does. */
     protected abstract void shutDown();
 
-    /** Freezes it, as SIGSTOP does. Its connections stay open. */
+    /** Freezes the node, as SIGSTOP does. Its connections stay open. */
     public abstract void pause();
 
-    /** Continues it, if it is paused. */
+    /** Resumes the node, if it is paused. */
     public abstract void resume();
 
-    /** Waits so long for the end. The exit code is empty if the node still runs. */
+    /** Waits up to {@code nanos} for the node's exit code. Empty if the node still runs. */
     protected abstract OptionalInt exitCodeWithin(long nanos) throws InterruptedException;
 
-    /** Shuts it down gracefully, waits for the end, and returns the exit code. */
+    /** Stops the node gracefully, waits for its exit, and returns the exit code. */
     public final int terminate() {
         shutDown();
         return awaitEnd();
     }
 
-    /** Waits up to a minute for the end, and returns the exit code. */
+    /** Waits up to a minute for the node to exit, and returns the exit code. */
     public final int awaitEnd() {
         return awaitEnd(STOP_DEADLINE.toNanos(), "has ended")
                 .orElseThrow(() -> failure(id + " has not ended after " + STOP_DEADLINE));
     }
 
-    /** Waits until it serves linearizable reads. */
+    /** Waits until the node serves linearizable reads. */
     public void awaitReady(Duration deadline) {
         await(deadline, "is ready", () -> page("/readyz").isPresent());
     }
@@ -138,7 +138,7 @@ public abstract class NodeRunner {
         return new AssertionError(message + "\n" + String.join("\n", tail));
     }
 
-    /** Its whole log file; empty before the first start. */
+    /** The node's whole log file; empty before the first start. */
     public String log() {
         try {
             return Files.exists(log) ? Files.readString(log) : "";
@@ -147,7 +147,7 @@ public abstract class NodeRunner {
         }
     }
 
-    /** The body of a page, if the node responds within two seconds with the status 200. */
+    /** The body at an HTTP path, if the node responds within two seconds with the status 200. */
     public Optional<String> page(String path) {
         try {
             return get(path, PROBE_TIMEOUT);
@@ -182,7 +182,7 @@ public abstract class NodeRunner {
         var connection = (HttpURLConnection) page.toURL().openConnection();
         connection.setConnectTimeout((int) timeout.toMillis());
         connection.setReadTimeout((int) timeout.toMillis());
-        // An idle connection would hold one of the node's file descriptors.
+        // Disable keep-alive: an idle connection would hold one of the node's file descriptors.
         connection.setRequestProperty("Connection", "close");
         try {
             if (connection.getResponseCode() != 200) return Optional.empty();

@@ -9,7 +9,7 @@ public final class Orphans {
 
     private Orphans() {}
 
-    /** Kills this process if the JVM ends first. */
+    /** Kills the given process if this JVM exits first. */
     public static void watch(Process process) {
         Process shell = atTheEnd("kill -KILL \"$1\"", Long.toString(process.pid()));
         var unused = process.onExit().thenRun(shell::destroyForcibly);
@@ -22,7 +22,7 @@ public final class Orphans {
      * @param argument what the commands know as {@code $1}
      */
     public static Process atTheEnd(String commands, String argument) {
-        // Only this JVM holds the input open. A signal to its whole group must not end the shell.
+        // The read returns when this JVM exits. The trap survives signals to its process group.
         String script = "trap '' HUP INT TERM; read -r end; " + commands;
         try {
             return new ProcessBuilder("sh", "-c", script, "sh", argument)

@@ -31,10 +31,10 @@ import java.util.function.Consumer;
 /** Runs a node in this JVM, with the exit codes that {@code kvd} would have. */
 final class EmbeddedRunner extends NodeRunner {
 
-    /** What a shell reports after SIGKILL. */
+    /** The exit code that a shell reports after SIGKILL. */
     private static final int KILLED = 137;
 
-    /** Empty after the end, so that a stopped node takes no memory. */
+    /** The current run. Cleared when the node stops, so that its memory is freed. */
     private volatile Optional<NodeRun> run = Optional.empty();
 
     private volatile CompletableFuture<Integer> exitCode = completedFuture(0);
@@ -99,7 +99,7 @@ final class EmbeddedRunner extends NodeRunner {
         return !exitCode.isDone();
     }
 
-    /** Tests take a killed node for gone at once, so this waits too. */
+    /** Kills the node and waits, because tests assume that it is gone at once. */
     @Override
     public void kill() {
         killAndWait();
@@ -127,7 +127,7 @@ final class EmbeddedRunner extends NodeRunner {
         node().ifPresent(NodeSupervisor::resume);
     }
 
-    /** Waits for a start that is under way. */
+    /** The running node, if any. Waits for a start that is in progress. */
     private Optional<NodeSupervisor> node() {
         return run.flatMap(its -> its.started().handle((up, _) -> Optional.ofNullable(up)).join());
     }

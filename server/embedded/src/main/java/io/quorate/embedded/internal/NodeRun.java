@@ -14,10 +14,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
- * One run of a node in this JVM, from its start to its end. Any thread may call it.
+ * One run of a node in this JVM, from start to stop. Thread-safe.
  *
- * <p>A daemon thread of its own starts the node, waits, and ends it. So all threads of the node are
- * daemons, and no interrupt of a caller closes the node's files.
+ * <p>A dedicated daemon thread starts and stops the node. So all threads of the node are daemons,
+ * and interrupting a caller cannot close the node's files.
  */
 public final class NodeRun {
 
@@ -56,7 +56,7 @@ public final class NodeRun {
         }
     }
 
-    /** Where {@code kvd} would end its process, this halts only the node. */
+    /** Handles a fatal error by halting the node, where {@code kvd} would exit. */
     private void fail(Throwable cause) {
         boolean isFirst = failure.compareAndSet(null, cause);
         ending.complete(NodeSupervisor::halt);
@@ -67,7 +67,7 @@ public final class NodeRun {
         return config;
     }
 
-    /** Completes when the node listens. Fails if it cannot start; nothing is then open. */
+    /** Completes when the node listens. Fails if it cannot start, leaving nothing open. */
     public CompletableFuture<NodeSupervisor> started() {
         return started;
     }
@@ -82,7 +82,7 @@ public final class NodeRun {
         ending.complete(NodeSupervisor::closeAndWait);
     }
 
-    /** Begins to end the node as a kill would, unless it is ending already. */
+    /** Begins an abrupt stop, like a kill, unless the node is already stopping. */
     public void halt() {
         ending.complete(NodeSupervisor::halt);
     }

@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** Gives the test kit nodes and {@code kvctl} in this JVM. The service loader creates it. */
+/** Lets the test kit run nodes and {@code kvctl} in this JVM. Loaded by ServiceLoader. */
 public final class TestKitRuntime implements EmbeddedRuntime {
 
     @Override

@@ -17,10 +17,10 @@ import java.util.function.Predicate;
 /**
  * A client's write, with the functions that build its response.
  *
- * @param command the valid command, with the client's sequence number if the request has one
- * @param matches whether an outcome has the form of this write's
- * @param response makes the response when the command is done
- * @param receipt makes the header for an error that says that the write was done before
+ * @param command the validated command, with the client's sequence number if the request has one
+ * @param matches whether an outcome is of the kind that this write produces
+ * @param response builds the response when the command is done
+ * @param receipt builds the header of the error that reports the write as already applied
  */
 public record ClientWrite<T>(
         Command command,
@@ -29,8 +29,8 @@ public record ClientWrite<T>(
         Function<ReplicaPosition, ResponseHeader> receipt) {
 
     /**
-     * The outcome to report. The state knows a repeated write only by a checksum, so it may give
-     * the outcome of another write that had the same sequence number.
+     * The outcome to report. The state machine recognizes a retry only by a checksum, so it may
+     * return the outcome of another write with the same sequence number. That becomes a rejection.
      */
     public Outcome validate(Outcome outcome) {
         return command instanceof Command.Once once

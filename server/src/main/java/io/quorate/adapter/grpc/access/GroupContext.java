@@ -8,7 +8,10 @@ import io.quorate.replica.api.ReplicaMailbox;
 
 import java.util.concurrent.Executor;
 
-/** What the services of one consensus group share: their ways to its replica, and to respond. */
+/**
+ * What the services of one consensus group share: access to its replica, and the builders of
+ * response headers and errors.
+ */
 public record GroupContext(
         ReplicaMailbox mailbox,
         KeyspaceResolver names,
@@ -18,7 +21,7 @@ public record GroupContext(
         GrpcErrors failures) {
 
     /**
-     * @param pool reads views; must not be the loop
+     * @param pool runs reads of views; must not be the event loop
      */
     public static GroupContext of(
             ReplicaMailbox mailbox,

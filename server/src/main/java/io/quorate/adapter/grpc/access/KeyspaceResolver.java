@@ -27,13 +27,13 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /**
- * Resolves keyspace names in the state that this node has applied. If the node does not know a
- * name, it may only be behind. So the name is unknown only when a linearizable read has not found
- * it either. On the loop.
+ * Resolves keyspace names in the state that this node has applied. A node that does not know a name
+ * may just be lagging, so a name is reported as unknown only after a linearizable read has not
+ * found it either. Runs on the event loop.
  */
 public final class KeyspaceResolver {
 
-    /** A number that no keyspace has. The state machine refuses every command for it. */
+    /** A keyspace id that is never assigned. The state machine refuses every command for it. */
     private static final int NONE = 0;
 
     /** Reads in a keyspace. */
@@ -47,7 +47,7 @@ public final class KeyspaceResolver {
     private final Function<String, Optional<Keyspace>> applied;
     private final Supplier<Directory> directory;
 
-    /** For a group that knows no keyspaces but its own. */
+    /** Creates a resolver for a group that knows only its own keyspaces. */
     public KeyspaceResolver(
             Consumer<ReplicaInput> mailbox,
             GrpcErrors failures,
@@ -71,7 +71,7 @@ public final class KeyspaceResolver {
         this.directory = directory;
     }
 
-    /** The same names, and further ones that this group is responsible for. */
+    /** A resolver that also finds the keyspaces that {@code others} knows. */
     public KeyspaceResolver with(Function<String, Optional<Keyspace>> others) {
         return new KeyspaceResolver(
                 mailbox,
@@ -91,8 +91,8 @@ public final class KeyspaceResolver {
     }
 
     /**
-     * The keyspace of a fence. If there is none with this name, a number with which no lock is
-     * held. Throws the call's status if it is not in this group.
+     * The id of a fence's keyspace, or for an unknown name an id under which no lock is held.
+     * Throws a gRPC error if the keyspace is not in this group.
      */
     public int ofFence(String name) {
         Optional<Integer> here = find(name);
@@ -110,8 +110,8 @@ public final class KeyspaceResolver {
     }
 
     /**
-     * While group 1 cannot confirm a route, clients get the last known one, so other groups go on.
-     * It is marked, because another member may know better.
+     * Handles a failed lookup by redirecting to the last known route, if there is one, so that
+     * other groups stay available while group 1 is not. The route is marked as unconfirmed.
      */
     private Consumer<Failure> routeOrFail(String name, FailureCallback caller) {
         return why ->
@@ -127,17 +127,17 @@ public final class KeyspaceResolver {
         return ofWrite(write).isPresent();
     }
 
-    /** The keyspace of a write, if this node knows it. */
+    /** The keyspace id of a write, if this node knows it and the keyspace of its fence. */
     public Optional<Integer> ofWrite(RequestContext write) {
         boolean knowsFence = !write.hasFence() || find(write.getFence().getKeyspace()).isPresent();
         return knowsFence ? find(write.getKeyspace()) : Optional.empty();
     }
 
     /**
-     * Finds the keyspace of a write. The write stays with this keyspace, even if the name later
-     * means another one.
+     * Resolves the keyspace of a write. The write stays bound to this keyspace, even if the name is
+     * later reused.
      *
-     * @param then may throw the call's status
+     * @param then may throw a gRPC error, which fails the call
      */
     public void resolve(RequestContext write, StreamObserver<?> call, IntConsumer then) {
         Optional<Integer> known = ofWrite(write);
@@ -146,10 +146,10 @@ public final class KeyspaceResolver {
     }
 
     /**
-     * Finds a keyspace by its name. The caller stays with it, even if the name later means another
-     * one.
+     * Resolves a keyspace by name. The call stays bound to this keyspace, even if the name is later
+     * reused.
      *
-     * @param then may throw the call's status
+     * @param then may throw a gRPC error, which fails the call
      */
     public void resolve(String name, StreamObserver<?> call, IntConsumer then) {
         Optional<Integer> known = find(name);
@@ -177,7 +177,10 @@ public final class KeyspaceResolver {
         new NamedRead(request, name, _ -> Optional.empty(), caller, then).post();
     }
 
-    /** Reads keys in the same way. A linearizable read waits while they are locked. */
+    /**
+     * Reads keys in a named keyspace, if the guard allows it. A linearizable read waits while the
+     * keys are locked.
+     */
     public void read(
             ReadLevel level,
             String name,
@@ -192,7 +195,10 @@ public final class KeyspaceResolver {
         new NamedRead(level::read, name, guard::keys, caller, ifAdmitted).post();
     }
 
-    /** One read by name. If the name is unknown, it confirms the name and reads once more. */
+    /**
+     * One read by keyspace name. If the name is unknown, it looks the name up with a linearizable
+     * read and retries once.
+     */
     private final class NamedRead implements ReadCallback {
 
         private final Function<ReadCallback, ReplicaInput.Request> request;
@@ -238,8 +244,8 @@ public final class KeyspaceResolver {
         }
 
         /**
-         * A read of a keyspace that lives elsewhere may fail for what it asks of group 1's
-         * revisions.
+         * Redirects if the keyspace lives in another group: the read may have failed only because
+         * it asked for a revision that group 1 lacks.
          */
         @Override
         public void failed(Failure why) {
@@ -263,7 +269,7 @@ public final class KeyspaceResolver {
         mailbox.accept(level.read(callback(keys, caller::failed, ifLive)));
     }
 
-    /** Finds a keyspace in a state that is as current as the cluster's. */
+    /** Looks up a keyspace with a linearizable read. */
     public void confirm(String name, FailureCallback caller, IntConsumer then) {
         BiConsumer<KeyValueMachine, ReplicaPosition> lookup =
                 (_, _) ->

@@ -31,7 +31,7 @@ public sealed interface ReadLevel {
     /** The header of the response. */
     ResponseHeader header(ResponseHeaders headers, ReplicaPosition position);
 
-    /** The level that a request asks for. Throws the call's status if its options are invalid. */
+    /** The level that a request asks for. Throws a gRPC error if its options are invalid. */
     static ReadLevel of(RequestContext context, ResponseHeaders headers) {
         checkCompatible(context);
         return switch (context.getLevel()) {
@@ -47,8 +47,8 @@ public sealed interface ReadLevel {
     }
 
     /**
-     * Refuses options that the level ignores, because the client would rely on a promise that
-     * nothing keeps.
+     * Rejects options that the level would ignore, because the client would rely on a guarantee
+     * that it does not get.
      */
     private static void checkCompatible(RequestContext context) {
         ConsistencyLevel level = context.getLevel();
@@ -68,7 +68,7 @@ public sealed interface ReadLevel {
         }
     }
 
-    /** The current state. */
+    /** A linearizable or eventual read of the latest state. */
     record Current(ReplicaInput.ReadLevel level) implements ReadLevel {
 
         @Override
@@ -118,7 +118,7 @@ public sealed interface ReadLevel {
                     || guarantees.contains(SessionGuarantee.SESSION_GUARANTEE_UNSPECIFIED)) {
                 throw GrpcErrors.invalid("unknown session guarantee");
             }
-            // A longer time, or one beyond 2^63, means the replica's own limit.
+            // A wait of zero, of a day or more, or beyond 2^63 leaves the limit to the replica.
             long waitMs = context.getWaitMs();
             boolean isLimited = waitMs > 0 && waitMs < TimeUnit.DAYS.toMillis(1);
             return new Session(
@@ -132,7 +132,7 @@ public sealed interface ReadLevel {
         @Override
         public ReplicaInput.Request read(ReadCallback callback) {
             if (token.isNew()) return EVENTUAL.read(callback);
-            // The name of the keyspace may belong to a group that this node does not know yet.
+            // The session has used a group that this node does not know yet, so catch up first.
             if (token.usesGroupAfter(lastGroup)) return LINEARIZABLE.read(callback);
             Floor floor = token.requiredFloor(guarantees);
             return new ReplicaInput.ReadSession(floor, waitNanosMax, callback);
@@ -144,10 +144,10 @@ public sealed interface ReadLevel {
         }
     }
 
-    /** This node's state, if it is fresh enough. */
+    /** A bounded-staleness read of this node's state. */
     record Bounded(long stalenessNanosMax) implements ReadLevel {
 
-        /** A day. For a greater staleness, clients can use eventual reads. */
+        /** The largest staleness bound, one day. Beyond it, clients can use eventual reads. */
         private static final long MILLIS_MAX = TimeUnit.DAYS.toMillis(1);
 
         private static Bounded of(RequestContext context) {

@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Runs long reads off the event loop. The loop confirms each like any other read and takes a view,
- * and a pool reads the view.
+ * Runs long reads off the event loop. The loop waits for the consistency level, as for any read,
+ * and takes a view (a snapshot of the store), which a thread pool then reads.
  */
 public final class ViewReads {
 
@@ -39,7 +39,7 @@ public final class ViewReads {
     private final AtomicInteger open;
     private final AtomicInteger sorts;
 
-    /** Takes the pool that reads views. It must not be the loop. */
+    /** Creates the reader. The pool runs the reads of views, and must not be the event loop. */
     public ViewReads(
             KeyspaceResolver names,
             ResponseHeaders headers,
@@ -68,7 +68,7 @@ public final class ViewReads {
         return responseBudget;
     }
 
-    /** Counts the sorted ranges of the node. */
+    /** The number of sorted range reads in progress on this node. */
     public AtomicInteger sorts() {
         return sorts;
     }
@@ -80,12 +80,12 @@ public final class ViewReads {
     }
 
     /**
-     * Takes a view as soon as the level's condition holds.
+     * Takes a view as soon as the state satisfies the consistency level.
      *
      * @param keyspace the name of the keyspace to read
-     * @param failureCallback is notified of why the read failed, for example because there is no
-     *     such keyspace
-     * @param then called on the loop; it has to {@link #close close} the view
+     * @param failureCallback is told why the read failed, for example because there is no such
+     *     keyspace
+     * @param then called on the event loop; it must {@link #close close} the view
      */
     public void begin(
             ReadLevel level,

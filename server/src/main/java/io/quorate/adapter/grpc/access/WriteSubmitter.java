@@ -42,8 +42,8 @@ public final class WriteSubmitter {
     }
 
     /**
-     * Does a write and responds to the call. If the call ends before the write reaches the log, the
-     * write is dropped, because its client may have gone on to a newer one.
+     * Submits a write and responds to the call. If the call ends before the write reaches the log,
+     * the write is dropped, because its client may have gone on to a newer one.
      */
     public <T> void write(Permit permit, ClientWrite<T> write, StreamObserver<T> responses) {
         post(
@@ -55,9 +55,7 @@ public final class WriteSubmitter {
                 () -> !Responses.isCancelled(responses));
     }
 
-    /**
-     * Does a command and responds to the call. Throws the call's status if the command is invalid.
-     */
+    /** Submits a command and responds to the call. Throws a gRPC error if it is invalid. */
     public <T> void command(
             Permit permit,
             Command command,
@@ -67,9 +65,9 @@ public final class WriteSubmitter {
     }
 
     /**
-     * The same for a command whose outcome may mean a refusal.
+     * Submits a command whose outcome may amount to a rejection, and responds to the call.
      *
-     * @param validate turns such an outcome into that refusal
+     * @param validate turns such an outcome into that rejection
      */
     public <T> void command(
             Permit permit,
@@ -94,7 +92,7 @@ public final class WriteSubmitter {
             BiFunction<Outcome, ReplicaPosition, T> response,
             BiFunction<Rejection, ReplicaPosition, StatusRuntimeException> refusal,
             BooleanSupplier isWanted) {
-        // A command takes memory until it is done, even if its client does not wait for it.
+        // Keep the request's memory charged until the command ends, even if the client leaves.
         Runnable releaseMemory = CallMeter.ofCall().retain();
         Deadline deadline = Context.current().getDeadline();
         var callback =
@@ -121,7 +119,8 @@ public final class WriteSubmitter {
                         return isWanted.getAsBoolean();
                     }
 
-                    // A refusal in time tells the caller more than the end of its deadline.
+                    // How long to wait for locked keys: at most half the call's remaining time, so
+                    // that the caller gets a definite refusal rather than a timeout.
                     @Override
                     public long lockWaitNanos() {
                         return deadline == null

@@ -14,25 +14,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Holds the audit log's lines for a thread that appends them to a file, so that the loop never
- * waits for a disk. Lines wait while the file cannot be written. Those that find the queue full are
- * lost and counted, and a line says how many they were. Any thread may use it.
+ * Queues audit log lines for a thread that appends them to a file, so that the event loop never
+ * waits for a disk. Lines stay queued while the file cannot be written. If the queue is full, new
+ * lines are dropped, and a later line says how many. Thread-safe.
  */
 public final class AuditFile implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(AuditFile.class);
 
-    /** About 40,000 lines: some tenths of a second of a busy node. */
+    /** The queue's limit: about 40,000 lines, or some tenths of a second on a busy node. */
     private static final int QUEUE_BYTES_MAX = 8 << 20;
 
     private static final int BATCH_BYTES = 256 << 10;
 
-    /** How long lines gather, so that a busy node writes many at once. */
+    /** The delay before a write, so that a busy node writes many lines at once. */
     private static final long GATHER_MILLIS = 10;
 
     private static final long RETRY_MILLIS = 250;
 
-    /** A disk that has taken nothing for so long counts as broken. */
+    /** The disk counts as broken if no write has completed for this long. */
     private static final Duration STALL_MAX = Duration.ofSeconds(5);
 
     private static final long CLOSE_SECONDS_MAX = 2;
@@ -45,7 +45,7 @@ public final class AuditFile implements AutoCloseable {
             new ScheduledThreadPoolExecutor(
                     1, Thread.ofPlatform().name("audit").daemon().factory());
 
-    /** What is being written. Only the thread uses it. */
+    /** The batch being written. Only the writer thread uses it. */
     private ByteBuffer batch = ByteBuffer.allocate(0);
 
     private final ArrayDeque<byte[]> lines = new ArrayDeque<>();
@@ -79,7 +79,7 @@ public final class AuditFile implements AutoCloseable {
         }
     }
 
-    /** Never waits for the disk. */
+    /** Queues a line, or drops it if the queue is full. Never waits for the disk. */
     public void add(AuditLine line) {
         byte[] bytes = encode(line);
         synchronized (this) {
@@ -166,7 +166,7 @@ public final class AuditFile implements AutoCloseable {
         return true;
     }
 
-    /** Returns whether that is news. */
+    /** Records the result of a write. Returns true if it differs from the previous result. */
     private synchronized boolean succeeded() {
         boolean wasFailing = isFailing;
         isFailing = false;
@@ -174,7 +174,7 @@ public final class AuditFile implements AutoCloseable {
         return wasFailing;
     }
 
-    /** Returns whether that is news. */
+    /** Records the result of a write. Returns true if it differs from the previous result. */
     private synchronized boolean failed() {
         boolean wasFailing = isFailing;
         isFailing = true;
@@ -182,7 +182,7 @@ public final class AuditFile implements AutoCloseable {
         return !wasFailing;
     }
 
-    /** Writes what waits, if the disk takes it soon. */
+    /** Writes the queued lines and closes the file. Gives up after a short timeout. */
     @Override
     public void close() {
         synchronized (this) {

@@ -6,7 +6,7 @@ import java.time.format.DateTimeFormatterBuilder;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One line of the audit log, while it is put together. It begins with the present time. */
+/** Builds one line of the audit log. Its first field is the current time. */
 public final class AuditLine {
 
     private static final DateTimeFormatter TIME =
@@ -29,7 +29,7 @@ public final class AuditLine {
         return this;
     }
 
-    /** Adds what a request names. */
+    /** Adds the keyspace, keys or other objects that a request names. */
     AuditLine subject(RequestSubject subject) {
         if (!subject.fields().isEmpty()) fields.add(json -> json.writeRaw("," + subject.fields()));
         return this;

@@ -3,12 +3,12 @@ package io.quorate.adapter.grpc.audit;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
-/** What the audited calls of a node share. On the loop. */
+/** The state shared by all audited calls of a node. Used on the event loop. */
 public final class AuditLog {
 
     /**
-     * The heap for operations of pipelines that wait for their results. A follower that forwards
-     * them reads far ahead. Operations beyond it get no line, and count as lost.
+     * The heap limit for pipelined operations that await their results. A forwarding follower reads
+     * far ahead. Operations beyond the limit get no audit line, and count as lost.
      */
     private static final long PENDING_BYTES_MAX = 16 << 20;
 
@@ -25,7 +25,7 @@ public final class AuditLog {
         return file;
     }
 
-    /** Any thread may call this. Tasks keep their order. */
+    /** Runs a task on the event loop, in order of submission. Any thread may call this. */
     void onLoop(Runnable task) {
         try {
             loop.execute(task);

@@ -21,16 +21,16 @@ import java.util.List;
 import java.util.Queue;
 
 /**
- * Writes the lines of one call. A call gets a line at its first response, or at its end if it has
- * none. A stream that fails later gets a second one. A pipeline gets one for each operation. On the
- * loop, but services may respond from any thread.
+ * Writes the audit lines of one call: a line at its first response, or at its end if it has none. A
+ * stream that fails later gets a second line, and a pipeline gets one per operation. Runs on the
+ * event loop, but services may respond from any thread.
  */
 public final class AuditedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
-    /** Who makes a call. On the loop. */
+    /** Identifies the caller for the audit log. Called on the event loop. */
     public interface Origin {
 
-        /** Learns of a request, which may say who calls. */
+        /** Sees each request, because a sign-in request names the caller. */
         void requested(Object request);
 
         /** Adds the fields that say who calls, and from where. */
@@ -39,7 +39,7 @@ public final class AuditedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
     private static final String OK = "OK";
 
-    /** The client has left before the outcome was known. A write may be done. */
+    /** The outcome if the client left before the result was known. A write may have applied. */
     private static final String CANCELLED = "CANCELLED";
 
     private record Operation(String call, RequestSubject subject) {
@@ -56,7 +56,7 @@ public final class AuditedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     /** The operations that wait for their results, which come in this order. */
     private final Queue<Operation> pending = new ArrayDeque<>();
 
-    /** How many operations behind these found no place. */
+    /** How many operations after those in {@code pending} did not fit in the heap limit. */
     private int untracked;
 
     private RequestSubject subject = RequestSubject.NONE;
@@ -72,7 +72,7 @@ public final class AuditedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         this.name = method.substring(method.lastIndexOf('.') + 1).replace('/', '.');
     }
 
-    /** The listener of this call, which passes everything on to another. */
+    /** Wraps the call's listener, to record its requests and its end. */
     public ServerCall.Listener<Q> listener(ServerCall.Listener<Q> next) {
         return new SimpleForwardingServerCallListener<>(next) {
             @Override
@@ -183,7 +183,10 @@ public final class AuditedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         return result.hasFailure() ? result.getFailure().getDetail().getReason().name() : OK;
     }
 
-    /** The reason that the client gets, or else gRPC's code. Messages may quote a request. */
+    /**
+     * The outcome to log: the error reason that the client gets, or else the gRPC code. Never the
+     * error message, which may quote the request.
+     */
     private static String outcome(Status status, Metadata trailers) {
         if (status.isOk()) return OK;
         try {

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 
-/** Writes fields as JSON in ASCII, so that no text can end a line for any reader. */
+/** Writes JSON fields in pure ASCII, so that no parser sees a line break inside a value. */
 final class JsonFields {
 
     private static final JsonFactory FACTORY =

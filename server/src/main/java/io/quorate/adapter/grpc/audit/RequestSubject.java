@@ -1,13 +1,14 @@
 package io.quorate.adapter.grpc.audit;
 
 /**
- * What a request names, as it stands in the audit log. It holds nothing else of the request.
+ * The keyspace, keys or other objects that a request names, as written in the audit log. It holds
+ * nothing else of the request.
  *
  * @param fields as {@link JsonFields} writes them
  */
 record RequestSubject(String fields) {
 
-    /** Of a call that was refused before its request was read. */
+    /** The empty subject, for a call that was refused before its request was read. */
     static final RequestSubject NONE = new RequestSubject("");
 
     static RequestSubject of(Object request) {

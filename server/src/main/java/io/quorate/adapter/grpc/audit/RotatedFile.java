@@ -23,7 +23,7 @@ final class RotatedFile {
     private final Path path;
     private FileChannel channel;
 
-    /** Which file is open, whatever its name is by now. */
+    /** The open file's key (its inode), which stays the same if the file is renamed. */
     private Optional<Object> identity = Optional.empty();
 
     RotatedFile(Path path) throws IOException {
@@ -31,7 +31,7 @@ final class RotatedFile {
         this.channel = open();
     }
 
-    /** If this fails, the buffer stands at the first line that was not written whole. */
+    /** Appends lines. On failure, the buffer is left at the first line not fully written. */
     void append(ByteBuffer lines) throws IOException {
         try {
             if (identity.isEmpty() || !identity.equals(identityAtPath())) {
@@ -62,12 +62,12 @@ final class RotatedFile {
             opened.close();
             throw failure;
         }
-        // If the name has passed to another file meanwhile, the next append opens it again.
+        // If the file was rotated while being opened, the next append reopens the path.
         identity = before;
         return opened;
     }
 
-    /** A full disk or a power cut may have left half a line, which must not spoil the next. */
+    /** Whether the file ends in a partial line, as a full disk or a power cut may leave. */
     private boolean endsWithinLine() throws IOException {
         if (!Files.isRegularFile(path) || !Files.isReadable(path)) return false;
         try (var reader = FileChannel.open(path)) {
@@ -90,7 +90,7 @@ final class RotatedFile {
         try {
             channel.close();
         } catch (IOException gone) {
-            // The descriptor is free all the same, and the next append reports a lasting fault.
+            // The descriptor is released anyway, and the next append reports any lasting fault.
         }
     }
 

@@ -28,12 +28,12 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 
-/** Writes the keyspace and the keys of one request, or whatever else it names. */
+/** Writes the keyspace, keys or other objects that a request names into an audit line. */
 final class SubjectWriter {
 
     /**
-     * The only fields that are copied from other requests. So a new field, which may hold a value
-     * or a secret, stays out until it is added here.
+     * The allowlist of fields to log from requests that have no case of their own below. A new
+     * field, which may hold a value or a secret, is not logged until it is added here.
      */
     private static final Set<String> NAMING =
             Set.of(
@@ -72,10 +72,10 @@ final class SubjectWriter {
                     "key_name",
                     "fingerprint");
 
-    /** The bytes of names and keys in a line: more than the two longest keys of a range. */
+    /** The limit on bytes of names and keys per line. A range of two longest keys fits. */
     private static final int BYTES_MAX = 32 << 10;
 
-    /** What each field and element counts, so that many empty ones are bounded too. */
+    /** The bytes charged per field or list element, so that many empty ones are limited too. */
     private static final int FIELD_BYTES = 16;
 
     private final JsonGenerator json;
@@ -163,7 +163,7 @@ final class SubjectWriter {
             case String text -> json.writeString(text.substring(0, take(text.length())));
             case EnumValueDescriptor constant -> json.writeString(constant.getName());
             case Boolean claim -> json.writeBoolean(claim);
-            // As protobuf's own JSON has it, because many readers round large numbers.
+            // A string, as in protobuf's JSON, because many parsers round large numbers.
             case Long number -> json.writeString(Long.toUnsignedString(number));
             default -> json.writeString(value.toString());
         }
@@ -189,7 +189,7 @@ final class SubjectWriter {
         else json.writeBinaryField(name + "_base64", bytes.toByteArray());
     }
 
-    /** How much of so many bytes may be written. */
+    /** Charges bytes to the line's budget, and returns how many of them may be written. */
     private int take(int wanted) {
         int granted = Math.clamp(bytesLeft, 0, wanted);
         bytesLeft -= wanted;

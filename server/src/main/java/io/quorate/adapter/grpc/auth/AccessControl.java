@@ -35,7 +35,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The users of one node: it guards the calls at both ports, and holds what they share. On the loop.
+ * Authentication and authorization on one node: creates the interceptors for both ports, and holds
+ * their shared state. Runs on the event loop.
  */
 public final class AccessControl {
 
@@ -44,7 +45,7 @@ public final class AccessControl {
 
     private static final Logger LOG = LoggerFactory.getLogger(AccessControl.class);
 
-    /** Where a call has come in. */
+    /** The port at which a call arrived. */
     public enum Port {
         CLIENTS,
         PEERS
@@ -57,7 +58,10 @@ public final class AccessControl {
     private final Passwords passwords;
     private final Authenticator authenticator;
 
-    /** Each change costs every group an entry and group 1 a flush, and needs no right. */
+    /**
+     * Rate-limits a user's sign-outs and password changes. They need no right, yet each costs a log
+     * entry in every group and a flush in group 1.
+     */
     private final Throttle ownChanges =
             new Throttle("sign-outs and new passwords of this user", System::nanoTime);
 
@@ -75,8 +79,9 @@ public final class AccessControl {
 
     /**
      * @param firstGroup takes the requests to the replica of group 1
-     * @param staleMax how long the node judges without a leader of group 1; empty for no limit
-     * @param passwordRounds of the hash of each new password
+     * @param staleMax how long the node keeps authorizing without a leader of group 1; empty for no
+     *     limit
+     * @param passwordRounds the hash iterations for each new password
      */
     public AccessControl(
             Executor loop,
@@ -95,13 +100,13 @@ public final class AccessControl {
         this.authenticator = new Authenticator(rights, sync, tokens);
     }
 
-    /** Knows a consensus group from now on. */
+    /** Registers a consensus group's state, for use in authorizing calls. */
     public void add(GroupId group, KeyValueMachine state) {
         rights.add(group, state);
         areUsersOn = rights.first().isEnabled();
     }
 
-    /** Takes the members and the leader from the engine of group 1. */
+    /** Sets group 1's engine as the source of the members and the leader. */
     public void follow(EngineView first) {
         cluster = Optional.of(first);
     }
@@ -111,10 +116,11 @@ public final class AccessControl {
     }
 
     /**
-     * The guard of one port. It comes before everything that forwards or serves a call. It guards
-     * while users are off too, because a call may still be open when they are turned on.
+     * The interceptor that authorizes calls at one port. It must precede anything that forwards or
+     * serves a call. It runs while users are off too, because a call may still be open when they
+     * are turned on.
      *
-     * @param groupOf the group that a call names; may throw the call's status
+     * @param groupOf the group that a call names; may throw a gRPC error
      */
     public ServerInterceptor guard(
             Port port, Policies policies, Function<Metadata, GroupId> groupOf) {
@@ -122,10 +128,11 @@ public final class AccessControl {
     }
 
     /**
-     * Finds out whether a call at the client port is signed in, for those who would read its
-     * request before the guard. The requests of strangers must take no memory.
+     * Checks whether a call at the client port is signed in, for interceptors that read its request
+     * before authorization. Unauthenticated requests must take no memory.
      *
-     * @param stranger runs in a context in which the guard refuses the call without a second check
+     * @param stranger runs if the call is unauthenticated, in a context in which the guard refuses
+     *     it without a second check
      */
     public void checkSignIn(
             ServerCall<?, ?> call, Metadata headers, Runnable signedIn, Runnable stranger) {
@@ -146,9 +153,9 @@ public final class AccessControl {
     }
 
     /**
-     * Whether users are on, and this node cannot tell at once that a caller is signed in.
+     * Whether users are on, and this node cannot tell at once that the caller is signed in.
      *
-     * @param authorization the value of that header
+     * @param authorization the value of the authorization header
      */
     public boolean isStranger(ServerCall<?, ?> call, Optional<String> authorization) {
         return rights.first().isEnabled()
@@ -158,7 +165,7 @@ public final class AccessControl {
                         .isEmpty();
     }
 
-    /** Verifies a token that this node has not seen, so that {@link #isStranger} knows it. */
+    /** Verifies a token that is new to this node, and caches it for {@link #isStranger}. */
     public void verify(ServerCall<?, ?> call, Optional<String> authorization, Runnable then) {
         var headers = new Metadata();
         authorization.ifPresent(its -> headers.put(AuthorizationHeader.KEY, its));
@@ -166,7 +173,10 @@ public final class AccessControl {
         authenticator.read(headers, remote, remote.ipAddress(), _ -> then.run(), _ -> then.run());
     }
 
-    /** This node may lag, so it catches up before it refuses. */
+    /**
+     * Checks that a credential is signed in. Before refusing, catches up with group 1, because this
+     * node may lag.
+     */
     private void awaitSignIn(Credential shown, Runnable signedIn, Consumer<Credential> refuse) {
         if (authenticator.isSignedIn(shown)) {
             signedIn.run();
@@ -189,7 +199,10 @@ public final class AccessControl {
         return browserHeader.address(headers).orElseGet(remote::ipAddress);
     }
 
-    /** Keeps links in plain text out while users are on: whoever opens one is a member. */
+    /**
+     * An interceptor that refuses plain-text peer links from other machines while users are on,
+     * because anyone who opens a link acts as a member.
+     */
     public ServerInterceptor linkGuard() {
         return new ServerInterceptor() {
             @Override
@@ -208,8 +221,7 @@ public final class AccessControl {
     }
 
     /**
-     * Whether a caller at the peer port is a present member. In plain text, only loopback is
-     * believed.
+     * Whether a caller at the peer port is a current member. Without TLS, only loopback is trusted.
      */
     boolean isMember(RemoteEnd remote) {
         if (!remote.isEncrypted()) return remote.address().getAddress().isLoopbackAddress();
@@ -234,8 +246,8 @@ public final class AccessControl {
     }
 
     /**
-     * Judges the open streams again: all if rights have changed, and once a second those that have
-     * expired.
+     * Reauthorizes open streams: all if rights have changed, and once a second those whose
+     * credential has expired.
      */
     public void tick() {
         boolean wasTooStale = sync.isTooStale();
@@ -285,7 +297,7 @@ public final class AccessControl {
         return audit;
     }
 
-    /** Keeps users within limits. To be called before the first call. */
+    /** Sets the per-user limiter. Call before the first request. */
     public void setLimiter(UserLimiter ofUsers) {
         limiter = Optional.of(ofUsers);
     }
@@ -298,7 +310,7 @@ public final class AccessControl {
         return browserHeader;
     }
 
-    /** To hear a leader is not enough: the node must also apply what it has committed. */
+    /** Whether this node knows a leader of group 1 and keeps applying what that commits. */
     private boolean followsLeader() {
         if (cluster.flatMap(EngineView::leader).isEmpty() || rights.appliedIndex() < awaitedIndex)
             return false;

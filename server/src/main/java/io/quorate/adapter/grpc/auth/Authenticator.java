@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Finds out which user a call's credential proves. On the loop. */
+/** Authenticates calls: maps a credential to a user. Runs on the event loop. */
 final class Authenticator {
 
     private final KnownRights known;
@@ -30,7 +30,7 @@ final class Authenticator {
     private final Map<String, User> byName = new HashMap<>();
     private final Map<String, User> byApiKey = new HashMap<>();
 
-    /** Saves the hash for each call. It has only keys that exist, so the accounts bound it. */
+    /** Caches API keys, to avoid a hash per call. Holds only valid keys, so it is bounded. */
     private final Map<String, Credential> usedApiKeys = new HashMap<>();
 
     Authenticator(KnownRights known, RightsSync sync, Tokens tokens) {
@@ -40,8 +40,8 @@ final class Authenticator {
     }
 
     /**
-     * Reads the credential of a call at the client port. It answers at once, unless it has to
-     * verify a token.
+     * Reads the credential of a call at the client port. Calls back at once, unless a token has to
+     * be verified.
      */
     void read(
             Metadata headers,
@@ -63,7 +63,7 @@ final class Authenticator {
         return known(Optional.ofNullable(headers.get(AuthorizationHeader.KEY)), remote);
     }
 
-    /** The same from the value of its authorization header. */
+    /** The credential from an authorization header, unless it may be an unverified token. */
     Optional<Credential> known(Optional<String> header, RemoteEnd remote) {
         if (header.isEmpty()) return Optional.of(certificate(remote));
         String secret = secret(header.get());
@@ -108,8 +108,8 @@ final class Authenticator {
     }
 
     /**
-     * The caller that a credential proves now; empty if it proves none. Its generation is judged
-     * later.
+     * The caller that a credential authenticates now, if any. The caller's generation, which
+     * reveals revocation, is checked later.
      */
     Optional<Caller> caller(Credential credential) {
         return switch (credential) {
@@ -134,7 +134,7 @@ final class Authenticator {
         };
     }
 
-    /** Whether a credential proves a user, or else anonymous has a right. */
+    /** Whether a credential authenticates a user, or is anonymous and anonymous has a right. */
     boolean isSignedIn(Credential credential) {
         Optional<Caller> caller = caller(credential);
         return caller.isPresent()

@@ -17,7 +17,7 @@ import io.quorate.v1.SignInRequest;
 
 import java.util.Optional;
 
-/** Puts one call into the audit log, and says there who makes it. On the loop. */
+/** Adds one call to the audit log, and identifies its caller. Runs on the event loop. */
 final class CallAuditor implements AuditedCall.Origin {
 
     private final AccessControl node;
@@ -33,7 +33,7 @@ final class CallAuditor implements AuditedCall.Origin {
         this.remote = remote;
     }
 
-    /** Starts the call, unless it must have a line that the log would not take. */
+    /** Starts the call, or refuses it if it must be audited and the log is not writable. */
     <Q, A> ServerCall.Listener<Q> start(
             AccessPolicy policy,
             ServerCall<Q, A> call,
@@ -51,7 +51,7 @@ final class CallAuditor implements AuditedCall.Origin {
         return new ServerCall.Listener<>() {};
     }
 
-    /** Sign-ins and administration do. Data goes on. */
+    /** Whether a call must be audited to proceed: sign-ins and administration, but not data. */
     private static boolean needsLine(AccessPolicy policy) {
         return switch (policy) {
             case ACCESS_OPEN,
@@ -74,7 +74,7 @@ final class CallAuditor implements AuditedCall.Origin {
         };
     }
 
-    /** A name that no user has may be a password in the wrong field. */
+    /** Notes who is signing in, but only a known user: another name may be a misplaced password. */
     @Override
     public void requested(Object request) {
         if (request instanceof SignInRequest signIn)

@@ -21,8 +21,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Decides on one call by its method's policy and the rights that this node knows now: when the call
- * begins, at each request, and while it stays open. On the loop.
+ * Authorizes one call by its method's policy and the rights that this node knows now: when the call
+ * begins, at each request, and while it stays open. Runs on the event loop.
  */
 final class CallJudge {
 
@@ -31,15 +31,17 @@ final class CallJudge {
 
         record Allowed() implements Verdict {}
 
-        /** The refusal is final only when this node has caught up with the leader. */
+        /**
+         * Refused for now. The refusal is final only once this node has caught up with the leader.
+         */
         record Refused(StatusRuntimeException why) implements Verdict {}
 
         /**
-         * A right is missing, and something later refuses what needs it. A catch-up may bring it.
+         * A right is missing, but a later check does the refusing. A catch-up may bring the right.
          */
         record Doubtful() implements Verdict {}
 
-        /** No change of the rights can allow the call. */
+        /** Refused for good: no change of the rights can allow the call. */
         record Rejected(StatusRuntimeException why) implements Verdict {}
     }
 
@@ -53,12 +55,12 @@ final class CallJudge {
     private final Permit permit;
     private Credential credential = new Credential.None();
 
-    /** Whether a request was let in. From then on the caller stays who it is. */
+    /** Whether a request was admitted. From then on, the caller's identity must not change. */
     private boolean isBound;
 
     private long judgedVersion;
 
-    /** Whether the credential has proved the permit's caller. */
+    /** Whether the credential has authenticated the permit's caller. */
     private boolean isIdentified;
 
     CallJudge(
@@ -109,7 +111,7 @@ final class CallJudge {
                 || node.sync().isTooStale();
     }
 
-    /** A request was let in. */
+    /** Records that a request was admitted, which fixes the caller's identity. */
     void admitted() {
         isBound = true;
         if (areUsersOn()
@@ -118,7 +120,7 @@ final class CallJudge {
             node.calls().anonymousRequest();
     }
 
-    /** Who calls, as far as that is known. A user that was deleted has only its number. */
+    /** The caller's user name, if known. A deleted user appears as its number. */
     Optional<String> userName() {
         if (isIdentified) {
             return permit.caller()
@@ -136,14 +138,14 @@ final class CallJudge {
         return remote.user().filter(_ -> isByCertificate);
     }
 
-    /** Counts a change that a user makes to itself, or else returns its refusal. */
+    /** Rate-limits a user's change to its own account. Returns the refusal, if any. */
     Optional<StatusRuntimeException> chargeOwnChange() {
         if (policy != AccessPolicy.ACCESS_ROOT_OR_SELF) return Optional.empty();
         return limitedCaller()
                 .flatMap(caller -> node.ownChanges().take(Long.toString(caller.user())));
     }
 
-    /** The caller, if the limits for each user hold for it. */
+    /** The caller, if per-user limits apply to it: not to root, and not at the peer port. */
     Optional<Caller> limitedCaller() {
         if (port != AccessControl.Port.CLIENTS || !isIdentified) return Optional.empty();
         return permit.caller()
@@ -159,7 +161,7 @@ final class CallJudge {
         return node.rights().newest(group).isEnabled();
     }
 
-    /** Judges the call, and one of its requests if it has come. */
+    /** Authorizes the call, and the given request if one has arrived. */
     Verdict judge(Optional<Object> request) {
         judgedVersion = node.rights().newest(group).version();
         boolean isOfPeer = port == AccessControl.Port.PEERS;
@@ -167,7 +169,7 @@ final class CallJudge {
         boolean isAlwaysJudged =
                 policy == AccessPolicy.ACCESS_MEMBER || policy == AccessPolicy.ACCESS_FIRST_USER;
         if (!isAlwaysJudged && !areUsersOn()) return whileUsersAreOff();
-        // Only anonymous could go on after that, and this node would refuse it.
+        // Open mode would leave only anonymous access, which this node is set to refuse.
         if (node.requiresUsers()
                 && request.orElse(null) instanceof EnableAuthRequest enable
                 && enable.getOpen()) return new Verdict.Rejected(AccessErrors.usersRequired());
@@ -195,14 +197,17 @@ final class CallJudge {
     }
 
     /**
-     * Judges only the credential. The replica ends a watch that has lost its right, at the exact
-     * revision.
+     * Checks only the credential, not the rights. The replica itself ends a watch that has lost its
+     * right, at the exact revision.
      */
     Verdict judgeCredential() {
         return areUsersOn() ? identify().orElse(ALLOWED) : whileUsersAreOff();
     }
 
-    /** The status stays open, because nodes that join and kvctl ask for it. */
+    /**
+     * The decision while users are off. Even if this node requires users, the status call is
+     * allowed, because joining nodes and kvctl need it.
+     */
     private Verdict whileUsersAreOff() {
         boolean isOpen =
                 policy == AccessPolicy.ACCESS_OPEN
@@ -225,8 +230,8 @@ final class CallJudge {
     }
 
     /**
-     * A node that wants to join has to ask for the status. Neither it nor a removed one learns more
-     * than anonymous.
+     * Authorizes a caller with only a node certificate. A joining node must be able to ask for the
+     * status, but a node that is not a member sees no more than anonymous.
      */
     private Verdict ofNodeAsClient() {
         if (node.isMember(remote)) return ofNode();
@@ -234,7 +239,7 @@ final class CallJudge {
         return group.isFirst() ? ALLOWED : refused(Access.DENIED);
     }
 
-    /** A node is never a user. */
+    /** Authorizes a node's own call. A node may use only the methods meant for members. */
     private Verdict ofNode() {
         if (policy != AccessPolicy.ACCESS_MEMBER && policy != AccessPolicy.ACCESS_SIGNED_IN_OR_NODE)
             return rejected(Access.DENIED);
@@ -242,9 +247,13 @@ final class CallJudge {
         return ALLOWED;
     }
 
-    /** The operations of a pipeline are refused one by one, and numbered writes by the log. */
+    /**
+     * Authorizes one request. A missing right does not fail a whole pipeline, whose operations are
+     * refused one by one, nor a write with a sequence number, which the state machine refuses.
+     */
     private Verdict ofRequest(Object request) {
-        // Else a stolen key or certificate could make a password that outlives its revocation.
+        // Setting a password needs a token or root. Otherwise a stolen API key or certificate could
+        // set a password that outlives its revocation.
         boolean knowsPassword =
                 credential instanceof Credential.Token
                         || credential instanceof Credential.Forwarded;
@@ -277,11 +286,11 @@ final class CallJudge {
         return access == Access.ALLOWED ? ALLOWED : refused(access);
     }
 
-    /** Puts the caller into the permit, or says why the credential does not count. */
+    /** Authenticates the caller and stores it in the permit. Returns the refusal, if any. */
     private Optional<Verdict> identify() {
         if (credential
                 instanceof Credential.Unchecked(Credential shown, StatusRuntimeException why)) {
-            // The audit log names the user.
+            // Identify the user anyway, for the audit log.
             node.authenticator().caller(shown).ifPresent(this::setCaller);
             return Optional.of(new Verdict.Rejected(why));
         }
@@ -300,7 +309,10 @@ final class CallJudge {
         isIdentified = true;
     }
 
-    /** An operator must be able to see why a member has no leader, and to promote its site. */
+    /**
+     * Whether the method is allowed even with stale rights. An operator must be able to see why a
+     * member has no leader, and to promote its site.
+     */
     private boolean isOfRecovery() {
         return policy == AccessPolicy.ACCESS_SIGNED_IN_OR_NODE
                 || policy == AccessPolicy.ACCESS_OBSERVE

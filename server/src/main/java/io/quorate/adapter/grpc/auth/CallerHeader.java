@@ -8,7 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The header with which a member tells another whose call it forwards. Only a member is believed.
+ * The header that names the original caller of a forwarded call. It is trusted only from a member.
  *
  * @param address the client's IP address; empty for a call that the member has made itself
  */

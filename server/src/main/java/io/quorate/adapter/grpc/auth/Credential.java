@@ -9,16 +9,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What a call shows to prove who it is. It is checked again as long as the call lasts. */
+/** What a call presents to authenticate. It is rechecked for as long as the call lasts. */
 sealed interface Credential {
 
-    /** Nothing, or nothing that matters while users are off. */
+    /** No credential, or one that is ignored because users are off. */
     record None() implements Credential {}
 
-    /** Something that this node could not check. */
+    /** A credential that this node could not check. */
     record Unchecked(Credential shown, StatusRuntimeException why) implements Credential {}
 
-    /** Something that proves nothing. */
+    /** A malformed, forged or unknown credential. */
     record Invalid() implements Credential {}
 
     /**
@@ -27,7 +27,7 @@ sealed interface Credential {
     record Certificate(Optional<String> user, List<String> fingerprints) implements Credential {}
 
     /**
-     * @param sha256 in hex, because a string computes its hash code only once
+     * @param sha256 the key's hash in hex, because a string caches its hash code
      */
     record ApiKey(String sha256) implements Credential {
 
@@ -37,10 +37,10 @@ sealed interface Credential {
     }
 
     /**
-     * What a token says, after its signature was verified.
+     * The claims of a token whose signature was verified.
      *
      * @param expiresMillis by the wall clock of the member that signed it
-     * @param renewedUntilMillis of a sliding token: its end at this member
+     * @param renewedUntilMillis for a sliding token, its current expiry at this member
      */
     record Token(
             long epoch, Caller caller, long expiresMillis, Optional<AtomicLong> renewedUntilMillis)
@@ -61,6 +61,6 @@ sealed interface Credential {
         }
     }
 
-    /** The word of the member that has forwarded the call. */
+    /** The caller as named by the member that forwarded the call. */
     record Forwarded(Caller caller) implements Credential {}
 }

@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * One thread with a bounded queue, for work that is too slow for the loop. It starts with its first
- * task.
+ * One thread with a bounded queue, for cryptography that is too slow for the event loop. The thread
+ * starts with its first task.
  */
 final class CryptoWorker {
 
@@ -39,9 +39,7 @@ final class CryptoWorker {
                         Thread.ofPlatform().name(work).daemon().factory());
     }
 
-    /**
-     * Runs a task, and passes its result on, on the loop. If the queue is full, it refuses at once.
-     */
+    /** Runs a task, and delivers its result on the event loop. Refuses if the queue is full. */
     <T> void run(Supplier<T> task, Consumer<StatusRuntimeException> refused, Consumer<T> then) {
         try {
             thread.execute(() -> deliver(task.get(), then));

@@ -18,10 +18,10 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** What this node knows of users and keyspaces, in all its groups. On the loop. */
+/** What this node knows of users and keyspaces, in all its groups. Used on the event loop. */
 public final class KnownRights {
 
-    /** A number that no keyspace has, so only grants for all keyspaces cover it. */
+    /** The id for an unknown keyspace. Only grants for all keyspaces cover it. */
     private static final int NO_KEYSPACE = -1;
 
     private record Lookup(Accounts accounts, Caller caller, Optional<Privileges> found) {}
@@ -30,11 +30,11 @@ public final class KnownRights {
     private final Map<GroupId, KeyValueMachine> states = new HashMap<>();
     private final Supplier<Directory> directory;
 
-    /** Also in the map. Each call reads it a dozen times. */
+    /** Group 1's entry of {@code states}, cached because each call reads it a dozen times. */
     private Optional<KeyValueMachine> first = Optional.empty();
 
     /**
-     * @param directory the newest that this node has seen
+     * @param directory the newest keyspace directory that this node has seen
      */
     KnownRights(Supplier<Directory> directory) {
         this.directory = directory;
@@ -50,12 +50,15 @@ public final class KnownRights {
         if (group.isFirst()) first = Optional.empty();
     }
 
-    /** The accounts of group 1, which alone have the secrets. */
+    /** Group 1's accounts, the only copy that includes the secrets. */
     public Accounts first() {
         return first.isPresent() ? first.get().accounts() : Accounts.NONE;
     }
 
-    /** As {@link Accounts#judge}. Calls come in bursts, and each is judged several times. */
+    /**
+     * Like {@link Accounts#judge}, but caches the last caller's privileges, because calls come in
+     * bursts and each is checked several times.
+     */
     @SuppressWarnings("ReferenceEquality") // Each change makes a new instance.
     Access judge(Accounts accounts, Caller caller, Predicate<Privileges> demands) {
         if (!accounts.isEnabled()) return Access.ALLOWED;
@@ -89,7 +92,7 @@ public final class KnownRights {
         return first.orElseThrow().epoch();
     }
 
-    /** Whether a consensus group, and not a ring, has this number here. */
+    /** Whether this id belongs to a consensus group on this node, rather than a ring. */
     boolean hasLog(GroupId group) {
         return states.containsKey(group);
     }
@@ -99,7 +102,7 @@ public final class KnownRights {
         return keyspace(GroupId.FIRST, name) != NO_KEYSPACE;
     }
 
-    /** The number of the keyspace that a name means in a call for a group. */
+    /** The id of the named keyspace, as resolved for a call to the given group. */
     int keyspace(GroupId group, String name) {
         if (name.isEmpty() || name.equals(Keyspaces.DEFAULT_NAME)) return Keyspaces.DEFAULT;
         Optional<Keyspace> own = group.isFirst() ? Optional.empty() : keyspaceOf(group);
@@ -119,7 +122,7 @@ public final class KnownRights {
                 || user.sees(keyspaceOf(group).map(Keyspace::id).orElse(NO_KEYSPACE));
     }
 
-    /** The keyspaces whose groups have not applied a version of the accounts on this node. */
+    /** The keyspaces whose groups on this node have not yet applied this accounts version. */
     public List<String> laggingKeyspaces(long version) {
         return directory.get().locations().stream()
                 .filter(

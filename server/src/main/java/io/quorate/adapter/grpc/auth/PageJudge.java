@@ -20,8 +20,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * Judges a request at the HTTP port as it would a call with the same secret. Any thread may use it.
- * Its stages complete on the loop with the user's name, or fail with {@link CallFailedException}.
+ * Authorizes a request at the HTTP port like a gRPC call with the same secret. Thread-safe. Its
+ * stages complete on the event loop with the user's name, or fail with {@link CallFailedException}.
  */
 public final class PageJudge {
 
@@ -34,13 +34,13 @@ public final class PageJudge {
     }
 
     /**
-     * Who asks for a page.
+     * A request for a page, and who makes it.
      *
      * @param secret a token or an API key
      */
     public record Request(String path, InetAddress address, Optional<String> secret) {
 
-        /** Names no secret, because it may reach a log. */
+        /** Omits the secret, because this text may reach a log. */
         @Override
         public String toString() {
             return path;
@@ -48,7 +48,8 @@ public final class PageJudge {
     }
 
     /**
-     * By the policy of the status, so that the console also opens while the rights are too stale.
+     * Requires a signed-in user. Uses the status call's policy, so that the console opens even
+     * while this node's rights are too stale.
      */
     public CompletionStage<String> requireUser(Request request) {
         return require(AccessPolicy.ACCESS_SIGNED_IN_OR_NODE, request);
@@ -97,7 +98,10 @@ public final class PageJudge {
                     .read(headers, remote, remote.ipAddress(), this::refuse, this::judge);
         }
 
-        /** A page is simply asked for again, so a refusal counts even if the catch-up fails. */
+        /**
+         * Authorizes the request, catching up before a refusal. The refusal stands even if the
+         * catch-up fails, because a page is easy to reload.
+         */
         private void judge(Credential credential) {
             judge.setCredential(credential);
             if (whyNot().isEmpty()) admit();

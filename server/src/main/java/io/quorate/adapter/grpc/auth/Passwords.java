@@ -15,13 +15,15 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/** Hashes and checks passwords off the loop, and remembers the results. On the loop. */
+/**
+ * Hashes and checks passwords on a worker thread, and caches the results. Call on the event loop.
+ */
 public final class Passwords {
 
-    /** About a quarter of a minute of work. */
+    /** The limit on queued password hashes: about 15 seconds of work. */
     private static final int WAITING_MAX = 64;
 
-    /** So one address cannot fill the queue. */
+    /** The limit on queued checks per address, so that one address cannot fill the queue. */
     static final int WAITING_PER_ADDRESS_MAX = WAITING_MAX / 2;
 
     private static final int REMEMBERED_MAX = 4_096;
@@ -35,13 +37,13 @@ public final class Passwords {
     private final CryptoWorker worker;
     private final Throttle throttle;
 
-    /** The right passwords, as HMACs under a key of this process, by their stored hashes. */
+    /** Caches correct passwords by stored hash, as HMACs under a key of this process. */
     private final RecentlyUsed<String, Bytes> remembered = new RecentlyUsed<>(REMEMBERED_MAX);
 
-    /** The HMACs of wrong attempts. To repeat one tells nothing new, so that is not charged. */
+    /** The HMACs of wrong attempts. Repeating one reveals nothing, so it is not throttled. */
     private final RecentlyUsed<Bytes, Boolean> wrong = new RecentlyUsed<>(REMEMBERED_MAX);
 
-    /** How many checks each network waits for. */
+    /** The number of pending checks per client network. */
     private final Map<String, Integer> waiting = new HashMap<>();
 
     /** The callers that wait for the same check, so that many clients of one user cost one hash. */
@@ -56,7 +58,7 @@ public final class Passwords {
         this.throttle = Throttle.ofSignIns(clock);
     }
 
-    /** Passes the hash of a new password on; an empty one for an empty password. */
+    /** Hashes a new password. An empty password gives an empty hash. */
     public void hash(
             String password, Consumer<StatusRuntimeException> refused, Consumer<String> then) {
         if (password.isEmpty()) then.accept("");
@@ -72,9 +74,9 @@ public final class Passwords {
     }
 
     /**
-     * Checks a password. An unknown user costs as much as a wrong password, and gets the same
-     * refusal. Each new guess that does not get in is charged to its address, also if the queue is
-     * full, so that tells nothing for free. Right passwords are never charged.
+     * Checks a password. An unknown user takes as long as a wrong password, and gets the same
+     * refusal. Each new failed guess counts against its address's rate limit, even if the queue is
+     * full, so no guess is free. Correct passwords never count.
      */
     public void check(
             Optional<User> user,
@@ -135,7 +137,7 @@ public final class Passwords {
                 });
     }
 
-    /** Returns the callers that wait for a check. */
+    /** Ends a check, and returns the callers that wait for it. */
     private List<Consumer<Boolean>> end(Guess guess) {
         waiting.compute(
                 Throttle.network(guess.address), (_, count) -> count == 1 ? null : count - 1);

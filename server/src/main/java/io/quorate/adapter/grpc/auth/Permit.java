@@ -26,19 +26,18 @@ import java.util.function.IntFunction;
 import java.util.function.Predicate;
 
 /**
- * Whom a call is served for. A service takes it when the call begins, and keeps it: commands carry
- * its user into the log, and reads are judged by it in the state that serves them. On the loop.
+ * The identity on whose behalf a call is served. A service takes it when the call begins, and keeps
+ * it: commands carry its user into the log, and reads are authorized against the state that serves
+ * them. Used on the event loop.
  */
 public final class Permit {
 
-    /** How many keys of a lease the loop reads to judge its revoke. */
+    /** The most keys of a lease that the event loop reads to authorize revoking it. */
     private static final int LEASE_KEYS_MAX = 1_000;
 
     private static final KnownRights NO_RIGHTS = new KnownRights(() -> Directory.EMPTY);
 
-    /**
-     * For work outside of any call. While users are on, the state judges it as that of anonymous.
-     */
+    /** The permit for work outside any call. While users are on, it counts as anonymous. */
     public static final Permit ANONYMOUS =
             new Permit(
                     NO_RIGHTS,
@@ -47,7 +46,7 @@ public final class Permit {
                     Optional.of(Caller.ANONYMOUS),
                     Command.Purpose.DIRECT);
 
-    /** For what a node asks of its own accord. */
+    /** The permit for a node's own requests, which are always allowed. */
     public static final Permit NODE =
             new Permit(NO_RIGHTS, GroupId.FIRST, "", Optional.empty(), Command.Purpose.DIRECT);
 
@@ -58,7 +57,7 @@ public final class Permit {
     private final String address;
     private final Command.Purpose purpose;
 
-    /** Empty for a node. */
+    /** The calling user; empty if the caller is a node. */
     private Optional<Caller> caller;
 
     Permit(
@@ -74,17 +73,17 @@ public final class Permit {
         this.purpose = purpose;
     }
 
-    /** That of the call whose method or listener is running. Elsewhere, {@link #ANONYMOUS}. */
+    /** The permit of the call being handled now. Outside a call, {@link #ANONYMOUS}. */
     public static Permit ofCall() {
         return OF_CALL.get();
     }
 
-    /** The same, for the commands that a member makes for a lock or an election. */
+    /** A copy of this permit for the commands that a member issues for a lock or an election. */
     public Permit forLock() {
         return new Permit(known, group, address, caller, Command.Purpose.LOCK);
     }
 
-    /** Empty for a node. */
+    /** The calling user; empty if the caller is a node. */
     public Optional<Caller> caller() {
         return caller;
     }
@@ -98,14 +97,17 @@ public final class Permit {
         return address;
     }
 
-    /** The command as the log has to carry it. */
+    /** Wraps a command with its caller while users are on, so that the log carries the user. */
     public Command bind(Command command) {
         return caller.isPresent() && known.newest(group).isEnabled()
                 ? new Command.By(caller.get(), purpose, command)
                 : command;
     }
 
-    /** Judges by the rights of the state that serves a read, unless this node knows newer ones. */
+    /**
+     * Authorizes a read by the rights in the state that serves it, or by newer ones if this node
+     * knows them.
+     */
     public Access judge(KeyValueMachine state, Predicate<Privileges> demands) {
         return judge(state.accounts().orNewer(known.first()), demands);
     }
@@ -114,7 +116,9 @@ public final class Permit {
         return caller.isPresent() ? known.judge(accounts, caller.get(), demands) : Access.ALLOWED;
     }
 
-    /** The second judgement of a read of some keys, whose keyspace is yet to be found. */
+    /**
+     * A guard that authorizes a read of keys again when it is served, and its keyspace is known.
+     */
     public ReadGuard reading(IntFunction<Keys> keys) {
         return new ReadGuard() {
             @Override
@@ -130,14 +134,14 @@ public final class Permit {
         };
     }
 
-    /** The second judgement of a look at one's place in the queue of a lock. */
+    /** A guard that authorizes a read of a lock's queue again when it is served. */
     public ReadGuard locking(Bytes name) {
         return (state, keyspace) -> judge(state, user -> user.coversLock(keyspace, name));
     }
 
     /**
-     * Whether the caller may delete the keys of a lease by its revoke. A user may always end its
-     * own lease. One that is everybody's may hold the keys of anybody.
+     * Whether the caller may delete a lease's keys by revoking it. A user may always revoke its own
+     * lease. A lease shared by all users may hold anybody's keys, so each key is checked.
      */
     public Access revoking(KeyValueMachine state, long lease) {
         if (!state.isEverybodysLease(lease)) return Access.ALLOWED;
@@ -158,7 +162,7 @@ public final class Permit {
                 || user.coversLockOf(row.keyspace(), key);
     }
 
-    /** The first judgement of one operation of a pipeline. */
+    /** Authorizes one operation of a pipeline on arrival. It is checked again when it runs. */
     public Access judge(PipelineOperation operation) {
         return judge(
                 known.newest(group),
@@ -169,7 +173,7 @@ public final class Permit {
                 });
     }
 
-    /** For whom the caller finds leases in a state. */
+    /** The owner whose leases the caller may see in this state. */
     public Owner owner(KeyValueMachine state) {
         return caller.map(state.accounts().orNewer(known.first())::owner).orElse(Owner.ANYONE);
     }

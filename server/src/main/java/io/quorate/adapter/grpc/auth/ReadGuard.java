@@ -8,7 +8,7 @@ import io.quorate.core.state.mvcc.KeySpan;
 
 import java.util.Optional;
 
-/** Judges a read in the state that serves it. */
+/** Authorizes a read against the state that serves it. */
 public interface ReadGuard {
 
     Access judge(KeyValueMachine state, int keyspace);

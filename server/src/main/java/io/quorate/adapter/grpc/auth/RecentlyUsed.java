@@ -3,7 +3,7 @@ package io.quorate.adapter.grpc.auth;
 import java.util.LinkedHashMap;
 import java.util.Optional;
 
-/** A map that forgets the entry that was used least recently, when it is full. */
+/** An LRU cache: a bounded map that evicts the least recently used entry. */
 final class RecentlyUsed<K, V> {
 
     private final LinkedHashMap<K, V> entries = new LinkedHashMap<>(16, 0.75f, true);

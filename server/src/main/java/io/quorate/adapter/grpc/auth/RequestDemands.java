@@ -43,9 +43,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The rights that a request demands, by the names of its keyspaces. It is judged before it is
- * validated, so that no error tells a user about a keyspace that it may not see. {@link Demands}
- * has the same rules for commands.
+ * Checks the permissions that a request requires, by the names of its keyspaces. This happens
+ * before validation, so that no error tells a user about a keyspace that it may not see. {@link
+ * Demands} has the same rules for commands.
  *
  * @param group the group or ring that the call is for
  */
@@ -123,7 +123,10 @@ record RequestDemands(Privileges user, KnownRights known, GroupId group) {
         };
     }
 
-    /** A backup reads a ring to find a complete replica. Its snapshot shows all keys anyway. */
+    /**
+     * Whether this is a backup's read of a ring, made to find a complete replica. The backup right
+     * suffices, because a snapshot shows all keys anyway.
+     */
     private boolean isOfBackup(RequestContext read) {
         return read.getQuorum().getForBackup() && user.has(Right.BACKUP) && !known.hasLog(group);
     }
@@ -140,8 +143,9 @@ record RequestDemands(Privileges user, KnownRights known, GroupId group) {
     }
 
     /**
-     * Whether only the log may refuse a request. A numbered write may have been done while its user
-     * still had the right, so it must not be answered "not done" here.
+     * Whether only the state machine may refuse a request. A write with a sequence number may be a
+     * retry of one applied while its user still had the right, so it must not be answered "not
+     * done" here.
      */
     boolean isLeftToTheLog(Object request) {
         if (request instanceof MultiTxnRequest txn)

@@ -15,12 +15,12 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Knows how current this node's users and rights are, and catches up with the leader of group 1. On
- * the loop.
+ * Tracks how current this node's users and rights are, and catches up with the leader of group 1.
+ * Runs on the event loop.
  */
 public final class RightsSync {
 
-    /** Learns the end of a catch-up. */
+    /** Is notified when a catch-up ends. */
     public interface Listener {
         /**
          * @param isCurrent whether this node now has all that was committed when it was asked
@@ -28,10 +28,13 @@ public final class RightsSync {
         void caughtUp(boolean isCurrent);
     }
 
-    /** A cancelled call keeps its place, and with it its headers of up to 8 KiB. */
+    /** The limit on waiting calls. A canceled one stays queued, with up to 8 KiB of headers. */
     private static final int WAITING_MAX = 2_048;
 
-    /** The requests of streams that wait here count in no other budget. One more may exceed it. */
+    /**
+     * The limit on the bytes of stream requests that wait here, which no other budget counts. The
+     * last request admitted may exceed it.
+     */
     static final int WAITING_BYTES_MAX = 4 << 20;
 
     private final Executor loop;
@@ -46,7 +49,7 @@ public final class RightsSync {
     private volatile boolean isTooStale;
 
     /**
-     * @param staleMax how long the node judges without a leader; empty for no limit
+     * @param staleMax how long to keep authorizing without a leader; empty for no limit
      */
     public RightsSync(
             Executor loop,
@@ -61,8 +64,8 @@ public final class RightsSync {
     }
 
     /**
-     * All who ask while a read is in flight share the next, so refused calls cannot fill the
-     * mailbox.
+     * Catches up by a linearizable read of group 1. All who ask while one is in flight share the
+     * next, so refused calls cannot flood the mailbox.
      */
     public void catchUp(Listener listener) {
         catchUp(0, listener);
@@ -101,7 +104,10 @@ public final class RightsSync {
         firstGroup.accept(new ReplicaInput.Read(ReplicaInput.ReadLevel.LINEARIZABLE, callback));
     }
 
-    /** Goes on after this pass of the loop, at whose end the other groups learn the new rights. */
+    /**
+     * Notifies the listeners after this event loop iteration, at whose end the other groups learn
+     * the new rights.
+     */
     private void ended(List<Listener> asked, boolean isCurrent) {
         loop.execute(
                 () -> {
@@ -124,9 +130,7 @@ public final class RightsSync {
         isTooStale = staleMax.isPresent() && now - leaderSeenNanos > staleMax.get().toNanos();
     }
 
-    /**
-     * Whether the node has been without a leader for too long to go on by the rights that it knows.
-     */
+    /** Whether the node has lacked a leader for too long to trust the rights that it knows. */
     public boolean isTooStale() {
         return isTooStale;
     }

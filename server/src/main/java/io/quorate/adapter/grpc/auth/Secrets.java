@@ -21,7 +21,7 @@ public final class Secrets {
 
     private static final int PASSWORD_BYTES_MAX = 1_024;
 
-    /** A hash names its method and rounds, so that a later release can choose others. */
+    /** The hash method. Each hash names its method and rounds, so that they can change later. */
     private static final String METHOD = "pbkdf2-sha256";
 
     private static final int SALT_BYTES = 16;
@@ -37,18 +37,18 @@ public final class Secrets {
                 : Optional.empty();
     }
 
-    /** Slow on purpose. */
+    /** Computes a PBKDF2 hash, which is slow on purpose. */
     public static String hashPassword(String password, int rounds) {
         byte[] salt = random(SALT_BYTES);
         return text(rounds, salt, pbkdf2(password, salt, rounds));
     }
 
-    /** Takes the place of a hash that does not exist, so that a check takes equally long. */
+    /** A dummy hash for a user without one, so that a failed check takes equally long. */
     static String hashOfNoPassword(int rounds) {
         return text(rounds, new byte[SALT_BYTES], new byte[KEY_BYTES]);
     }
 
-    /** Slow on purpose. */
+    /** Computes a PBKDF2 hash, which is slow on purpose. */
     public static boolean matches(String password, String hash) {
         String[] parts = hash.split("\\$", -1);
         if (!parts[0].equals(METHOD)) return false;
@@ -76,7 +76,7 @@ public final class Secrets {
         return API_KEY_PREFIX + base64(random(KEY_BYTES));
     }
 
-    /** A fast hash is enough for a key of 256 random bits. */
+    /** Hashes an API key with SHA-256. A fast hash is enough for 256 random bits. */
     public static Bytes hashApiKey(String key) {
         byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
         return Bytes.wrap(jdk(() -> MessageDigest.getInstance("SHA-256").digest(bytes)));
@@ -102,7 +102,7 @@ public final class Secrets {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
 
-    /** A use of algorithms that every JDK has. */
+    /** Code that uses only cryptographic algorithms that every JDK has. */
     interface Algorithm<T> {
         T run() throws GeneralSecurityException;
     }

@@ -9,8 +9,8 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * Slows the attempts of each address or user. It has some at once, and gains one more each second.
- * On the loop.
+ * Rate-limits the attempts of each address or user. A token bucket: a burst of {@code
+ * ATTEMPTS_AT_ONCE}, then one attempt a second. Used on the event loop.
  */
 final class Throttle {
 
@@ -19,21 +19,21 @@ final class Throttle {
     private static final long NANOS_PER_ATTEMPT = 1_000_000_000;
     private static final int SOURCES_MAX = 16_384;
 
-    /** When each source has all its attempts again. */
+    /** The time at which each source's bucket is full again. */
     private final RecentlyUsed<String, Long> paidNanos = new RecentlyUsed<>(SOURCES_MAX);
 
     private final String what;
     private final LongSupplier clock;
 
     /**
-     * @param what the attempts, as a refusal names them
+     * @param what describes the attempts in the error message
      */
     Throttle(String what, LongSupplier clock) {
         this.what = what;
         this.clock = clock;
     }
 
-    /** For wrong credentials. It slows their address, and never the user whom they name. */
+    /** A limiter for failed sign-ins. It limits the client's address, never the named user. */
     static Throttle ofSignIns(LongSupplier clock) {
         return new Throttle("attempts to sign in from this address", clock);
     }
@@ -65,7 +65,7 @@ final class Throttle {
                 .orElse(0L);
     }
 
-    /** One host may have all IPv6 addresses with the same first four groups. */
+    /** The rate limit's key for a source. IPv6 is cut to its /64, which one host may own. */
     static String network(String source) {
         return source.indexOf(':') < 0
                 ? source

@@ -30,10 +30,10 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Signs and verifies tokens with Ed25519, off the loop. The signing key is drawn by each process
- * and stays in its memory, so neither a disk nor a backup can forge a token. A token is the
- * cluster's id, the public key, the epoch, the user, its generation and the expiry, and then the
- * signature. On the loop.
+ * Signs and verifies tokens with Ed25519, on a worker thread. Each process generates its own
+ * signing key and keeps it only in memory, so neither a disk nor a backup can forge a token. A
+ * token holds the cluster's id, the public key, the epoch, the user, its generation and the expiry,
+ * and then the signature. Call on the event loop.
  */
 public final class Tokens {
 
@@ -41,7 +41,7 @@ public final class Tokens {
 
     static final String PREFIX = "qt_";
 
-    /** When a token ends. */
+    /** How a token expires. */
     public enum Expiry {
         /** A {@link #LIFETIME} after the sign-in. */
         FIXED(PREFIX),
@@ -58,10 +58,13 @@ public final class Tokens {
     private static final String ALGORITHM = "Ed25519";
     private static final int CHARACTERS_MAX = 512;
 
-    /** Enough for the clients of a member that has just restarted; about a second of work. */
+    /**
+     * The limit on queued tokens: about a second of work, and enough for the clients of a member
+     * that has just restarted.
+     */
     private static final int WAITING_MAX = 1_024;
 
-    /** Each takes about 400 bytes. */
+    /** The size of the cache of verified tokens. Each takes about 400 bytes. */
     private static final int VERIFIED_MAX = 16_384;
 
     /** A token that is not verified yet. */
@@ -83,7 +86,7 @@ public final class Tokens {
     /** The calls that wait for each token's signature. A client may send thousands at once. */
     private final Map<String, List<Waiter>> verifying = new HashMap<>();
 
-    /** The worker draws it for the first token. */
+    /** The signing key, which the worker generates for the first token. */
     private volatile Optional<KeyPair> key = Optional.empty();
 
     Tokens(long clusterId, Executor loop, InstantSource clock, LongSupplier nanos) {
@@ -126,7 +129,10 @@ public final class Tokens {
                 + Secrets.base64(token.raw(Bytes.wrap(signature.sign())).done().toArray());
     }
 
-    /** The signature covers the prefix of a sliding token, so that no other can be made one. */
+    /**
+     * The bytes to sign. They include a sliding token's prefix, so that a fixed token cannot be
+     * turned into a sliding one.
+     */
     private static byte[] signed(RowWriter content, Credential.Token claims) {
         if (claims.expiry() == Expiry.FIXED) return content.done().toArray();
         return new RowWriter(160).text(claims.expiry().prefix).raw(content.done()).done().toArray();
@@ -142,7 +148,7 @@ public final class Tokens {
                 .varint(claims.expiresMillis());
     }
 
-    /** What a token says, if it was verified before. */
+    /** A token's cached claims, if it was verified before. */
     Optional<Credential> verified(String text) {
         return verified.get(text);
     }
@@ -175,7 +181,7 @@ public final class Tokens {
         }
     }
 
-    /** Whether a member has the key with which a token claims to be signed. */
+    /** Whether the token's public key is the signing key of a member. */
     boolean hasKnownKey(Signed token, Accounts accounts) {
         return accounts.signingKeys().contains(token.publicKey())
                 || publicKey().equals(Optional.of(token.publicKey()));
@@ -222,7 +228,7 @@ public final class Tokens {
         }
     }
 
-    /** The question is a use, and renews a sliding token. */
+    /** Whether a token has expired. The check counts as a use, and renews a sliding token. */
     boolean hasExpired(Credential.Token token) {
         long now = clock.millis();
         if (token.renewedUntilMillis().isEmpty()) return now >= token.expiresMillis();

@@ -29,7 +29,7 @@ public final class AccessErrors {
                 : unauthenticated("this needs a valid token, API key or user's certificate");
     }
 
-    /** The caller at the peer port is not a member, or not any more. */
+    /** The error for a caller at the peer port that is not a member, or not any more. */
     public static StatusRuntimeException notMember() {
         return GrpcErrors.status(
                 Code.PERMISSION_DENIED,
@@ -37,7 +37,7 @@ public final class AccessErrors {
                 GrpcErrors.notDone(ErrorReason.PERMISSION_DENIED));
     }
 
-    /** Whether another node has refused this one, and not the user whose call it forwards. */
+    /** Whether a status refuses this node as a non-member, rather than the forwarded user. */
     public static boolean isNotMember(Status status) {
         return status.getCode() == Code.PERMISSION_DENIED
                 && NOT_MEMBER.equals(status.getDescription());
@@ -54,7 +54,7 @@ public final class AccessErrors {
                 GrpcErrors.notDone(ErrorReason.UNAUTHENTICATED));
     }
 
-    /** This member may lack a change of the rights, and cannot find out. */
+    /** The error when this member cannot confirm that its users and rights are current. */
     public static StatusRuntimeException notConfirmed() {
         return GrpcErrors.status(
                 Code.UNAVAILABLE,
@@ -63,7 +63,7 @@ public final class AccessErrors {
                 GrpcErrors.notDone(ErrorReason.NOT_CONFIRMED));
     }
 
-    /** A call would leave no trace. */
+    /** The error for a call that must be audited while the audit log cannot be written. */
     public static StatusRuntimeException auditFailing() {
         return GrpcErrors.status(
                 Code.UNAVAILABLE,
@@ -71,7 +71,7 @@ public final class AccessErrors {
                 GrpcErrors.notDone(ErrorReason.OVERLOADED).setRetryAfterMs(AUDIT_RETRY_AFTER_MS));
     }
 
-    /** A limit on the checks of credentials is reached, or one of a user. */
+    /** The error when a limit on credential checks, or a per-user limit, is reached. */
     public static StatusRuntimeException tooMany(String what, long retryAfterMs) {
         return GrpcErrors.status(
                 Code.RESOURCE_EXHAUSTED,

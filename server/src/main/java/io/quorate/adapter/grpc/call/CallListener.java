@@ -5,7 +5,7 @@ import java.util.Optional;
 /** Is notified of the calls that clients make, for the metrics. Called on the loop. */
 public interface CallListener {
 
-    /** Stands for a method that this server does not have, because clients may ask for any name. */
+    /** The label for any method that this server lacks, since clients may send any name. */
     String UNKNOWN = "unknown";
 
     /** A listener that ignores everything. */
@@ -60,10 +60,10 @@ public interface CallListener {
      */
     void commandRejected(String reason);
 
-    /** A request without a credential was let in while users are on. */
+    /** A request without a credential was admitted while users are on. */
     default void anonymousRequest() {}
 
-    /** Why a request was refused for its user's sake. */
+    /** Why authentication, authorization, auditing or a per-user limit refused a request. */
     enum Refusal {
         UNAUTHENTICATED,
         DENIED,
@@ -74,7 +74,7 @@ public interface CallListener {
         USER_WATCHES,
         USER_MEMORY;
 
-        /** The refusal that a gRPC status code stands for, if it stands for one alone. */
+        /** The refusal that a gRPC status code implies, if it implies exactly one. */
         public static Optional<Refusal> ofCode(String code) {
             return switch (code) {
                 case "UNAUTHENTICATED" -> Optional.of(UNAUTHENTICATED);
@@ -85,8 +85,7 @@ public interface CallListener {
     }
 
     /**
-     * A request was refused, and the code of no call that has {@linkplain #handled ended} tells
-     * why.
+     * Reports a refusal that the status code of an {@linkplain #handled ended} call does not show.
      */
     default void refused(Refusal reason) {}
 }

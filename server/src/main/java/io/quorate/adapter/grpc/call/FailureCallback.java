@@ -8,7 +8,7 @@ import io.quorate.replica.api.Failure;
 /** Notifies a caller, once, of why its request failed. */
 public interface FailureCallback {
 
-    /** The replica could not do it. */
+    /** The replica could not serve the request. */
     void failed(Failure why);
 
     /** The request breaks a rule, which the status names. */

@@ -9,13 +9,13 @@ import com.google.protobuf.WireFormat;
 
 import java.io.IOException;
 
-/** How many objects a parser would make of a protobuf message, found without making any. */
+/** Counts the objects that parsing a protobuf message would allocate, without parsing it. */
 public final class FieldCount {
 
-    /** The parser's own limit. */
+    /** The deepest nesting of messages, as in protobuf's own parser. */
     private static final int DEPTH_MAX = 100;
 
-    /** So many numbers of a packed list take as much memory as one object. */
+    /** How many numbers of a packed list take as much memory as one object. */
     private static final int NUMBERS_PER_OBJECT = 8;
 
     private final CodedInputStream input;
@@ -26,19 +26,19 @@ public final class FieldCount {
         this.input = input;
     }
 
-    /** Throws if the bytes are no such message. */
+    /** Counts the fields of a message. Throws if the bytes are not a valid one of this type. */
     public static FieldCount of(Descriptor type, byte[] wire, int size) throws IOException {
         var count = new FieldCount(CodedInputStream.newInstance(wire, 0, size));
         count.addFields(type, 0);
         return count;
     }
 
-    /** The nested messages, and the elements of lists. */
+    /** The number of nested messages and list elements. */
     public long objects() {
         return objects;
     }
 
-    /** The fields that their message's type does not have, or has with another wire type. */
+    /** The number of fields that the schema lacks, or defines with another wire type. */
     public long unknown() {
         return unknown;
     }

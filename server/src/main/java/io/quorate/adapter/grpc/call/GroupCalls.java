@@ -5,15 +5,15 @@ import io.grpc.ServerServiceDefinition;
 
 import java.util.List;
 
-/** How one group serves clients at this node. On the loop. */
+/** The services and interceptors of one group at this node. Used on the event loop. */
 public interface GroupCalls {
 
-    /** Its services. The node refuses the methods that they lack. */
+    /** The group's services. The node refuses any method that they lack. */
     List<ServerServiceDefinition> services();
 
-    /** Sees the calls of clients before the services do, but not those that members forward. */
+    /** The interceptors for clients' calls. Calls that members forward bypass them. */
     List<ServerInterceptor> atClientPort();
 
-    /** The group or the node is stopping. Ends streams after their responses. */
+    /** Stops the services, as the group or node stops. Streams end after their responses. */
     void stop();
 }

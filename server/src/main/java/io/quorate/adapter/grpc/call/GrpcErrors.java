@@ -42,14 +42,14 @@ public final class GrpcErrors {
     /** The longest message of a status, because headers have only 8 KiB. */
     private static final int MESSAGE_CHARACTERS_MAX = 400;
 
-    /** A majority settles most divergences within a comparison or two. */
+    /** The retry delay while states diverge. A comparison or two settles most divergences. */
     private static final long DIVERGED_RETRY_AFTER_MS = 500;
 
     private final PeerDirectory directory;
     private final GroupId group;
     private final String ofGroup;
 
-    /** For group 1, and for the node as a whole. */
+    /** Creates the error translator for group 1, and for the node as a whole. */
     public GrpcErrors(PeerDirectory directory) {
         this(directory, GroupId.FIRST);
     }
@@ -60,7 +60,7 @@ public final class GrpcErrors {
         this.ofGroup = group.isFirst() ? "" : " of group " + group.value();
     }
 
-    /** Throws the call's status unless the call is for group 1. */
+    /** Throws a gRPC error unless the call is for group 1. */
     public void requireFirstGroup() {
         if (!group.isFirst()) throw unsupported("only group 1 takes this request; not done");
     }
@@ -221,7 +221,7 @@ public final class GrpcErrors {
         };
     }
 
-    /** Its reason is one that all released clients repeat. */
+    /** The error for a locked key. Its reason is OVERLOADED, which all released clients retry. */
     static StatusRuntimeException keyLocked() {
         return status(
                 Code.RESOURCE_EXHAUSTED,
@@ -254,7 +254,7 @@ public final class GrpcErrors {
                 notDone(ErrorReason.TOO_LARGE));
     }
 
-    /** Why a watch ended. */
+    /** The error that tells a client why its watch ended. */
     public StatusRuntimeException of(WatchEnd end) {
         return switch (end) {
             case WatchEnd.Compacted(long from, long compacted) ->
@@ -317,7 +317,10 @@ public final class GrpcErrors {
                 notDone(ErrorReason.OTHER_EPOCH));
     }
 
-    /** This member lags, or a promotion has replaced its site. Another member may serve. */
+    /**
+     * The error when a client has seen a later epoch than this member, which either lags or is in a
+     * site replaced by a promotion. Another member may serve the client.
+     */
     static StatusRuntimeException epochNotReached(long epoch) {
         return status(
                 Code.UNAVAILABLE,
@@ -350,7 +353,7 @@ public final class GrpcErrors {
                 .build();
     }
 
-    /** The leader has everything that was committed. If none is known, waiting may help. */
+    /** The detail for a lagging member: a hint to the leader if known, else a retry delay. */
     private ErrorDetail.Builder behind(Optional<NodeId> better) {
         var detail = notDone(ErrorReason.BEHIND);
         return better.isPresent()
@@ -383,7 +386,7 @@ public final class GrpcErrors {
         return message.substring(0, message.offsetByCodePoints(0, MESSAGE_CHARACTERS_MAX)) + "...";
     }
 
-    /** Adds a receipt to a status if it says that the operation was done. */
+    /** Adds the response header (receipt) to an error that says the operation was done. */
     public static StatusRuntimeException withReceipt(
             StatusRuntimeException status, Supplier<ResponseHeader> receipt) {
         Status rpc = rpc(status);
@@ -415,7 +418,7 @@ public final class GrpcErrors {
         return "this member is overloaded (limit reached: " + limit + "); not done";
     }
 
-    /** Whether a watch was refused because this member has as many as it may. */
+    /** Whether a watch was refused because this member has reached its limit on watches. */
     public static boolean isTooManyWatches(io.grpc.Status status) {
         return overloaded(WATCHES).equals(status.getDescription());
     }

@@ -15,7 +15,7 @@ public final class KeyspaceErrors {
 
     private KeyspaceErrors() {}
 
-    /** Why the state machine refused a command. */
+    /** The error for a command that the state machine rejected because of its keyspace. */
     static StatusRuntimeException of(Rejection.OfKeyspace objection) {
         return switch (objection) {
             case Rejection.UnknownKeyspace unknown ->
@@ -75,12 +75,12 @@ public final class KeyspaceErrors {
         return number == 1 ? "1 " + noun : number + " " + noun + "s";
     }
 
-    /** Why group 1 refuses a request for a keyspace that lives elsewhere. */
+    /** The error that redirects a request from group 1 to the group that holds its keyspace. */
     public static StatusRuntimeException inOtherGroup(KeyspaceLocation home) {
         return inOtherGroup(home, KeyspaceRoute.newBuilder());
     }
 
-    /** Why a group refuses a transaction that another has to coordinate. */
+    /** The error that redirects a transaction to the group that must coordinate it. */
     public static StatusRuntimeException coordinatedBy(GroupId group, String keyspace) {
         return GrpcErrors.status(
                 Code.UNIMPLEMENTED,
@@ -98,7 +98,7 @@ public final class KeyspaceErrors {
                                         .setGroup(group.value())));
     }
 
-    /** The same, if no majority has confirmed that the keyspace still lives there. */
+    /** The error that redirects to a keyspace's last known group, unconfirmed by a majority. */
     public static StatusRuntimeException lastKnownIn(KeyspaceLocation home) {
         return inOtherGroup(home, KeyspaceRoute.newBuilder().setUnconfirmed(true));
     }
@@ -125,14 +125,14 @@ public final class KeyspaceErrors {
                                         .setQuorum(home.ring().isPresent())));
     }
 
-    /** Why a write fails whose fence is a lock of another group. */
+    /** The error for a write whose fence is a lock in another group. */
     public static StatusRuntimeException fenceInOtherGroup() {
         return GrpcErrors.unsupported(
                 "the lock of the fence is not in the group of the write: take the lock in the"
                         + " keyspace that it guards; not done");
     }
 
-    /** Why a watch ended. */
+    /** The error for a watch or other request whose keyspace was deleted. */
     public static StatusRuntimeException deleted() {
         return GrpcErrors.status(
                 Code.NOT_FOUND,
@@ -140,7 +140,7 @@ public final class KeyspaceErrors {
                 GrpcErrors.notDone(ErrorReason.KEYSPACE_NOT_FOUND));
     }
 
-    /** Why a request failed that names an unknown keyspace. */
+    /** The error for a request that names an unknown keyspace. */
     public static StatusRuntimeException notFound(String name) {
         return GrpcErrors.status(
                 Code.NOT_FOUND,
@@ -148,7 +148,7 @@ public final class KeyspaceErrors {
                 GrpcErrors.notDone(ErrorReason.KEYSPACE_NOT_FOUND));
     }
 
-    /** Why a quorum keyspace refuses something. */
+    /** The error for a feature that a quorum keyspace does not support. */
     public static StatusRuntimeException needsConsensus(String what) {
         return GrpcErrors.unsupported(
                 "a quorum keyspace has no single order of writes, and so no "
@@ -156,7 +156,7 @@ public final class KeyspaceErrors {
                         + ": use a consensus keyspace; not done");
     }
 
-    /** As a consensus keyspace refuses on such a node, so that clients go elsewhere. */
+    /** The error on a removed node: the same as for a consensus keyspace, so clients move on. */
     public static StatusRuntimeException nodeRemoved() {
         return GrpcErrors.status(
                 Code.UNAVAILABLE,
@@ -165,7 +165,7 @@ public final class KeyspaceErrors {
                         .setRetryAfterMs(GrpcErrors.RETRY_AFTER_MS));
     }
 
-    /** A member lacks the files or the memory for another group or ring. */
+    /** The error when a member lacks the file descriptors or memory for another group or ring. */
     public static StatusRuntimeException noCapacity(String reason) {
         return GrpcErrors.status(
                 Code.RESOURCE_EXHAUSTED,

@@ -23,7 +23,7 @@ public final class Requests {
         return millis < 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(millis);
     }
 
-    /** Throws the call's status if a reason is present. */
+    /** Throws INVALID_ARGUMENT with the reason, if one is present. */
     public static void check(Optional<String> whyInvalid) {
         if (whyInvalid.isPresent()) throw GrpcErrors.invalid(whyInvalid.get());
     }
@@ -32,7 +32,7 @@ public final class Requests {
         return Bytes.wrap(bytes.toByteArray());
     }
 
-    /** Throws the call's status if the bounds, limit or content of a range are invalid. */
+    /** Throws a gRPC error if the bounds, limit or content of a range are invalid. */
     public static void checkRange(RangeRequest request) {
         check(Limits.whyInvalidBound(bytes(request.getStart())));
         check(Limits.whyInvalidBound(bytes(request.getEnd())));

@@ -31,19 +31,22 @@ public final class ResponseHeaders {
     private final Supplier<Directory> directory;
     private final LongSupplier epoch;
 
-    /** For group 1. */
+    /** Creates the header builder for group 1. */
     public ResponseHeaders(LocalNodeInfo self) {
         this(self, GroupId.FIRST);
     }
 
-    /** For a group that knows no later one, and takes no writes of sessions after a restore. */
+    /**
+     * Creates a header builder that knows no other groups, and assumes epoch 0. So it must not
+     * serve writes of sessions after a restore.
+     */
     public ResponseHeaders(LocalNodeInfo self, GroupId group) {
         this(self, group, () -> Directory.EMPTY, () -> 0);
     }
 
     /**
-     * @param directory the newest that this node has seen
-     * @param epoch that of the group on this node
+     * @param directory the newest keyspace directory that this node has seen
+     * @param epoch the group's epoch on this node
      */
     public ResponseHeaders(
             LocalNodeInfo self, GroupId group, Supplier<Directory> directory, LongSupplier epoch) {
@@ -54,18 +57,18 @@ public final class ResponseHeaders {
         this.node = self.node().name();
     }
 
-    /** Responses of group 1 leave its number out. */
+    /** A group's number as sent in responses. Group 1 is sent as 0, which protobuf omits. */
     public static int onWire(GroupId group) {
         return group.isFirst() ? 0 : group.value();
     }
 
-    /** Reads a session's token for this group. Throws the call's status if it is invalid. */
+    /** Decodes a session token for this group. Throws a gRPC error if it is invalid. */
     public SessionTokenState token(RequestContext context) {
         return SessionTokenState.read(context.getSessionToken(), clusterId, group)
                 .without(its -> directory.get().hasEnded(its));
     }
 
-    /** The highest number of a group that this node knows of. */
+    /** The highest group number that this node knows of. */
     public GroupId lastGroup() {
         GroupId last = directory.get().last();
         return last.compareTo(group) < 0 ? group : last;
@@ -76,7 +79,7 @@ public final class ResponseHeaders {
         return clusterId;
     }
 
-    /** For a read that met its consistency level. */
+    /** The header for a linearizable or eventual read. */
     public ResponseHeader ofRead(ReplicaPosition position, ReplicaInput.ReadLevel level) {
         return of(position, position.revision())
                 .setLevel(
@@ -87,12 +90,12 @@ public final class ResponseHeaders {
                 .build();
     }
 
-    /** For a read at a past revision. */
+    /** The header for a read at a past revision. */
     public ResponseHeader ofReadAt(ReplicaPosition position, long revision) {
         return of(position, revision).setLevel(ConsistencyLevel.AT_REVISION).build();
     }
 
-    /** For a session's read, with the session's new token. */
+    /** The header for a session's read, with the session's new token. */
     public ResponseHeader ofSession(
             ReplicaPosition position, SessionTokenState token, List<SessionGuarantee> guarantees) {
         return of(position, position.revision())
@@ -102,7 +105,7 @@ public final class ResponseHeaders {
                 .build();
     }
 
-    /** For a read with bounded staleness. Part of a millisecond counts as a whole one. */
+    /** The header for a bounded-staleness read. Staleness is rounded up to milliseconds. */
     public ResponseHeader ofBounded(ReplicaPosition position) {
         long millis = Math.ceilDiv(position.stalenessNanos(), NANOS_PER_MILLI);
         return of(position, position.revision())
@@ -111,7 +114,7 @@ public final class ResponseHeaders {
                 .build();
     }
 
-    /** The session of a write, if it has one. Throws the call's status if its token is invalid. */
+    /** The session of a write, if it has one. Throws a gRPC error if its token is invalid. */
     public Optional<SessionTokenState> session(RequestContext context) {
         if (context.getSessionToken().isEmpty() && context.getLevel() != ConsistencyLevel.SESSION) {
             return Optional.empty();
@@ -122,31 +125,31 @@ public final class ResponseHeaders {
         return Optional.of(token);
     }
 
-    /** For a write that made a revision. */
+    /** The header for a write that created a revision. */
     public ResponseHeader ofWrite(
             ReplicaPosition position, long revision, Optional<SessionTokenState> session) {
         return ofCommand(position, revision, session, SessionTokenState::afterWrite);
     }
 
-    /** For a change that made no revision. The header has the current one. */
+    /** The header for a change that created no revision. It carries the current revision. */
     public ResponseHeader ofChange(ReplicaPosition position) {
         return ofChange(position, position.revision());
     }
 
-    /** For a change without a session that made a revision. */
+    /** The header for a change that created a revision, outside any session. */
     public ResponseHeader ofChange(ReplicaPosition position, long revision) {
         return ofWrite(position, revision, Optional.empty());
     }
 
-    /** For a write that changed nothing. For the session it counts as a read of the revision. */
+    /** The header for a write that changed nothing. The session counts it as a read. */
     public ResponseHeader ofNoChange(
             ReplicaPosition position, long revision, Optional<SessionTokenState> session) {
         return ofCommand(position, revision, session, SessionTokenState::afterRead);
     }
 
     /**
-     * For a transaction. It has read at the revision that it made, or at the current one if it
-     * changed nothing.
+     * The header for a transaction. The session counts it as a read and a write, at the revision
+     * that it created, or at the current one if it changed nothing.
      */
     public ResponseHeader ofTxn(
             ReplicaPosition position, long revision, Optional<SessionTokenState> session) {
@@ -154,7 +157,8 @@ public final class ResponseHeaders {
     }
 
     /**
-     * For a part of a transaction in any group. Only that group's leader is sure to know its term.
+     * The header for one group's part of a cross-group transaction. It has no term, which only that
+     * group's leader is sure to know.
      */
     public ResponseHeader ofPart(GroupId its, Floor met) {
         return ofEpoch(met.epoch())
@@ -164,7 +168,9 @@ public final class ResponseHeaders {
                 .build();
     }
 
-    /** For a transaction across groups, which has met a revision in each of some groups. */
+    /**
+     * The header for a cross-group transaction, given the revision at which it ran in each group.
+     */
     public ResponseHeader ofMultiTxn(
             ReplicaPosition position,
             Map<GroupId, Floor> met,
@@ -188,7 +194,7 @@ public final class ResponseHeaders {
         return header.build();
     }
 
-    /** For a response of a watch. The revision is the last that this node has applied. */
+    /** The header for a watch response, with the last revision that this node has applied. */
     public ResponseHeader ofWatch(ReplicaPosition position) {
         return of(position, position.revision()).build();
     }
@@ -197,7 +203,7 @@ public final class ResponseHeaders {
         return ofEpoch(position.epoch()).setTerm(position.term()).setRevision(revision);
     }
 
-    /** Without term and revision, which a ring does not have. */
+    /** A header without term and revision, as for a ring, which has neither. */
     public ResponseHeader.Builder ofEpoch(long epoch) {
         return ResponseHeader.newBuilder()
                 .setClusterId(clusterId)

@@ -31,16 +31,19 @@ import java.util.zip.CRC32C;
  */
 public final class SessionTokenState {
 
-    /** The greatest size of a token. The floors of all groups and 16 vectors take much less. */
+    /** The largest token, in bytes. The floors of all groups and 16 rings take much less. */
     static final int BYTES_MAX = 64 << 10;
 
     /** The greatest number of quorum keyspaces in one token. */
     static final int VECTORS_MAX = 16;
 
-    /** A later release may add some. Thousands would keep the loop busy for each request. */
+    /**
+     * The limit on unknown fields in a token. A later release may add some, but thousands would
+     * keep the event loop busy on each request.
+     */
     private static final int UNKNOWN_FIELDS_MAX = 1_024;
 
-    /** Kept as bytes while a call waits, because parsed floors can take a hundred times as much. */
+    /** The floors, kept serialized because parsed they can take a hundred times the memory. */
     private final ByteString content;
 
     private final GroupId groupId;
@@ -74,7 +77,7 @@ public final class SessionTokenState {
     }
 
     /**
-     * Reads a token, or its text. An empty one begins a new session.
+     * Decodes a token from its binary or text form. An empty one begins a new session.
      *
      * @param clusterId the cluster to which the token must belong
      * @param groupId the group whose floors count
@@ -145,8 +148,8 @@ public final class SessionTokenState {
     }
 
     /**
-     * Without the floors of groups that have ended, if the token is full. The floor with the
-     * highest number stays, because it shows a member that its directory is old.
+     * If the token is full, drops the floors of deleted groups. The highest-numbered group's floor
+     * stays, because it shows a member that its directory is out of date.
      */
     SessionTokenState without(Predicate<GroupId> hasEnded) {
         SessionFloors floors = floors();
@@ -172,7 +175,7 @@ public final class SessionTokenState {
         return new SessionTokenState(kept.build(), groupId);
     }
 
-    /** Why a token is refused. */
+    /** The error for a malformed token. */
     public static RuntimeException malformed(String why) {
         return GrpcErrors.invalid("the session token is damaged: " + why);
     }
@@ -195,7 +198,8 @@ public final class SessionTokenState {
     }
 
     /**
-     * The floor in the ring of the call. Throws the call's status if the token has no space for it.
+     * The session's floor in this call's ring. Throws a gRPC error if the token has no room for
+     * another ring.
      */
     public RingFloor inRing() {
         SessionFloors floors = floors();
@@ -209,7 +213,7 @@ public final class SessionTokenState {
                         + " quorum keyspaces: begin another one; not done");
     }
 
-    /** The session's token with another floor in the ring of the call. */
+    /** The session's token, with a new floor for this call's ring. */
     public ByteString withRing(long ringEpoch, RingFloor.Builder floor) {
         return sealed(
                 floors().toBuilder()
@@ -227,15 +231,15 @@ public final class SessionTokenState {
     }
 
     /**
-     * Throws the call's status unless the session belongs to this epoch. A write would otherwise
-     * carry it into the epoch, where it misses its own lost writes without notice.
+     * Throws a gRPC error unless the session belongs to this epoch. Otherwise a write would move
+     * the session into the new epoch, where it would silently miss its own lost writes.
      */
     public void requireEpoch(long here) {
         if (epoch > here) throw GrpcErrors.epochNotReached(epoch);
         if (epoch < here && !isNew()) throw GrpcErrors.otherEpoch(epoch, here);
     }
 
-    /** Throws the call's status if a write would have to follow something in another ring. */
+    /** Throws a gRPC error if the guarantees order a write after an access to another ring. */
     public void refuseOrderAfterRings(Collection<SessionGuarantee> guarantees) {
         List<RingFloor> others = otherRings();
         refuseOrder(
@@ -244,7 +248,10 @@ public final class SessionTokenState {
                 others.stream().anyMatch(ring -> ring.getWrittenCount() > 0));
     }
 
-    /** Throws the call's status if a write would have to follow something in a consensus group. */
+    /**
+     * Throws a gRPC error if the guarantees order a ring's write after an access to a consensus
+     * group.
+     */
     public void refuseOrderAfterGroups(Collection<SessionGuarantee> guarantees) {
         SessionFloors floors = floors();
         refuseOrder(
@@ -294,7 +301,7 @@ public final class SessionTokenState {
         return sealed(withBoth(met));
     }
 
-    /** The same after a command in several groups. */
+    /** The session's token after a command that has read and written in several groups. */
     ByteString afterBoth(Map<GroupId, Floor> met) {
         SessionFloors next = floors();
         for (var each : met.entrySet())
@@ -307,7 +314,7 @@ public final class SessionTokenState {
         return with(met, read, Math.max(writeFloor, met.revision()));
     }
 
-    /** A result from an earlier epoch changes nothing. */
+    /** The floors with this group's replaced. A result from an earlier epoch changes nothing. */
     private SessionFloors with(Floor now, long read, long write) {
         SessionFloors floors = floors();
         if (now.epoch() < epoch) return floors;

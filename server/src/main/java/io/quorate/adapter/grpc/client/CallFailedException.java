@@ -5,7 +5,7 @@ import io.quorate.adapter.tls.TlsFailures;
 
 import java.io.IOException;
 
-/** A call to a member got no response, or was refused. The message is for people. */
+/** A call to a member got no response, or was refused. The message is human-readable. */
 public final class CallFailedException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

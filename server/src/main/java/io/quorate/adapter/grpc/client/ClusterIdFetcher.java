@@ -30,17 +30,17 @@ public final class ClusterIdFetcher {
     private ClusterIdFetcher() {}
 
     /**
-     * Tries one address after the other. Blocks.
+     * Tries the addresses in order, and blocks until one responds.
      *
      * @param addresses client addresses of members, {@code host:port}
-     * @param engine that of the node that wants to join
-     * @throws IOException if none answers, with the reason for each, or the cluster has another
+     * @param engine the consensus engine of the joining node
+     * @throws IOException if none responds, with the reason for each, or the cluster has another
      *     engine
      */
     public static long fetch(TlsDialler tls, List<String> addresses, EngineKind engine)
             throws IOException {
         var errors = new LinkedHashMap<String, String>();
-        // A port without TLS is dialled in plain text only after it has shown that.
+        // In mode BOTH, a second attempt uses plain text if the first showed the port has no TLS.
         int attempts = tls.mode() == TlsMode.BOTH ? 2 : 1;
         for (String address : addresses) {
             for (int attempt = 0; attempt < attempts; attempt++) {
@@ -69,7 +69,10 @@ public final class ClusterIdFetcher {
         }
     }
 
-    /** The members would refuse the node, and its new directory would keep the wrong engine. */
+    /**
+     * Fails if the cluster runs another engine. The members would refuse this node, and its new
+     * data directory would record the wrong engine.
+     */
     private static void requireEngine(String ofCluster, EngineKind own) throws IOException {
         if (ofCluster.equals(own.word())) return;
         throw new IOException(

@@ -28,16 +28,16 @@ import java.util.concurrent.TimeUnit;
 /** Reads keys at this node through the public API. Any thread may use it. */
 public final class InternalKeyReader {
 
-    /** How long a person waits before trying again. */
+    /** The timeout of a read: about how long a console user waits before trying again. */
     private static final long READ_MILLIS_MAX = 3_000;
 
-    /** How many keys a person looks at on one page. */
+    /** The most keys on one page of the console. */
     private static final int KEYS_MAX = 200;
 
-    /** How many keyspaces a person looks through. */
+    /** The most keyspaces that the console lists. */
     private static final int KEYSPACES_MAX = 200;
 
-    /** How much of a value a person sees, in bytes. So reading a history stays cheap. */
+    /** How many bytes of a value the console shows, so that reading a history stays cheap. */
     private static final int VALUE_BYTES_MAX = 4 << 10;
 
     private final InternalClient client;
@@ -193,7 +193,7 @@ public final class InternalKeyReader {
                 .setKeyspace(keyspace)
                 .setLevel(
                         switch (level) {
-                            // The default is the strongest level of every keyspace.
+                            // Unspecified means the strongest level that the keyspace has.
                             case LINEARIZABLE -> ConsistencyLevel.CONSISTENCY_LEVEL_UNSPECIFIED;
                             case EVENTUAL -> ConsistencyLevel.EVENTUAL;
                         })

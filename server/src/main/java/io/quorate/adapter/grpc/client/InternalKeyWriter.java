@@ -30,7 +30,7 @@ import java.util.function.Function;
  */
 public final class InternalKeyWriter {
 
-    /** Longer than most elections take. After this time the outcome is unknown. */
+    /** The write timeout, longer than most elections. After it the outcome is unknown. */
     private static final long WRITE_MILLIS_MAX = 3_000;
 
     /**
@@ -85,7 +85,7 @@ public final class InternalKeyWriter {
                                                         unread.getCause().getMessage())));
     }
 
-    /** Without the context of a read, a put would add a sibling. */
+    /** Adds a read's causal context, so that the put replaces the values instead of adding one. */
     private static RequestContext replacing(String keyspace, GetResponse seen) {
         var options =
                 QuorumOptions.newBuilder().setContext(seen.getHeader().getQuorum().getContext());

@@ -17,10 +17,10 @@ import java.util.Optional;
 /** The channels to the members' client ports. Any thread may use it. */
 final class MemberChannels {
 
-    /** More than the addresses of a cluster's members. */
+    /** The limit on open channels, which is more than a cluster has members. */
     private static final int CHANNELS_MAX = 32;
 
-    /** More than a page of a range or a value, which have about 1 MiB each. */
+    /** The largest response, well above a range page or a value of about 1 MiB. */
     private static final int MESSAGE_BYTES_MAX = 8 << 20;
 
     private final EventLoopGroup loop;

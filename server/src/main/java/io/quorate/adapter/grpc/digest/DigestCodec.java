@@ -14,7 +14,7 @@ import io.quorate.replica.digest.DigestMessage;
 
 import java.util.Optional;
 
-/** Translates the members' digest and health reports. */
+/** Encodes and decodes the members' digest and health reports. */
 public final class DigestCodec {
 
     public static final MessageKind<DigestMessage> DIGEST =
@@ -58,7 +58,9 @@ public final class DigestCodec {
         };
     }
 
-    /** A problem that only a later release knows is still a reason not to lead. */
+    /**
+     * Decodes a health report. A later release's unknown problem still bars a member from leading.
+     */
     private static ReplicaHealth decode(Health health) {
         return switch (health) {
             case HEALTH_FIT -> ReplicaHealth.FIT;

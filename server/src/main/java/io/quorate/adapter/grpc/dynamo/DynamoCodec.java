@@ -13,7 +13,7 @@ import io.quorate.peer.v1.RingPetition;
 import io.quorate.replica.dynamo.RingEnvelopeCodec;
 import io.quorate.replica.node.RingChangeRequest;
 
-/** Translates the messages of rings. */
+/** Encodes and decodes the messages between a ring's replicas. */
 public final class DynamoCodec {
 
     public static final MessageKind<RingEnvelope> ENVELOPE =
@@ -48,7 +48,9 @@ public final class DynamoCodec {
                 .orElseThrow(() -> new MalformedMessage("a ring's message that cannot be read"));
     }
 
-    /** A change of a seat that does not exist has no effect, so any number may pass. */
+    /**
+     * Decodes a ring change. Seat numbers need no check: a change to an unknown seat is ignored.
+     */
     private static RingChange change(RingPetition petition) throws MalformedMessage {
         return switch (petition.getChangeCase()) {
             case FOLLOW -> new RingChange.Follow();

@@ -5,16 +5,16 @@ import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
- * Limits the pages that the ranges of one ring ask its replicas for at a time, so that many ranges
- * wait instead of being refused. Each page is expected to be as large as the one before. On the
- * loop.
+ * Limits how many bytes of pages the range reads of one ring request at a time, so that excess
+ * reads wait instead of being refused. Each page is estimated to be as large as the one before.
+ * Used on the event loop.
  */
 final class PageWindow {
 
-    /** With three replicas answering, these pages fit a node's memory for open requests. */
+    /** The limit on page bytes in flight. Three replicas' responses still fit request memory. */
     static final long BYTES_MAX = 12 << 20;
 
-    /** What any page is taken to cost, which bounds their number. */
+    /** Each page is charged at least this much, which caps the number of pages in flight. */
     static final long PAGE_BYTES_MIN = 64 << 10;
 
     private record Waiting(long lastPageBytes, Consumer<Runnable> read) {}
@@ -25,9 +25,9 @@ final class PageWindow {
     private boolean isAdmitting;
 
     /**
-     * Runs a read in its turn.
+     * Queues a page read until the window has room.
      *
-     * @param lastPageBytes of the same range; 0 for its first page
+     * @param lastPageBytes the size of the same range's previous page; 0 for its first
      * @param read gets a callback, which it must run once when it ends
      */
     void submit(long lastPageBytes, Consumer<Runnable> read) {
@@ -35,12 +35,14 @@ final class PageWindow {
         admit();
     }
 
-    /** A page of some range has come. */
+    /** Records the size of the latest page of any range, as the estimate for the next. */
     void onPage(long pageBytes) {
         latestPageBytes = pageBytes;
     }
 
-    /** A read may end at once, and must not make this recursive. */
+    /**
+     * Starts waiting reads while there is room. Guards against reentry by one that ends at once.
+     */
     private void admit() {
         if (isAdmitting) return;
         isAdmitting = true;

@@ -31,7 +31,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Describes and repairs a quorum keyspace. Its ring does that, so it needs no majority. */
+/** Describes and repairs a quorum keyspace. The ring serves both, so group 1 needs no majority. */
 public final class RingKeyspaceService implements BindableService {
 
     private final ServedRing ring;
@@ -45,12 +45,15 @@ public final class RingKeyspaceService implements BindableService {
         this.replies = new RingResponses(ring, headers, failures);
     }
 
-    /** The keyspace of a ring, with what this node holds of it. */
+    /** The wire form of a ring's keyspace, with the usage of this node's replica. */
     public static Keyspace toWire(ServedRing held) {
         return toWire(held, held.keyspace().with(held.limits().get()), Optional.empty());
     }
 
-    /** The same with what group 1 has applied, which the replica learns a moment later. */
+    /**
+     * The wire form of a ring's keyspace as group 1 has applied it, which the replica learns a
+     * moment later.
+     */
     public static Keyspace toWire(
             ServedRing held, io.quorate.core.command.Keyspace keyspace, Optional<Ring> decided) {
         RingStatus status = held.status().get();
@@ -66,7 +69,10 @@ public final class RingKeyspaceService implements BindableService {
                 .build();
     }
 
-    /** A replica that joins or leaves needs all other holders, and so does an alteration. */
+    /**
+     * The nodes that are down and block a change of the ring. A join, a leave or an alteration
+     * needs all of the ring's nodes.
+     */
     private static List<NodeId> awaited(RingStatus status, Set<NodeId> up) {
         List<NodeId> holders = status.ring().holders();
         boolean isChanging =

@@ -78,7 +78,7 @@ public final class RingKvService implements BindableService {
                 .build();
     }
 
-    /** Serves a method that may throw the call's status. */
+    /** A unary handler that turns a gRPC error thrown by the method into the call's failure. */
     static <Q, A> ServerCallHandler<Q, A> unary(BiConsumer<Q, StreamObserver<A>> method) {
         return ServerCalls.asyncUnaryCall(
                 (request, call) -> Responses.checked(call, () -> method.accept(request, call)));
@@ -168,7 +168,10 @@ public final class RingKvService implements BindableService {
         return response.build();
     }
 
-    /** A request takes memory until the ring has replied, even if its client has gone. */
+    /**
+     * Submits a request to the ring and responds. Its memory stays charged until the ring replies,
+     * even if the client has gone.
+     */
     private <R extends RingReply, A> void submit(
             RingRequest asked, Class<R> success, StreamObserver<A> call, Function<R, A> response) {
         replies.submit(

@@ -28,9 +28,9 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 
 /**
- * A stream with one unordered batch for a ring. Each operation is served as if it were a call of
- * its own. A second batch would wait, and nothing would count that toward the timeouts of its
- * writes. On the loop.
+ * A pipeline stream to a ring, which takes exactly one unordered batch. Each operation is served
+ * like a call of its own. A second batch would have to wait, and the wait would not count toward
+ * its writes' timeouts. Runs on the event loop.
  */
 final class RingPipeline implements StreamObserver<PipelineRequest> {
 
@@ -63,7 +63,7 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
         this.failures = failures;
     }
 
-    /** Asks for the batch. */
+    /** Sets up the stream, and requests its one batch from the client. */
     RingPipeline open() {
         meter.onOverload(() -> refuse(failures.of(MemoryLimiter.TOO_MANY_REQUESTS)));
         call.disableAutoRequest();
@@ -85,7 +85,7 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
 
     @Override
     public void onCompleted() {
-        // Every batch gets here, and a status costs a stack trace.
+        // Check first: every stream ends here, and building an error costs a stack trace.
         if (!isBegun) refuse(GrpcErrors.invalid("the stream has no batch"));
     }
 
@@ -95,7 +95,10 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
         isBegun = true;
     }
 
-    /** The batch takes memory until the ring has replied, even if its client has gone. */
+    /**
+     * Starts the batch. Its memory stays charged until the ring replies, even if the client has
+     * gone.
+     */
     private void begin(PipelineRequest batch) {
         isBegun = true;
         begunNanos = System.nanoTime();
@@ -169,7 +172,7 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
         call.onCompleted();
     }
 
-    /** Takes the place of an operation's own call. */
+    /** Collects one operation's response, in place of a call's response observer. */
     private final class Result<A> implements StreamObserver<A> {
 
         private final BiFunction<PipelineResult.Builder, A, PipelineResult.Builder> wrap;
@@ -187,7 +190,7 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
             else set(result);
         }
 
-        /** It counts as a failed call, because the stream itself ends well. */
+        /** Records the failure, and reports a failed call to the metrics, as the stream ends OK. */
         @Override
         public void onError(Throwable cause) {
             var why = (StatusRuntimeException) cause;

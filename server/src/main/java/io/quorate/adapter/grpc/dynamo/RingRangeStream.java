@@ -16,7 +16,10 @@ import io.quorate.v1.RangeResponse;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads a range from a ring page by page, as fast as its caller takes the pages. On the loop. */
+/**
+ * Reads a range from a ring page by page, as fast as the client takes the pages. Runs on the event
+ * loop.
+ */
 final class RingRangeStream {
 
     private final RangeRequest request;
@@ -48,7 +51,7 @@ final class RingRangeStream {
         this.limit = request.getLimit() == 0 ? Long.MAX_VALUE : request.getLimit();
     }
 
-    /** One pair for each value of a key. */
+    /** One key-value pair for each sibling of a key. */
     static List<KeyValue> values(RingReply.Item item) {
         List<KeyValue> values = new ArrayList<>(item.values().size());
         for (Sibling sibling : item.values()) {
@@ -88,7 +91,7 @@ final class RingRangeStream {
             done.run();
             return;
         }
-        // A key beyond the limit shows that there are more.
+        // Ask for one key beyond the limit, to learn whether there are more.
         int wanted = limit - keys < Integer.MAX_VALUE ? (int) (limit - keys + 1) : 0;
         var page =
                 new RingRequest.Range(
@@ -100,7 +103,7 @@ final class RingRangeStream {
         replies.submit(page, RingReply.Found.class, call, done, this::sendPage);
     }
 
-    /** No memory is reserved for a page. If none is free, it is read again later. */
+    /** Sends a page. If no response memory is free, drops it and reads it again later. */
     private void sendPage(RingReply.Found found) {
         lastPageBytes = bytes(found);
         window.onPage(lastPageBytes);
@@ -120,7 +123,7 @@ final class RingRangeStream {
         call.onNext(page.build());
         from = found.next().get();
         options = options.forNextPage(found.session());
-        // Not at once: the ring would read all pages in one turn, and block the node's other work.
+        // Yield first, or all pages would be read in one loop iteration and block other work.
         responseMemory.whenAvailable(this::readNext);
     }
 

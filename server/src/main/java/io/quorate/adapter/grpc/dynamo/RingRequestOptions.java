@@ -15,7 +15,7 @@ import java.util.OptionalInt;
 /**
  * The validated options of a request to a ring.
  *
- * @param token of its session, if it has one
+ * @param token the session token, if the request has one
  */
 record RingRequestOptions(
         RequestContext context, Optional<SessionTokenState> token, RingRequest.Options terms) {
@@ -38,7 +38,7 @@ record RingRequestOptions(
                 key, mutation, Requests.bytes(options.getContext()), quorumMode, terms, r);
     }
 
-    /** The same for the next page of a range. */
+    /** The options for the next page of a range, with the updated session. */
     RingRequestOptions forNextPage(RingSession session) {
         if (token.isEmpty()) return this;
         return new RingRequestOptions(

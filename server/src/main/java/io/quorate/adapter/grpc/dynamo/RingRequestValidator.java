@@ -31,7 +31,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 
-/** Validates requests to a ring. Each method throws the status of one that the ring cannot take. */
+/** Validates requests to a ring. Each method throws a gRPC error for an invalid request. */
 final class RingRequestValidator {
 
     private final ServedRing ring;
@@ -142,7 +142,7 @@ final class RingRequestValidator {
                                         RingSessionCodec.session(
                                                 its.inRing(), context.getGuaranteesList()))
                         .orElse(RingSession.NONE);
-        // By now the keyspace's name may belong to a ring that this node has not heard of.
+        // The session used a group that this node does not know, which may now own the name.
         if (token.isPresent() && token.get().usesGroupAfter(headers.lastGroup())) {
             throw GrpcErrors.status(
                     Status.Code.UNAVAILABLE,
@@ -159,7 +159,10 @@ final class RingRequestValidator {
                         quorum, timeoutNanos(context.getQuorum()), session, waitNanos));
     }
 
-    /** Leaves a part of the call's time for the response, which says more than a timeout does. */
+    /**
+     * The ring's timeout: by default 3/4 of the call's remaining time, so that the client gets a
+     * specific error rather than a missed deadline.
+     */
     private static long timeoutNanos(QuorumOptions options) {
         Deadline deadline = Context.current().getDeadline();
         if (options.getTimeoutMs() != 0 || deadline == null)

@@ -22,7 +22,7 @@ import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Reads requests to create or alter a quorum keyspace. Throws the status of an invalid one. */
+/** Decodes requests to create or alter a quorum keyspace. Throws a gRPC error if invalid. */
 public final class RingRequests {
 
     private static final int COPIES_DEFAULT = 3;
@@ -80,7 +80,7 @@ public final class RingRequests {
         };
     }
 
-    /** Whether a request names more than limits. */
+    /** Whether a request changes the ring (copies, R, W or replicas), not just the limits. */
     public static boolean altersRing(AlterKeyspaceRequest request) {
         return request.hasCopies()
                 || request.hasR()
@@ -89,9 +89,10 @@ public final class RingRequests {
     }
 
     /**
-     * What a request leads to, from where the ring is or is going.
+     * The ring configuration that a request asks for, starting from the pending target if there is
+     * one, else from the current ring.
      *
-     * @param cluster is asked only if copies are to be placed
+     * @param cluster is called only if replicas have to be placed
      */
     public static Ring.Target target(
             AlterKeyspaceRequest request,
@@ -166,8 +167,8 @@ public final class RingRequests {
     }
 
     /**
-     * As many of the present replicas as possible, spread over the zones. Members that are up come
-     * first.
+     * Chooses the replicas, keeping as many current ones as possible and spreading them over the
+     * zones. Members that are up come first.
      */
     private static List<NodeId> chosen(
             Ring ring, int copies, Collection<NodeId> voters, Zones zones, Predicate<NodeId> isUp) {

@@ -33,7 +33,7 @@ import java.util.function.Consumer;
 /** Passes calls to a ring, and turns its replies into headers and statuses. */
 final class RingResponses {
 
-    /** A status travels in headers, which have only 8 KiB. */
+    /** The largest receipt in an error. Errors travel in headers, which have only 8 KiB. */
     private static final int RECEIPT_BYTES_MAX = 2 << 10;
 
     private final ServedRing ring;
@@ -101,7 +101,10 @@ final class RingResponses {
         return ring.ring().get().settings().conflict().isDataType();
     }
 
-    /** Names no write, by which the client knows that its delete is still to be sent. */
+    /**
+     * The header of a response that only returns a key's causal context. It names no write, which
+     * tells the client that it still has to send its delete.
+     */
     ResponseHeader ofContext(RingReply.Found found) {
         var receipt =
                 receipt(found).setContext(Payloads.toWire(found.items().getFirst().context()));
@@ -129,7 +132,7 @@ final class RingResponses {
                         .addAllReplicas(names(write.replicas()))
                         .addAllHints(names(write.hints()))
                         .addWrites(ring.ring().get().name(write.dot()));
-        // A delete with the context of an update would remove only a part of the key.
+        // Omit the context for counters and sets: a delete with it would remove only a part.
         if (!holdsDataType())
             receipt.setContext(Payloads.toWire(write.context())).setValues(write.siblings());
         return receipt.build();

@@ -17,7 +17,7 @@ final class RingSessionCodec {
     private RingSessionCodec() {}
 
     /**
-     * Throws the call's status if the floor is malformed or a guarantee is unknown.
+     * Decodes a ring session. Throws a gRPC error for a malformed floor or unknown guarantee.
      *
      * @param requested empty for all guarantees
      */

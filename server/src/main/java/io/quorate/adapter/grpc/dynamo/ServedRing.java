@@ -15,14 +15,14 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The parts of one ring that its services use. Only the loop may use them.
+ * The parts of one ring that its services use, only on the event loop.
  *
  * @param keyspace as it was created
- * @param epochs that of the cluster
+ * @param epochs supplies the cluster's current epoch
  * @param ring as this node knows it now
  * @param up this node, and the peers that seem to be up
  * @param isRemoved whether this node was removed from the cluster
- * @param limits as they are now
+ * @param limits the keyspace's current limits
  */
 public record ServedRing(
         GroupId id,
@@ -36,20 +36,20 @@ public record ServedRing(
         Supplier<KeyspaceLimits> limits) {
 
     /**
-     * Throws the call's status if this node may not read or write keys for clients. A removed node
-     * gets no more log, so it would not learn that the keyspace was deleted.
+     * Throws a gRPC error if this node may not serve the keyspace's keys. A removed node gets no
+     * more log entries, so it would not learn that the keyspace was deleted.
      */
     void checkServes(String name) {
         if (isRemoved.getAsBoolean()) throw KeyspaceErrors.nodeRemoved();
         checkName(name);
     }
 
-    /** Throws the call's status if a request names another keyspace. */
+    /** Throws a gRPC error if a request names another keyspace. */
     void checkName(String name) {
         if (!name.equals(keyspace.name())) throw KeyspaceErrors.notFound(name);
     }
 
-    /** The cluster's epoch. A ring may outlive one. */
+    /** The cluster's current epoch, which may change during a ring's life. */
     public long epoch() {
         return epochs.getAsLong();
     }

@@ -10,7 +10,7 @@ import io.quorate.adapter.grpc.call.GrpcErrors;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.MaintenanceGrpc;
 
-/** Refuses a snapshot of a ring at a member that is not a serving replica. On the loop. */
+/** Refuses to snapshot a ring at a member that is not a serving replica. */
 public final class SnapshotReplicaCheck implements ServerInterceptor {
 
     private static final String TAKE = MaintenanceGrpc.getTakeSnapshotMethod().getFullMethodName();

@@ -20,9 +20,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * etcd's switch for authentication, and its sign-in. In etcd, anybody sets up users while the
- * switch is off. Quorate has users only while they are on. So the first such call turns them on,
- * with the role root for anonymous, and to etcd's clients that still is off. On the loop.
+ * etcd's calls to enable, disable and use authentication. In etcd, anybody can set up users while
+ * authentication is off, but Quorate has users only while it is on. So the first such call turns it
+ * on in open mode: anonymous has the role root, and etcd's clients still see "off". Runs on the
+ * event loop.
  */
 final class AuthSwitch {
 
@@ -41,7 +42,10 @@ final class AuthSwitch {
         return accounts(call).isOpen();
     }
 
-    /** Completes when users can be changed. A change that is bound to fail turns nothing on. */
+    /**
+     * Turns users on in open mode if they are off, unless the change would fail anyway. Completes
+     * when the change can be attempted.
+     */
     static CompletableFuture<Void> prepare(EtcdCall call, Predicate<Accounts> canSucceed) {
         return call.caughtUp()
                 .thenCompose(
@@ -94,7 +98,7 @@ final class AuthSwitch {
                                         .build());
     }
 
-    /** From now on a caller without a credential may do nothing. */
+    /** Enables authentication by revoking all of anonymous's roles. */
     static CompletableFuture<Etcd.HeaderResponse> enable(EtcdCall call) {
         return call.caughtUp()
                 .thenCompose(
@@ -109,7 +113,7 @@ final class AuthSwitch {
                 .thenCompose(anonymous -> revokeAll(call, anonymous.getRolesList()));
     }
 
-    /** A caller that has a certificate can get one for root. */
+    /** Whether root has a password, or the caller has a certificate and so can get one for root. */
     private static boolean canRootSignIn(EtcdCall call) {
         return accounts(call)
                 .named(User.ROOT)
@@ -117,7 +121,7 @@ final class AuthSwitch {
                 .isPresent();
     }
 
-    /** The role root goes last, because the caller may be anonymous. */
+    /** Revokes anonymous's roles. Root goes last, because the caller may be anonymous. */
     private static CompletableFuture<Etcd.HeaderResponse> revokeAll(
             EtcdCall call, List<String> roles) {
         var revoked = completedFuture(EtcdApi.response(call.node().header()));

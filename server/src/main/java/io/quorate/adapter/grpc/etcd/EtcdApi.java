@@ -55,12 +55,12 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The services of etcd's v3 API. On the loop. */
+/** The services of etcd's v3 API. Runs on the event loop. */
 public final class EtcdApi {
 
     private static final Logger LOG = LoggerFactory.getLogger(EtcdApi.class);
 
-    /** The calls by which an operator looks at one member. It answers them in any state. */
+    /** The methods for inspecting one member, which it serves even while turning clients away. */
     private static final Set<String> OF_OPERATORS = Set.of("Status", "Alarm", "MemberList");
 
     private static final List<ServiceDescriptor> SERVICES =
@@ -74,7 +74,7 @@ public final class EtcdApi {
                     LockGrpc.getServiceDescriptor(),
                     ElectionGrpc.getServiceDescriptor());
 
-    /** What to do instead of the calls that are not served. */
+    /** The alternative to suggest for each etcd method that is not supported. */
     private static final Map<String, String> INSTEAD =
             Map.of(
                     "MemberAdd",
@@ -87,7 +87,7 @@ public final class EtcdApi {
                     "a restart with the older kvd");
 
     /**
-     * The parts of group 1 that the API reads by itself.
+     * The parts of group 1 that etcd's API reads directly.
      *
      * @param isFenced whether the node's site has stopped, so that no election will help
      * @param isRemoved whether the node was removed from the cluster
@@ -115,7 +115,7 @@ public final class EtcdApi {
     private volatile Optional<EtcdNode> node = Optional.empty();
 
     /**
-     * @param own the services of Quorate's API behind their guard
+     * @param own the services of Quorate's API, wrapped in authorization
      * @param version the version of etcd that members report
      */
     public EtcdApi(
@@ -246,7 +246,7 @@ public final class EtcdApi {
                 EtcdAuth::revoke);
     }
 
-    /** What a call shows as its credential, as a value of the authorization header. */
+    /** A call's credential, in the form of an authorization header value. */
     public static Optional<String> authorization(Metadata headers) {
         return EtcdCall.authorization(headers);
     }
@@ -256,7 +256,7 @@ public final class EtcdApi {
         return node.filter(its -> its.availability().wasBehind()).isPresent();
     }
 
-    /** Serves calls from now on. */
+    /** Starts serving calls, once group 1 is open. */
     public void serve(FirstGroup first) {
         node = Optional.of(newNode.apply(first));
         node.get().loop().execute(node.get().availability()::check);
@@ -273,7 +273,7 @@ public final class EtcdApi {
     }
 
     /**
-     * @param before what sees each call, the first of them first
+     * @param before the interceptors, in the order in which they see each call
      */
     public List<ServerServiceDefinition> services(List<ServerInterceptor> before) {
         List<ServerServiceDefinition> services = new ArrayList<>();
@@ -318,7 +318,7 @@ public final class EtcdApi {
                 (call, request) -> call.isAdmitted().thenCompose(_ -> serve.apply(call, request)));
     }
 
-    /** A change of users or roles. */
+    /** Registers a method that changes users or roles, and may first have to turn users on. */
     private <Q, A> void ofAccounts(
             MethodDescriptor<Q, A> method,
             BiPredicate<Accounts, Q> canSucceed,
@@ -331,7 +331,7 @@ public final class EtcdApi {
     }
 
     /**
-     * @param serve may throw the call's status
+     * @param serve may throw a gRPC error, which fails the call
      */
     private <Q, A> void unary(
             MethodDescriptor<Q, A> method, BiFunction<EtcdCall, Q, CompletableFuture<A>> serve) {
@@ -381,14 +381,14 @@ public final class EtcdApi {
         handlers.put(method.getFullMethodName(), start);
     }
 
-    /** With a handler for cancellation, a response that comes too late is dropped. */
+    /** Sets an empty cancel handler, so that gRPC drops a late response instead of throwing. */
     private static <A> ServerCallStreamObserver<A> stream(StreamObserver<A> responses) {
         var stream = (ServerCallStreamObserver<A>) responses;
         stream.setOnCancelHandler(() -> {});
         return stream;
     }
 
-    /** Goes on with a result, or else ends the call with the failure. */
+    /** Passes a successful result to {@code then}, or ends the call with the failure. */
     static <T> void whenDone(
             EtcdCall call,
             CompletableFuture<T> result,

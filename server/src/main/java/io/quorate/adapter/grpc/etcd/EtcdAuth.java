@@ -34,14 +34,16 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * etcd's calls for users and roles, over Quorate's. Its lists leave out the user anonymous and its
- * role. On the loop.
+ * etcd's calls for users and roles, built on Quorate's. Lists leave out the user anonymous and its
+ * role. Runs on the event loop.
  */
 final class EtcdAuth {
 
     private EtcdAuth() {}
 
-    /** Quorate makes root by itself, so during the set-up that only gets its password. */
+    /**
+     * Adds a user. Quorate creates root itself, so during setup adding root only sets its password.
+     */
     static CompletableFuture<Etcd.HeaderResponse> addUser(
             EtcdCall call, Etcd.UserPasswordRequest request) {
         boolean isNewRoot =
@@ -152,7 +154,7 @@ final class EtcdAuth {
                 EtcdError.ROLE_EXISTS);
     }
 
-    /** During the set-up the role root stays for anonymous, and only its other users lose it. */
+    /** Deletes a role. During setup, the role root is only revoked from all users but anonymous. */
     static CompletableFuture<Etcd.HeaderResponse> deleteRole(
             EtcdCall call, Etcd.RoleRequest request) {
         if (request.getRole().equals(AccountEditor.ROOT_ROLE) && AuthSwitch.isOpen(call)) {
@@ -183,12 +185,12 @@ final class EtcdAuth {
                                         .build());
     }
 
-    /** The role root may do everything, in etcd too, whatever its permissions are. */
+    /** Ignores a permission change to the role root, which may do everything, as in etcd. */
     private static CompletableFuture<Etcd.HeaderResponse> ofRoleRoot(EtcdCall call) {
         return grants(call, AccountEditor.ROOT_ROLE).thenCompose(_ -> unchanged(call));
     }
 
-    /** It takes the place of the permission that the role has for the same keys. */
+    /** Grants a permission, replacing the one that the role has for the same keys. */
     static CompletableFuture<Etcd.HeaderResponse> grant(
             EtcdCall call, Etcd.RoleGrantPermissionRequest request) {
         Etcd.Permission permission = request.getPerm();
@@ -239,7 +241,7 @@ final class EtcdAuth {
                         });
     }
 
-    /** As in etcd, anybody may see users and roles while they are off. */
+    /** Lists the users. As in etcd, anybody may see users and roles while authentication is off. */
     private static CompletableFuture<List<UserDescription>> users(EtcdCall call) {
         return EtcdErrors.recover(
                         call.ask(UsersGrpc.getListMethod(), ListUsersRequest.getDefaultInstance()),
@@ -294,7 +296,7 @@ final class EtcdAuth {
     }
 
     /**
-     * @param ofName the error if the name is taken, or unknown
+     * @param ofName the error to return if the name is already taken, or unknown
      */
     private static <Q extends Message> CompletableFuture<Etcd.HeaderResponse> change(
             EtcdCall call,

@@ -10,19 +10,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Whether this member takes etcd's clients. They spread their calls over all members that answer,
- * and an etcd that catches up after its start, or was removed, does not answer. On the loop.
+ * Decides whether this member accepts etcd's clients. They spread their calls over all members that
+ * respond, and expect none from a member that is catching up after its start, or was removed. Runs
+ * on the event loop.
  */
 final class EtcdAvailability {
 
-    /** The only failure after which etcd's Go client repeats a write, at its next endpoint. */
+    /** The only error after which etcd's Go client retries a write, at its next endpoint. */
     static final Status TURNED_AWAY =
             Status.UNAVAILABLE.withDescription("there is no connection available");
 
-    /** So long after its start, a member may only have to hear from the leader yet. */
+    /** How long after its start a member without a leader lets calls wait for one. */
     private static final long STARTING_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** A member that has had a leader for so long, and has not caught up, is far behind. */
+    /** A member counts as far behind if it has had a leader this long and has not caught up. */
     private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long CHECK_MILLIS = 50;
@@ -32,7 +33,7 @@ final class EtcdAvailability {
     private final RightsSync sync;
     private final long startNanos = System.nanoTime();
 
-    /** Completes when calls wait no longer. */
+    /** Completes when calls stop waiting for this member to catch up. */
     private final CompletableFuture<Void> settled = new CompletableFuture<>();
 
     private long leaderlessNanos = startNanos;
@@ -46,7 +47,7 @@ final class EtcdAvailability {
         this.sync = sync;
     }
 
-    /** Looks whether this member has caught up, until it has. */
+    /** Checks whether this member has caught up, and reschedules itself until it has. */
     void check() {
         if (!first.hasLeader()) leaderlessNanos = System.nanoTime();
         else if (!isReading && !hasCaughtUp) read();
@@ -73,14 +74,17 @@ final class EtcdAvailability {
         return System.nanoTime() - startNanos < STARTING_NANOS;
     }
 
-    /** Without a leader it cannot catch up, and serves what needs none. */
+    /**
+     * Whether this member is far behind. One without a leader is not: it cannot catch up, so it
+     * serves what needs no leader.
+     */
     private boolean isBehind() {
         return !hasCaughtUp
                 && first.hasLeader()
                 && System.nanoTime() - leaderlessNanos >= CATCH_UP_NANOS;
     }
 
-    /** Whether it turned clients away at its last check, to catch up. Any thread may ask. */
+    /** Whether the last check found this member far behind. Any thread may call this. */
     boolean wasBehind() {
         return wasBehind;
     }

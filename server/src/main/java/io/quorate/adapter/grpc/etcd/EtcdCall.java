@@ -51,20 +51,23 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * One call of an etcd client. It makes calls of Quorate's API under that client's name, and cancels
- * them when the client leaves. On the loop, where all its futures complete too.
+ * One call of an etcd client. It makes calls of Quorate's API on that client's behalf, and cancels
+ * them when the client leaves. Runs on the event loop, where all its futures complete too.
  */
 final class EtcdCall {
 
-    /** etcd's clients do not repeat writes, so this bridges an election, as long as etcd waits. */
+    /**
+     * How long to retry, as long as etcd itself waits. This covers an election, because etcd's
+     * clients do not retry writes.
+     */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(7);
 
     private static final long RETRY_MILLIS = 25;
 
-    /** How long an attempt that can be repeated waits for a leader, which may be frozen. */
+    /** The timeout of one idempotent attempt, in case the leader is frozen. */
     private static final long ATTEMPT_MILLIS = 2_000;
 
-    /** A password waits for its turn to be hashed, which takes seconds on a new, busy member. */
+    /** The timeout of a call with a password, whose hash may queue for seconds on a busy member. */
     private static final long PASSWORD_MILLIS = 30_000;
 
     private static final Metadata.Key<String> TOKEN =
@@ -100,7 +103,7 @@ final class EtcdCall {
                 .map(secret -> secret.contains(" ") ? secret : AuthorizationHeader.text(secret));
     }
 
-    /** The same client, for work that has to go on after it has left. */
+    /** A call for the same client that is not canceled when the client leaves. */
     EtcdCall detached() {
         return new EtcdCall(node, connection, authorization, context.fork());
     }
@@ -117,7 +120,7 @@ final class EtcdCall {
         return !RemoteEnd.of(connection).fingerprints().isEmpty();
     }
 
-    /** The client has left, or has its last response. */
+    /** Ends this call and cancels its inner calls, once the client has left or has its response. */
     void end() {
         hasEnded = true;
         onEnd.run();
@@ -147,7 +150,7 @@ final class EtcdCall {
             this.call = new LocalCall<>(node.loop(), its, connection, method, this);
         }
 
-        /** The caller may learn the end before this returns. */
+        /** Starts the call. The caller may be notified of its end before this returns. */
         void start(Q request) {
             if (hasEnded()) {
                 caller.ended(Optional.of(Status.CANCELLED.asRuntimeException()));
@@ -191,16 +194,16 @@ final class EtcdCall {
         return new Exchange<>(method, more.apply(context), caller);
     }
 
-    /** Makes a unary call, and repeats it after a passing failure where that is safe. */
+    /** Makes a unary call, and retries after a transient failure where that is safe. */
     <Q extends Message, A> CompletableFuture<A> ask(MethodDescriptor<Q, A> method, Q request) {
         List<A> responses = new ArrayList<>(1);
         return read(method, request, responses::add).thenApply(_ -> responses.getFirst());
     }
 
     /**
-     * The same for any number of responses. A call that has responded is not repeated.
+     * Makes a call with any number of responses. It is retried only until the first response.
      *
-     * @param goesOn takes a response, and says whether it wants more; may throw the call's status
+     * @param goesOn takes a response, and returns whether it wants more; may throw a gRPC error
      */
     <Q extends Message, A> CompletableFuture<Void> read(
             MethodDescriptor<Q, A> method, Q request, Predicate<A> goesOn) {
@@ -240,7 +243,7 @@ final class EtcdCall {
             current.get().start(request);
         }
 
-        /** Only what may be forwarded needs one. A member ends its own reads. */
+        /** The attempt's timeout. Reads need none: they are not forwarded, and time out locally. */
         private Optional<Long> timeoutMillis() {
             return switch (request) {
                 case GetRequest _, RangeRequest _ -> Optional.empty();
@@ -256,7 +259,7 @@ final class EtcdCall {
             };
         }
 
-        /** As in etcd, it goes on waiting however long an election takes. */
+        /** Whether the request waits in a lock's queue. As in etcd, that outlasts any election. */
         private boolean waitsInItsPlace() {
             return (request instanceof LockRequest lock && lock.getCreateRevision() != 0)
                     || (request instanceof CampaignRequest campaign
@@ -316,7 +319,10 @@ final class EtcdCall {
             var _ = pause(Math.max(RETRY_MILLIS, detail.getRetryAfterMs())).thenRun(this::next);
         }
 
-        /** A write that is turned away as overload may be one whose client has given up. */
+        /**
+         * Whether to retry after this failure. A write refused as overload is not retried, because
+         * its client may have given up.
+         */
         private boolean mayPass(ErrorDetail detail) {
             if (detail.getOutcome() == OperationOutcome.UNKNOWN) return isIdempotent();
             return detail.getOutcome() == OperationOutcome.NOT_DONE
@@ -333,7 +339,7 @@ final class EtcdCall {
         return "true".equals(headers.get(NEEDS_LEADER));
     }
 
-    /** Whether something that began then may be tried again. */
+    /** Whether an operation that started at this time may still be retried. */
     boolean isPatient(long startNanos) {
         return !hasEnded()
                 && !node.first().isFenced().getAsBoolean()
@@ -371,8 +377,8 @@ final class EtcdCall {
     }
 
     /**
-     * The header for a write that is done. etcd answers once the asked member has applied the
-     * write, and its clients rely on that when they watch or read there next.
+     * Waits until this member has applied a write, and returns its header. etcd does the same, and
+     * its clients rely on that when they watch or read at the same member next.
      */
     CompletableFuture<Etcd.ResponseHeader> applied(ResponseHeader ofWrite) {
         long revision = ofWrite.getRevision();
@@ -380,7 +386,10 @@ final class EtcdCall {
                 .thenApply(_ -> node.header(revision));
     }
 
-    /** The wait fails at an election, or if this node lags. The write is done all the same. */
+    /**
+     * Waits until this node has applied a revision. Gives false during an election or if this node
+     * lags, although the write is done.
+     */
     private CompletableFuture<Boolean> hasApplied(long revision) {
         if (node.revision() >= revision) return completedFuture(true);
         var isApplied = new CompletableFuture<Boolean>();
@@ -406,12 +415,12 @@ final class EtcdCall {
     }
 
     /**
-     * Completes when the cluster has a revision. Clients take 0 for "none", so the first call that
-     * finds 0 alters the default keyspace to what it is, which makes revision 1.
+     * Completes when the revision is at least 1, because clients take 0 for "none". The first call
+     * that finds 0 makes a no-op change to the default keyspace, which creates revision 1.
      */
     private CompletableFuture<Void> hasRevision() {
         if (node.revision() > 0) return completedFuture(null);
-        // At revision 0 it has no limit.
+        // This changes nothing, because at revision 0 the default keyspace has no key limit.
         var noChange =
                 AlterKeyspaceRequest.newBuilder()
                         .setName(Keyspaces.DEFAULT_NAME)

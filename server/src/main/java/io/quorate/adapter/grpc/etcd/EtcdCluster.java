@@ -21,19 +21,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
-/** The calls of etcd's Cluster and Maintenance services. On the loop. */
+/** The calls of etcd's Cluster and Maintenance services. Runs on the event loop. */
 final class EtcdCluster {
 
     private EtcdCluster() {}
 
-    /** It also makes sure that the caller is signed in. */
+    /** Fetches this member's status, which also checks that the caller is signed in. */
     static CompletableFuture<StatusResponse> status(EtcdCall call) {
         return call.ask(ClusterGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
     }
 
     /**
-     * Patroni looks for the members before it signs in. Without a credential it gets no peer
-     * addresses.
+     * Lists the members, even for an unauthenticated caller, because Patroni asks before it signs
+     * in. Such a caller gets no peer addresses.
      */
     static CompletableFuture<Etcd.MembersResponse> members(EtcdCall call) {
         return EtcdErrors.recover(
@@ -43,9 +43,7 @@ final class EtcdCluster {
                 .thenApply(members -> members(call, members));
     }
 
-    /**
-     * Clients replace their endpoints by these addresses, so the scheme is the one they came by.
-     */
+    /** Builds the member list. Clients adopt these URLs, so they have this connection's scheme. */
     private static Etcd.MembersResponse members(EtcdCall call, List<Member> members) {
         String scheme = call.isEncrypted() ? "https://" : "http://";
         var response = Etcd.MembersResponse.newBuilder().setHeader(call.node().header());
@@ -155,7 +153,7 @@ final class EtcdCluster {
                         });
     }
 
-    /** A member knows only its own alarm, which comes and goes by itself. */
+    /** Reports only this member's own NOSPACE alarm, which is raised and cleared automatically. */
     static CompletableFuture<Etcd.AlarmResponse> alarm(EtcdCall call, Etcd.AlarmRequest request) {
         if (request.getAction() == Etcd.AlarmRequest.AlarmAction.ACTIVATE)
             throw EtcdApi.unimplemented("an alarm cannot be raised by hand");
@@ -173,12 +171,12 @@ final class EtcdCluster {
                         });
     }
 
-    /** RocksDB frees space by itself. */
+    /** Does nothing, because RocksDB reclaims space by itself. */
     static CompletableFuture<Etcd.HeaderResponse> defragment(EtcdCall call) {
         return status(call).thenApply(_ -> EtcdApi.response(call.node().header()));
     }
 
-    /** A checksum of the keys at a revision, on which members agree; 0 for this member's newest. */
+    /** A checksum of the keys at a revision, equal on all members. Revision 0 means the newest. */
     static CompletableFuture<Etcd.HashKVResponse> hash(EtcdCall call, long requested) {
         long revision = requested > 0 ? requested : call.node().revision();
         var checksum = new CRC32C();

@@ -3,7 +3,7 @@ package io.quorate.adapter.grpc.etcd;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 
-/** The errors of etcd. Its clients compare the texts, so they are exact. */
+/** The errors of etcd. Its clients compare the texts, so they must match exactly. */
 enum EtcdError {
     NO_KEY(Status.Code.INVALID_ARGUMENT, "key is not provided"),
     VALUE_PROVIDED(Status.Code.INVALID_ARGUMENT, "value is provided"),

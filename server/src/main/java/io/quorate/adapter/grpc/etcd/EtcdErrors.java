@@ -21,12 +21,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Ends the calls of etcd's API with etcd's errors in place of Quorate's. It comes before all that
- * may refuse a call.
+ * An interceptor that translates Quorate's errors into etcd's. It must precede anything that may
+ * refuse a call.
  */
 final class EtcdErrors implements ServerInterceptor {
 
-    /** Clients repeat these calls only after UNAVAILABLE, and to repeat them does no harm. */
+    /** Methods that are safe to retry, but that clients retry only after UNAVAILABLE. */
     private static final Set<String> REPEATABLE =
             Set.of(
                     "Range",
@@ -70,7 +70,8 @@ final class EtcdErrors implements ServerInterceptor {
             Metadata trailers) {
         ErrorDetail detail = detail(status.asRuntimeException(trailers));
         String name = method.getBareMethodName();
-        // The small budget of strangers must not hide from a client that it has to sign in again.
+        // A caller with an expired token may exceed the small budget for unauthenticated calls.
+        // Tell it to sign in again, not that the member is overloaded.
         boolean hasEndedToken =
                 meter.isStranger()
                         && EtcdCall.authorization(headers).isPresent()
@@ -88,14 +89,15 @@ final class EtcdErrors implements ServerInterceptor {
                                     name.equals("Authenticate")
                                             ? EtcdError.WRONG_PASSWORD
                                             : unauthenticated(headers));
-                    // What else is invalid about keys was refused before, in etcd's words.
+                    // Only the size can be invalid here: other faults were rejected earlier, with
+                    // etcd's errors.
                     case INVALID ->
                             Optional.of(EtcdError.TOO_LARGE)
                                     .filter(_ -> "etcdserverpb.KV".equals(method.getServiceName()));
                     default -> of(detail.getReason());
                 };
         Status ofEtcd = error.map(EtcdError::status).orElse(status);
-        // Clients take "no leader" as the end of a stream, and resume it after other failures.
+        // Clients end a stream for good after "no leader", so send that only if they asked for it.
         boolean mayEnd =
                 EtcdCall.needsLeader(headers) && detail.getReason() != ErrorReason.SHUTTING_DOWN;
         return !method.getType().serverSendsOneMessage()
@@ -134,7 +136,7 @@ final class EtcdErrors implements ServerInterceptor {
                 });
     }
 
-    /** The typed part of a failure of Quorate's API; empty for any other. */
+    /** The typed detail of an error of Quorate's API; an empty detail for any other failure. */
     static ErrorDetail detail(Throwable failure) {
         var status = StatusProto.fromThrowable(failure);
         return status == null || status.getDetailsCount() == 0
@@ -142,7 +144,7 @@ final class EtcdErrors implements ServerInterceptor {
                 : GrpcErrors.detail(status);
     }
 
-    /** Turns one reason for a failure into a result. That may throw another status. */
+    /** Replaces a failure that has this reason with a result. The supplier may throw instead. */
     static <T> CompletableFuture<T> recover(
             CompletableFuture<T> attempt, ErrorReason reason, Supplier<T> result) {
         return attempt.exceptionallyCompose(
@@ -152,7 +154,7 @@ final class EtcdErrors implements ServerInterceptor {
                                 : CompletableFuture.failedFuture(why));
     }
 
-    /** Turns one reason for a failure into another status. */
+    /** Replaces a failure that has this reason with another status. */
     static <T> CompletableFuture<T> replace(
             CompletableFuture<T> attempt, ErrorReason reason, Status status) {
         return recover(

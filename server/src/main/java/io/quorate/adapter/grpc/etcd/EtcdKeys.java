@@ -18,7 +18,7 @@ record EtcdKeys(ByteString start, ByteString end) {
 
     static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
-    /** Throws the call's status if there is no key. */
+    /** Throws etcd's error if the start key is empty. */
     EtcdKeys {
         if (start.isEmpty()) throw EtcdError.NO_KEY.exception();
     }
@@ -31,7 +31,7 @@ record EtcdKeys(ByteString start, ByteString end) {
         return end.isEmpty();
     }
 
-    /** Quorate refuses such a range, and etcd finds nothing in it. */
+    /** Whether the range ends at or before its start. Quorate rejects that; etcd finds no keys. */
     boolean isEmpty() {
         return !isOne() && !endsAfter(start);
     }

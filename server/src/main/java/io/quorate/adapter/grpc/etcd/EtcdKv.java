@@ -11,7 +11,7 @@ import io.quorate.v1.PutRequest;
 
 import java.util.concurrent.CompletableFuture;
 
-/** The calls of etcd's KV service. On the loop. */
+/** The calls of etcd's KV service. Runs on the event loop. */
 final class EtcdKv {
 
     private static final long REMOVAL_POLL_MILLIS = 100;
@@ -97,10 +97,7 @@ final class EtcdKv {
                                         .build());
     }
 
-    /**
-     * Completes when this member refuses older reads, or has also removed the rows if that is
-     * asked.
-     */
+    /** Completes when this member has applied the compaction and, if physical, removed the rows. */
     private static CompletableFuture<Void> compacted(
             EtcdCall call, Etcd.CompactionRequest request) {
         return call.caughtUp()

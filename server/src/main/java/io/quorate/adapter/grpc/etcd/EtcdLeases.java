@@ -35,7 +35,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** The calls of etcd's Lease service. It counts in seconds. On the loop. */
+/** The calls of etcd's Lease service, whose TTLs are in seconds. Runs on the event loop. */
 final class EtcdLeases {
 
     private static final long TTL_SECONDS_MIN = 2;
@@ -44,7 +44,7 @@ final class EtcdLeases {
 
     private EtcdLeases() {}
 
-    /** Throws the call's status if no lease of a client can have this id. 0 stands for none. */
+    /** Throws "lease not found" if the id is out of range. 0 means no lease, and passes. */
     static void requirePossible(long lease) {
         if (isImpossible(lease)) throw EtcdError.LEASE_NOT_FOUND.exception();
     }
@@ -80,7 +80,7 @@ final class EtcdLeases {
         return call.node().header(response.getHeader().getRevision());
     }
 
-    /** Quorate refuses an id that no lease can have. To etcd that is one more unknown lease. */
+    /** Makes a lease call, and reports an invalid lease id as an unknown lease, as etcd does. */
     private static <Q extends Message, A> CompletableFuture<A> ask(
             EtcdCall call, MethodDescriptor<Q, A> method, Q request) {
         return call.ask(method, request)
@@ -154,7 +154,7 @@ final class EtcdLeases {
         return call.caughtUp().thenApply(_ -> response.setHeader(call.node().header()));
     }
 
-    /** The user must have the right to read from the first of the keys to the last. */
+    /** Lists a lease's keys. The user needs read access to the range from the first to the last. */
     private static CompletableFuture<List<ByteString>> keys(EtcdCall call, long lease) {
         var found = new CompletableFuture<Optional<List<Bytes>>>();
         EventLoop loop = call.node().loop();

@@ -32,14 +32,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
 /**
- * The calls of etcd's Lock and Election services. Quorate's queues have etcd's keys. On the loop.
+ * The calls of etcd's Lock and Election services. Quorate's lock queues use the same keys as
+ * etcd's. Runs on the event loop.
  */
 final class EtcdLocks {
 
-    /** What etcd grants to a caller that brings no lease. */
+    /** The TTL of the lease that is granted to a caller without one, as in etcd. */
     private static final long OWN_LEASE_MILLIS = 60_000;
 
-    /** Short, so that a waiter soon notices a leader that is frozen. */
+    /** How long one attempt waits for the lock. Short, so a waiter soon notices a frozen leader. */
     private static final long WAIT_MILLIS = 3_000;
 
     private static final Status NO_LEASE =
@@ -51,7 +52,7 @@ final class EtcdLocks {
 
     private record Place(ResponseHeader header, Fence fence, long lease, boolean isFirst) {}
 
-    /** Takes a place, or waits in the one with a create revision. */
+    /** One attempt to acquire a lock: joins its queue, or resumes waiting at a create revision. */
     private interface Attempt {
         CompletableFuture<Place> make(
                 EtcdCall caller, long lease, long createRevision, long waitMillis);
@@ -123,7 +124,10 @@ final class EtcdLocks {
                         });
     }
 
-    /** The first attempt neither waits nor ends with the caller, so that its place is known. */
+    /**
+     * Acquires a lock. The first attempt returns at once and outlives the caller, so that the queue
+     * entry is always known and can be removed.
+     */
     private static CompletableFuture<Place> acquire(
             EtcdCall call, long requested, Attempt attempt) {
         EtcdLeases.requirePossible(requested);
@@ -149,7 +153,7 @@ final class EtcdLocks {
                 PLACE_LOST);
     }
 
-    /** As in etcd, a caller that stops waiting, or is told of a failure, gives up its place. */
+    /** Waits for the lock. As in etcd, a caller that leaves or gets an error leaves the queue. */
     private static void await(
             EtcdCall call,
             CompletableFuture<Place> result,
@@ -180,8 +184,8 @@ final class EtcdLocks {
     }
 
     /**
-     * Tells the caller that it is the first, also if this member cannot catch up. After a failure
-     * it would hold the lock and not know it.
+     * Tells the caller that it holds the lock, even if this member cannot catch up. After an error
+     * it would hold the lock without knowing.
      */
     private static void announce(EtcdCall call, Place place, CompletableFuture<Place> first) {
         call.onEnd(
@@ -199,7 +203,7 @@ final class EtcdLocks {
                         UnlockRequest.newBuilder().setFence(place).build());
     }
 
-    /** etcd's request has no revision that could serve as a fence. */
+    /** Unlocks by deleting the key, because etcd's request has no revision to use as a fence. */
     static CompletableFuture<Etcd.HeaderResponse> unlock(
             EtcdCall call, EtcdLock.UnlockRequest request) {
         var delete =
@@ -228,7 +232,7 @@ final class EtcdLocks {
                         .setValue(request.getValue())
                         .build();
         var done = call.ask(ElectionsGrpc.getProclaimMethod(), proclaim);
-        // Then only the key can be invalid, and such a key does not lead.
+        // With a valid value only the key can be invalid, and an invalid key is not the leader.
         if (request.getValue().size() <= Limits.VALUE_BYTES_MAX)
             done = EtcdErrors.replace(done, ErrorReason.INVALID, NOT_LEADER);
         return EtcdErrors.replace(done, ErrorReason.FENCE_STALE, NOT_LEADER)
@@ -263,7 +267,7 @@ final class EtcdLocks {
                         .build());
     }
 
-    /** etcd says nothing while there is no leader. */
+    /** Streams the leaders of an election. As in etcd, sends nothing while there is none. */
     static void observe(
             EtcdCall call,
             EtcdElection.LeaderRequest request,

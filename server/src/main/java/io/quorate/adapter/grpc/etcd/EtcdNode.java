@@ -15,7 +15,7 @@ import java.util.UUID;
 /**
  * What all calls of etcd's API share at this node.
  *
- * @param own the handlers of Quorate's API behind their guard, by the full names of their methods
+ * @param own the handlers of Quorate's API, wrapped in authorization, by full method name
  * @param first group 1, which holds the default keyspace
  */
 record EtcdNode(
@@ -29,7 +29,7 @@ record EtcdNode(
         long memberId,
         String version) {
 
-    /** etcd numbers its members. This is never 0, which means none. */
+    /** The numeric etcd id for a member's name. It is never 0, which means none. */
     static long memberId(String name) {
         return UUID.nameUUIDFromBytes(name.getBytes(UTF_8)).getMostSignificantBits();
     }
@@ -43,7 +43,7 @@ record EtcdNode(
         return header(revision());
     }
 
-    /** An empty etcd is at revision 1. */
+    /** A response header. Its revision is at least 1, that of an empty etcd. */
     Etcd.ResponseHeader header(long revision) {
         return Etcd.ResponseHeader.newBuilder()
                 .setClusterId(clusterId)

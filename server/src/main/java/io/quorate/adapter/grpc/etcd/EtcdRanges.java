@@ -20,20 +20,20 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Serves ranges. etcd sends a range as one response, so its pages are gathered. Only one call at a
- * time gathers more than a page: several that each held a part could use up the memory and wait for
- * each other. On the loop.
+ * Serves range reads. etcd sends a range as one response, so its pages are collected first. Only
+ * one call at a time collects more than a page, because several partial results could use up the
+ * memory and deadlock. Runs on the event loop.
  */
 final class EtcdRanges {
 
-    /** What an encoded key takes on the heap beside its bytes. */
+    /** The heap overhead of one encoded key, in addition to its bytes. */
     private static final int KEY_OVERHEAD_BYTES = 40;
 
     private CompletableFuture<?> lastTurn = completedFuture(null);
 
     CompletableFuture<Etcd.RangeResponse> range(EtcdCall call, Etcd.RangeRequest request) {
         RangeQuery query = RangeQuery.of(request);
-        // Quorate reads the past from what the member has. etcd also tells the newest revision.
+        // Catch up first: etcd reports the newest revision even for a read of the past.
         CompletableFuture<Void> current =
                 query.isOfPast() && !request.getSerializable()
                         ? call.caughtUp()
@@ -49,7 +49,7 @@ final class EtcdRanges {
                         });
     }
 
-    /** A compaction may pass the current revision between the keys and their count. */
+    /** Reads a range, and retries if a compaction came between reading and counting the keys. */
     private CompletableFuture<Etcd.RangeResponse.Builder> readUncompacted(
             EtcdCall call, RangeQuery query, long startNanos) {
         return read(call, query)
@@ -103,7 +103,7 @@ final class EtcdRanges {
                 lastTurn.thenCompose(_ -> pages.gather())
                         .thenCompose(_ -> counted(call, query, pages))
                         .thenCompose(whole -> whenThereIsRoom(call, whole));
-        // The next turn begins after this response was sent, and so counts in the budget.
+        // The next large range starts only after this response is sent and charged to the budget.
         lastTurn = response.handleAsync((_, _) -> null, call.node().loop());
         return response;
     }
@@ -138,7 +138,7 @@ final class EtcdRanges {
                         });
     }
 
-    /** The pages of one attempt. */
+    /** Collects the pages of one attempt to read a range. */
     private static final class Pages {
 
         private final EtcdCall call;
@@ -146,7 +146,10 @@ final class EtcdRanges {
         private final boolean takesOnlyOne;
         private final Etcd.RangeResponse.Builder response = Etcd.RangeResponse.newBuilder();
 
-        /** The keys of a range of many pages. As objects they would take four times the heap. */
+        /**
+         * The serialized keys of a multi-page range. As objects they would take four times the
+         * heap.
+         */
         private final UnknownFieldSet.Field.Builder encoded = UnknownFieldSet.Field.newBuilder();
 
         private long keys;
@@ -159,7 +162,10 @@ final class EtcdRanges {
             this.takesOnlyOne = takesOnlyOne;
         }
 
-        /** On the wire, an unknown field with the number of the keys is the keys. */
+        /**
+         * The response. Serialized keys are added as an unknown field with the number of {@code
+         * kvs}, which is identical on the wire.
+         */
         Etcd.RangeResponse.Builder response() {
             if (takesOnlyOne) return response;
             return response.setUnknownFields(
@@ -187,8 +193,8 @@ final class EtcdRanges {
         }
 
         /**
-         * Kubernetes asks for the rest of a range with a limit, but ignores {@code more} without
-         * one.
+         * Adds a page, and returns whether to read on. Only a range with a limit may be cut short,
+         * because Kubernetes ignores {@code more} without one.
          */
         private boolean add(RangeResponse page) {
             isComplete = page.getLast();

@@ -18,8 +18,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * One attempt at an etcd transaction. It first reads what Quorate's transactions cannot: ranges at
- * past revisions, which do not change, and the keys of puts that keep a value or a lease. It is
- * done only if those keys have not changed since. On the loop.
+ * past revisions, which do not change, and the keys of puts that keep a value or a lease. It
+ * commits only if those keys have not changed since. Runs on the event loop.
  */
 final class EtcdTxn {
 
@@ -87,7 +87,10 @@ final class EtcdTxn {
         };
     }
 
-    /** Only in a transaction does etcd mind a negative revision. Its history begins at -1. */
+    /**
+     * Whether a revision is below the history, which begins at -1 until the first compaction. etcd
+     * rejects such a negative revision only in a transaction.
+     */
     private boolean isBeforeHistory(long revision) {
         return revision < (call.node().first().state().compactedRevision() == 0 ? -1 : 0);
     }
@@ -111,7 +114,7 @@ final class EtcdTxn {
                         });
     }
 
-    /** A revision that cannot be read matters only in a branch that is taken. */
+    /** Reads at a past revision. If that is unreadable, only a branch that is taken fails. */
     private CompletableFuture<TxnStep> readPast(TxnStep.Read step) {
         CompletableFuture<TxnStep> known =
                 ranges.range(
@@ -135,7 +138,7 @@ final class EtcdTxn {
                 () -> new TxnStep.Failing(EtcdError.FUTURE_REVISION.exception()));
     }
 
-    /** What is read beforehand has the same limit as what a transaction reads. */
+    /** Charges a preliminary read against the size limit of a transaction's reads. */
     private <M extends Message> M count(M found) {
         readBytes += found.getSerializedSize();
         if (readBytes > Limits.ENTRY_BYTES_MAX) throw EtcdError.TOO_LARGE.exception();

@@ -19,19 +19,22 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** One watch of an etcd stream, over one of Quorate's. On the loop. */
+/** One watch of an etcd stream, built on a Quorate watch. Runs on the event loop. */
 final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
 
-    /** What kubeadm sets for etcd. */
+    /** The interval of progress notifications, the same that kubeadm sets for etcd. */
     private static final long PROGRESS_MILLIS = 5_000;
 
     private static final long NO_PROGRESS_MILLIS = TimeUnit.DAYS.toMillis(1);
     private static final int FRAGMENT_BYTES = 1 << 20;
 
-    /** Only a bulk delete makes a larger revision. It comes in fragments, asked for or not. */
+    /**
+     * A revision larger than this is sent in fragments, even if the client did not ask for them.
+     * Only a bulk delete makes one.
+     */
     private static final int REVISION_BYTES_MAX = 12 << 20;
 
-    /** What an event takes on the heap beside its bytes. */
+    /** The heap overhead of one event, in addition to its bytes. */
     private static final int EVENT_OVERHEAD_BYTES = 200;
 
     private final EtcdWatchStream stream;
@@ -42,13 +45,13 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
     private final long createdAt;
     private final EtcdCall.Exchange<WatchRequest, WatchResponse> exchange;
 
-    /** The events of a revision that has not arrived whole. */
+    /** The buffered events of a revision that has not fully arrived. */
     private final List<Mvcc.Event> held = new ArrayList<>();
 
     private Runnable requestProgress = () -> {};
     private long heldBytes;
 
-    /** The part of them that {@link #partial} does not count yet. */
+    /** The part of {@code heldBytes} that is not yet reported to {@link #partial}. */
     private long unreportedBytes;
 
     private long through;
@@ -76,7 +79,7 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
                         this);
     }
 
-    /** A watch from a future revision begins at the next one, and leaves out what is earlier. */
+    /** Starts the watch. For a future revision, starts at the next one and drops earlier events. */
     void start(EtcdKeys keys) {
         long start = request.getStartRevision();
         var watch =
@@ -94,7 +97,7 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
         exchange.start(watch.build());
     }
 
-    /** Whether this member has not reached the revision before its first one. */
+    /** Whether the watch starts beyond this member's next revision. */
     boolean startsInFuture() {
         return request.getStartRevision() > node.revision() + 1;
     }
@@ -111,17 +114,17 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
         return id;
     }
 
-    /** It has sent all events up to this revision. */
+    /** The revision up to which this watch has sent all events. */
     long through() {
         return through;
     }
 
-    /** The revision of the last event that it has sent. */
+    /** The revision of the last event that this watch has sent. */
     long lastSent() {
         return lastSent;
     }
 
-    /** Has the hub respond soon, if only to say how far this watch is. */
+    /** Asks the watch hub for a prompt response, even if it only reports progress. */
     void requestProgress() {
         requestProgress.run();
     }
@@ -187,7 +190,10 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
                 && !stream.awaits(this);
     }
 
-    /** Clients resume after the revision of their last event, so a revision is sent whole. */
+    /**
+     * Sends complete revisions, because clients resume after the revision of their last event. An
+     * oversized revision goes in fragments.
+     */
     private void sendEvents() {
         int whole = 0;
         while (whole < held.size() && held.get(whole).getKv().getModRevision() <= through) whole++;
@@ -221,7 +227,8 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
     }
 
     /**
-     * A cancelled watch is final for a client, and a broken stream is resumed at another member.
+     * Cancels this watch for a permanent error, and otherwise fails the whole stream. Clients treat
+     * a canceled watch as final, but resume a broken stream at another member.
      */
     @Override
     public void ended(Optional<StatusRuntimeException> failure) {
@@ -242,7 +249,7 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
                 if (isCreated) stream.fail(EtcdError.TIMED_OUT.exception());
                 else refuse(stream.unauthenticated().status());
             }
-            // The other watches of the stream must not end with it.
+            // At the limit on watches, refuse only this one, and keep the stream's others.
             case OVERLOADED -> {
                 if (GrpcErrors.isTooManyWatches(why.getStatus()))
                     refuse(EtcdError.TOO_MANY_REQUESTS.status());
@@ -252,7 +259,9 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
         }
     }
 
-    /** etcd's Go client knows these reasons in the form in which Go prints a status. */
+    /**
+     * Cancels the watch. The reason is formatted as Go prints a status, as etcd's client expects.
+     */
     private void refuse(Status why) {
         String code =
                 switch (why.getCode()) {

@@ -21,7 +21,8 @@ import java.util.Set;
 
 /**
  * One stream of etcd's Watch service, with any number of watches. Clients match confirmations to
- * their requests by order, so it takes a request only when the last one is answered. On the loop.
+ * their requests by order, so it reads a request only after answering the last. Runs on the event
+ * loop.
  */
 final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
 
@@ -39,12 +40,12 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
     private final Map<Long, EtcdWatch> watches = new LinkedHashMap<>();
     private final Set<EtcdWatch> blocked = new LinkedHashSet<>();
 
-    /** The watches that have yet to say how far they are. */
+    /** The watches that have yet to report their progress. */
     private final Set<EtcdWatch> awaited = new HashSet<>();
 
     /**
      * The id of the watch whose fragments are being sent. etcd's Go client drops whatever comes
-     * between them, so the other watches wait, and what they have made already is deferred.
+     * between fragments, so other watches wait, and their finished responses are deferred.
      */
     private Optional<Long> fragmentsOf = Optional.empty();
 
@@ -79,7 +80,7 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
         requestNext();
     }
 
-    /** In a later task, because a client may have sent very many requests ahead. */
+    /** Asks for the next request in a later task, because a client may have queued very many. */
     private void requestNext() {
         if (isBusy || isRequested || !deferred.isEmpty() || call.hasEnded() || !responses.isReady())
             return;
@@ -104,14 +105,17 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
         requestNext();
     }
 
-    /** The same in a few KiB. A watch keeps its request, and no budget counts it any more. */
+    /**
+     * An equivalent request of at most a few KiB. A watch keeps its request in memory, outside any
+     * budget.
+     */
     private static Etcd.WatchCreateRequest bounded(Etcd.WatchCreateRequest request) {
         var kept =
                 request.toBuilder()
                         .setKey(bounded(request.getKey()))
                         .setRangeEnd(bounded(request.getRangeEnd()))
                         .clearFilters();
-        // Two long keys may differ only after the cut.
+        // Keep the range nonempty: two long keys may differ only in the part cut off.
         if (request.getKey().size() > Limits.KEY_BYTES_MAX
                 && kept.getKey().equals(kept.getRangeEnd())
                 && !new EtcdKeys(request.getKey(), request.getRangeEnd()).isEmpty())
@@ -122,7 +126,7 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
         return kept.build();
     }
 
-    /** A key that is too long stays so, and keeps its place among all keys that can exist. */
+    /** Cuts an overlong key to one byte over the limit, which keeps its order among valid keys. */
     private static ByteString bounded(ByteString key) {
         return key.size() <= Limits.KEY_BYTES_MAX
                 ? key
@@ -169,13 +173,14 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
     }
 
     /**
-     * Clients resume all watches after the revision of the answer. A higher one than a watch has
-     * reached would lose events, and a lower one than it has sent would repeat them.
+     * Answers a progress request once all watches have caught up. Clients resume all watches after
+     * the reported revision: a higher one than a watch has reached would lose events, and a lower
+     * one than it has sent would repeat them.
      */
     private void checkProgress(boolean asksAtOnce) {
         if (watches.isEmpty()) progressTarget = 0;
         if (progressTarget == 0 || !awaited.isEmpty() || call.hasEnded()) return;
-        // An answer below the start of a watch would make its client resume too early.
+        // Send no progress below a watch's start revision: its client would resume too early.
         if (watches.values().stream().anyMatch(EtcdWatch::startsInFuture)) {
             progressTarget = 0;
             return;
@@ -222,12 +227,12 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
         if (awaited.remove(watch)) checkProgress(false);
     }
 
-    /** The watch that has to go on before this one can: itself, unless another sends fragments. */
+    /** The watch that must send next: the one that is sending fragments, or else the given one. */
     EtcdWatch nextToSend(EtcdWatch watch) {
         return fragmentsOf.map(watches::get).orElse(watch);
     }
 
-    /** Whether a watch may take more events. If it may not, it is told when to ask again. */
+    /** Whether a watch may take more events. If not, it is notified when to ask again. */
     boolean mayRead(EtcdWatch watch) {
         if (nextToSend(watch).equals(watch)) return partial.mayRead(watch, () -> isReady(watch));
         blocked.add(watch);
@@ -255,7 +260,10 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
                         .setCancelReason(reason));
     }
 
-    /** As in etcd, watches outlast an outage, unless their client has asked for a leader. */
+    /**
+     * Whether watches stay open without a leader. As in etcd they do, unless the client requires a
+     * leader.
+     */
     boolean waitsForLeader() {
         return !needsLeader && node.first().mayGetLeader();
     }
@@ -293,7 +301,7 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
     @Override
     public void onError(Throwable broken) {}
 
-    /** The watches go on. */
+    /** The client has closed its side of the stream, but its watches continue. */
     @Override
     public void onCompleted() {}
 }

@@ -8,10 +8,13 @@ import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 
-/** Renews the leases that one stream names, and answers in their order. On the loop. */
+/** Serves one stream of lease renewals, and responds in request order. Runs on the event loop. */
 final class KeepAliveStream implements StreamObserver<Etcd.LeaseKeepAliveRequest> {
 
-    /** A client sends all its leases on one stream, and their renewals have to share commits. */
+    /**
+     * The limit on concurrent renewals per stream. A client renews all its leases on one stream,
+     * and those renewals must be able to share commits.
+     */
     private static final int IN_FLIGHT_MAX = 128;
 
     private final EtcdCall call;
@@ -29,7 +32,7 @@ final class KeepAliveStream implements StreamObserver<Etcd.LeaseKeepAliveRequest
         responses.setOnReadyHandler(this::next);
     }
 
-    /** A client that does not read gets no further request taken. */
+    /** Sends finished responses, and asks for another request only if the client keeps reading. */
     private void next() {
         if (call.hasEnded()) return;
         while (!inFlight.isEmpty() && inFlight.peek().state() == Future.State.SUCCESS)

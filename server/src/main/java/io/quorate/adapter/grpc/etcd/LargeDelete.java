@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Deletes a range that is too large for an ordinary delete. If a bulk delete does not fit either,
- * or has no space, it goes in parts that each have their own revision. On the loop.
+ * Deletes a range that is too large for an ordinary delete. If a bulk delete is also too large, or
+ * lacks disk space, deletes in parts that each have their own revision. Runs on the event loop.
  */
 final class LargeDelete {
 
@@ -69,7 +69,7 @@ final class LargeDelete {
                         .setLimit(partKeys + 1L)
                         .setContent(RangeContent.RANGE_CONTENT_KEYS);
         List<RangeResponse> pages = new ArrayList<>();
-        // One large value fills a page, and a part that ended before its key would be empty.
+        // Read at least two keys: a part ends before the last one, and one value may fill a page.
         var _ =
                 call.read(
                                 KvGrpc.getRangeMethod(),
@@ -83,7 +83,7 @@ final class LargeDelete {
         return pages.stream().mapToInt(RangeResponse::getKvsCount).sum();
     }
 
-    /** The part ends before the last key that was read, or with the range. */
+    /** The exclusive end of the next part: the last key read, or the end of the range. */
     private ByteString endOfPart(List<RangeResponse> pages) {
         RangeResponse last = pages.getLast();
         return last.getLast() && keysIn(pages) <= partKeys
@@ -107,7 +107,10 @@ final class LargeDelete {
                         });
     }
 
-    /** Once a part is done, no failure may say that nothing was. */
+    /**
+     * Halves a part that was too large, or fails. Once a part is deleted, the error must be a
+     * timeout (outcome unknown).
+     */
     private Void failed(Throwable why) {
         if (isTooLarge(why) && partKeys > 1) {
             partKeys /= 2;

@@ -8,9 +8,9 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /**
- * Limits what the watches of a node hold of revisions that have not arrived whole. Beyond the limit
- * only the oldest holder goes on, even if its client reads nothing: what it sends counts in the
- * budget of responses. On the loop.
+ * Limits the memory that a node's watches use to buffer incomplete revisions. Beyond the limit only
+ * the oldest buffering watch proceeds, even if its client reads nothing: what it sends is charged
+ * to the response budget. Used on the event loop.
  */
 final class PartialRevisions {
 
@@ -25,7 +25,7 @@ final class PartialRevisions {
         this.bytesMax = bytesMax;
     }
 
-    /** Whether a watch may take more events. If it may not, it is told when to ask again. */
+    /** Whether a watch may take more events. If not, it is notified when to ask again. */
     boolean mayRead(EtcdWatch watch, BooleanSupplier clientIsReady) {
         if (bytes <= bytesMax) return clientIsReady.getAsBoolean();
         if (watch.equals(first())) return true;
@@ -40,7 +40,7 @@ final class PartialRevisions {
         if (wasBelow) wake();
     }
 
-    /** The watch has sent a revision, or has ended. */
+    /** Frees a watch's buffered bytes, after it has sent a revision or has ended. */
     void release(EtcdWatch watch) {
         waiting.remove(watch);
         Long held = holders.remove(watch);
@@ -53,7 +53,7 @@ final class PartialRevisions {
         return holders.firstEntry().getKey().nextToSend();
     }
 
-    /** Tells the watches that may go on now. */
+    /** Notifies the watches that may proceed now. */
     void wake() {
         if (bytes > bytesMax) {
             loop.execute(first()::ready);

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * etcd's permissions as grants in the default keyspace. Who may write may also lock, and have
- * leases.
+ * Maps etcd's permissions to grants in the default keyspace. Write permission includes the rights
+ * to lock and to use leases.
  */
 final class Permissions {
 
@@ -42,7 +42,7 @@ final class Permissions {
         return grants;
     }
 
-    /** An empty key with an end is the beginning of all keys. */
+    /** Converts etcd's key range. An empty key with an end means from the first key on. */
     private static KeyRange range(ByteString key, ByteString end) {
         boolean isFromFirst = !end.isEmpty() && (key.isEmpty() || key.equals(EtcdKeys.ZERO));
         var keys =

@@ -11,7 +11,7 @@ import io.quorate.v1.TxnRead;
 /** An etcd range request in Quorate's terms. etcd takes negative numbers as 0. */
 record RangeQuery(Etcd.RangeRequest request, EtcdKeys keys) {
 
-    /** Throws the call's status if the request is invalid. */
+    /** Validates a range request. Throws etcd's error if it is invalid. */
     static RangeQuery of(Etcd.RangeRequest request) {
         var keys = new EtcdKeys(request.getKey(), request.getRangeEnd());
         if (request.getSortOrder() == Etcd.RangeRequest.SortOrder.UNRECOGNIZED
@@ -28,7 +28,7 @@ record RangeQuery(Etcd.RangeRequest request, EtcdKeys keys) {
         return request.getLimit() > 0;
     }
 
-    /** Otherwise than ascending by key. */
+    /** Whether the order is anything other than ascending by key. */
     boolean isSorted() {
         return request.getSortTargetValue() != 0
                 || request.getSortOrder() == Etcd.RangeRequest.SortOrder.DESCEND;
@@ -42,14 +42,14 @@ record RangeQuery(Etcd.RangeRequest request, EtcdKeys keys) {
                 != 0;
     }
 
-    /** Whether only the count matters. Every revision is above a negative upper bound. */
+    /** Whether only the count is needed: by request, or as a negative maximum matches no key. */
     boolean showsNoKeys() {
         return request.getCountOnly()
                 || request.getMaxModRevision() < 0
                 || request.getMaxCreateRevision() < 0;
     }
 
-    /** Reads the keys that the response shows. */
+    /** The read that fetches the keys for the response. */
     TxnRead.Builder read() {
         return count().setContent(
                         request.getKeysOnly()
@@ -67,13 +67,13 @@ record RangeQuery(Etcd.RangeRequest request, EtcdKeys keys) {
                 .setMaxCreateRevision(request.getMaxCreateRevision());
     }
 
-    /** etcd counts all keys of the range, whatever the limit and the filters. */
+    /** The read that counts the range's keys. etcd ignores the limit and filters for that. */
     TxnRead.Builder count() {
         var read = TxnRead.newBuilder().setContent(RangeContent.RANGE_CONTENT_COUNT);
         return keys.isOne() ? read.setKey(keys.start()) : read.setRange(keys.range());
     }
 
-    /** A read as a call of its own. */
+    /** Converts a transaction's read into a standalone range request. */
     static RangeRequest alone(TxnRead.Builder read, RequestContext context) {
         return RangeRequest.newBuilder()
                 .setContext(context)

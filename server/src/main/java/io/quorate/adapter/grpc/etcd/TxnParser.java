@@ -6,10 +6,13 @@ import io.quorate.etcd.Etcd;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Checks an etcd transaction by etcd's rules, and makes its steps. Throws the call's status. */
+/**
+ * Validates an etcd transaction by etcd's rules, and parses it into steps. Throws etcd's error if
+ * it is invalid.
+ */
 final class TxnParser {
 
-    /** Bounds the work of comparing each operation with each other. */
+    /** How many more operations are allowed. This bounds the quadratic check for duplicates. */
     private int left = Limits.TXN_TOTAL_MAX;
 
     private TxnParser() {}
@@ -28,7 +31,7 @@ final class TxnParser {
     }
 
     /**
-     * @param listMax less by the longest list around it
+     * @param listMax the longest list allowed here; each enclosing level's longest list reduces it
      */
     private TxnStep.Branch branch(Etcd.RequestOp origin, int listMax) {
         Etcd.TxnRequest txn = origin.getRequestTxn();
@@ -78,7 +81,8 @@ final class TxnParser {
     }
 
     /**
-     * The two branches of a nested transaction exclude each other, so they may write the same key.
+     * Rejects steps that write the same key. The two branches of a nested transaction exclude each
+     * other, so they may.
      */
     private static void refuseDuplicates(List<TxnStep> steps) {
         List<TxnStep> earlier = new ArrayList<>();

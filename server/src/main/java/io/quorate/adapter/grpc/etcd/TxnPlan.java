@@ -25,9 +25,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * An etcd transaction as one of Quorate's, and the way back for its result.
+ * Translates an etcd transaction into Quorate's, and the result back.
  *
- * <p>etcd decides all nested conditions before it does any operation. In Quorate a condition sees
+ * <p>etcd evaluates all nested conditions before it runs any operation. In Quorate a condition sees
  * the operations before it. Where that matters the condition is hoisted: {@code [put, if C then A
  * else B]} becomes {@code [if C then [put, A] else [put, B]]}. A step that fails is hoisted in the
  * same way, until it is in a list that can be left out whole.
@@ -39,12 +39,12 @@ final class TxnPlan {
     private final IdentityHashMap<Etcd.RequestOp, Etcd.ResponseOp> results =
             new IdentityHashMap<>();
 
-    /** Hoisting doubles steps. This bounds it. */
+    /** How many more steps hoisting may duplicate. */
     private long copiesLeft = Limits.TXN_TOTAL_MAX;
 
     private long revision;
 
-    /** Throws the call's status if the transaction grows too large. */
+    /** Plans the transaction. Throws etcd's error if hoisting makes it too large. */
     TxnPlan(TxnStep.Branch steps) {
         root = steps.map(this::hoist);
     }
@@ -147,14 +147,17 @@ final class TxnPlan {
         };
     }
 
-    /** The first gives the keys, and the last the count. */
+    /** The reads for one range query. The first gives the keys, and the last the count. */
     private static List<TxnRead.Builder> reads(RangeQuery query) {
         if (query.showsNoKeys()) return List.of(query.count());
         boolean maySkipKeys = query.isFiltered() || (query.isLimited() && !query.keys().isOne());
         return maySkipKeys ? List.of(query.read(), query.count()) : List.of(query.read());
     }
 
-    /** Empty if it always holds. Quorate takes neither empty ranges nor negative numbers. */
+    /**
+     * Translates a compare. Quorate takes neither empty ranges nor negative numbers, so those
+     * become an empty result if always true, or else a compare that is always false.
+     */
     private static Optional<Compare> compare(Etcd.Compare compare) {
         EtcdKeys keys = TxnParser.keys(compare);
         var own =
@@ -204,7 +207,7 @@ final class TxnPlan {
                 .asRuntimeException();
     }
 
-    /** Takes the result. Throws the call's status if the transaction has come to a failing step. */
+    /** Records Quorate's result. Throws etcd's error if the transaction reached a failing step. */
     void finish(TxnResponse response) {
         revision = response.getHeader().getRevision() - (hasChanged(response.getResult()) ? 1 : 0);
         collect(root, response.getResult(), response.getHeader().getRevision());
@@ -220,7 +223,8 @@ final class TxnPlan {
     }
 
     /**
-     * Each result has the revision before the transaction, until an operation has changed a key.
+     * Collects a branch's results. Each carries the revision before the transaction, until an
+     * operation has changed a key.
      */
     private void collect(TxnStep.Branch branch, TxnResult result, long made) {
         decisions.put(branch.origin(), result.getSucceeded());

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** A part of an etcd transaction. {@code origin} is the operation whose result it gives. */
+/** A step of an etcd transaction. {@code origin} is the requested operation that it answers. */
 sealed interface TxnStep {
 
     record Put(Etcd.RequestOp origin, Etcd.PutRequest request) implements TxnStep {}
@@ -17,10 +17,10 @@ sealed interface TxnStep {
 
     record Read(Etcd.RequestOp origin, RangeQuery query) implements TxnStep {}
 
-    /** Its result is known beforehand. */
+    /** A step whose result is known before the transaction runs. */
     record Known(Etcd.RequestOp origin, Etcd.ResponseOp result) implements TxnStep {}
 
-    /** If the transaction gets here, it fails as a whole. */
+    /** A step that fails the whole transaction if it is reached. */
     record Failing(StatusRuntimeException why) implements TxnStep {}
 
     record Branch(

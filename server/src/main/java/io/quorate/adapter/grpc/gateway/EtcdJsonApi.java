@@ -38,12 +38,10 @@ import java.util.regex.Pattern;
 /** etcd's API as JSON, as its gRPC gateway serves it. */
 final class EtcdJsonApi implements HttpApi {
 
-    /** The largest gRPC request in base64. */
+    /** The largest body, which fits the largest gRPC request in base64. */
     private static final int BODY_BYTES_MAX = 3 << 20;
 
-    /**
-     * Older clients have a suffix behind the version, and {@code kv/} before some calls of leases.
-     */
+    /** The path prefix. Older clients use v3alpha or v3beta, and {@code kv/} before lease calls. */
     private static final Pattern PREFIX = Pattern.compile("^/v3(alpha|beta)?/(kv/(?=lease/))?");
 
     private static final Map<String, MethodDescriptor<?, ?>> METHODS =
@@ -197,7 +195,7 @@ final class EtcdJsonApi implements HttpApi {
                 });
     }
 
-    /** One object, or for a stream a line for each response. */
+    /** Writes a call's result as one JSON object, or for a stream one line per response. */
     private record Results(MethodDescriptor<?, ?> method, Optional<RangeParts> parts)
             implements Responder {
 
@@ -245,9 +243,11 @@ final class EtcdJsonApi implements HttpApi {
     }
 
     /**
-     * {@code /version} and {@code /health}. Like gRPC's health check, they need no credential.
+     * Answers {@code /version} and {@code /health}. Like gRPC's health check, they need no
+     * credential.
      *
-     * @param isSerializable whether it only asks if this member answers, with or without a leader
+     * @param isSerializable whether the probe only asks if this member responds, with or without a
+     *     leader
      */
     private record Probe(
             boolean isVersion, boolean isSerializable, boolean isCatchingUp, String version)

@@ -26,7 +26,8 @@ import java.util.function.Function;
 
 /**
  * Reads the requests of one HTTP connection, within limits on their size and time. It serves one at
- * a time. A client that sends one ahead has to send it again on a new connection. On the loop.
+ * a time: a pipelined request is dropped, and must be sent again on a new connection. Runs on the
+ * event loop.
  */
 final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
 
@@ -52,12 +53,12 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
     private ByteString.Output body = ByteString.newOutput(PIECE_BYTES);
     private Optional<Exchange> exchange = Optional.empty();
 
-    /** No further request is served. */
+    /** Whether the connection is closing, and serves no further request. */
     private boolean isClosing;
 
     /**
-     * A refused request is still arriving. To close now would reset the connection, and lose the
-     * refusal.
+     * Whether a refused request's body is still arriving. Closing now would reset the connection,
+     * and lose the error response.
      */
     private boolean isDraining;
 

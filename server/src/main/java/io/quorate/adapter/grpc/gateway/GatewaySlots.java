@@ -3,15 +3,15 @@ package io.quorate.adapter.grpc.gateway;
 import io.netty.channel.Channel;
 
 /**
- * Limits the connections of the HTTP routes, and their streams over HTTP/2, by the heap. Each has
- * both ends of a gRPC call in this process, and a watch keeps them for days. On the loop.
+ * Limits the HTTP API's connections and HTTP/2 streams according to the heap size. Each holds both
+ * ends of an in-process gRPC call, and a watch keeps them for days. Used on the event loop.
  */
 final class GatewaySlots {
 
-    /** The heap of a connection with an open watch. */
+    /** The heap that one connection with an open watch uses. */
     private static final int SLOT_BYTES = 24 << 10;
 
-    /** They may take this part of the heap. */
+    /** The slots may use the heap size divided by this. */
     private static final int HEAP_DIVISOR = 3;
 
     private long free;

@@ -75,7 +75,7 @@ final class GrpcRelay extends ChannelInboundHandlerAdapter implements GrpcTunnel
         }
     }
 
-    /** In a later task, because the tunnel may be in the middle of a read. */
+    /** Returns flow-control credit in a later task, because the tunnel may be mid-read. */
     private void acknowledge(int bytes) {
         client.eventLoop()
                 .execute(
@@ -97,7 +97,7 @@ final class GrpcRelay extends ChannelInboundHandlerAdapter implements GrpcTunnel
         return server.writeAndFlush(frame.stream(stream));
     }
 
-    /** A response that is complete reaches the client first. */
+    /** Resets the client's stream, but only after a complete response has been written. */
     private void reset(long errorCode) {
         trailers.orElseGet(client::newSucceededFuture)
                 .addListener(
@@ -121,7 +121,7 @@ final class GrpcRelay extends ChannelInboundHandlerAdapter implements GrpcTunnel
         return !client.isActive();
     }
 
-    /** A stream with unread frames would stay active after its client's reset. */
+    /** Closes the stream on the client's reset. With unread frames it would stay active. */
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (!(event instanceof Http2ResetFrame)) return;

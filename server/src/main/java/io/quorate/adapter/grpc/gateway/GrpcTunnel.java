@@ -23,8 +23,8 @@ import java.util.Map;
 import java.util.function.BiFunction;
 
 /**
- * An HTTP/2 client within a connection's pipeline. The gRPC server behind it takes it for the other
- * end of the socket. On the loop.
+ * An HTTP/2 client inside a connection's Netty pipeline. To the gRPC server behind it, it looks
+ * like the remote end of the socket. Runs on the event loop.
  */
 final class GrpcTunnel extends ChannelOutboundHandlerAdapter {
 
@@ -42,7 +42,7 @@ final class GrpcTunnel extends ChannelOutboundHandlerAdapter {
         /** The server has closed the connection. */
         void abort();
 
-        /** Whether it wants to hear no more. */
+        /** Whether the stream is closed, and needs no more callbacks. */
         boolean isClosed();
     }
 
@@ -63,7 +63,7 @@ final class GrpcTunnel extends ChannelOutboundHandlerAdapter {
         onGoAway = action;
     }
 
-    /** Greets the server. */
+    /** Opens the HTTP/2 connection to the gRPC server. */
     void connect() {
         client.config().setAllocator(server.alloc());
         var codec = Http2FrameCodecBuilder.forClient().gracefulShutdownTimeoutMillis(0).build();
@@ -105,7 +105,10 @@ final class GrpcTunnel extends ChannelOutboundHandlerAdapter {
         return made;
     }
 
-    /** Lets each of so many streams use its whole window, so that one that waits stops no other. */
+    /**
+     * Enlarges the connection's flow-control window for this many streams, so that a stalled one
+     * blocks no other.
+     */
     void shareWindow(int count) {
         var _ =
                 client.writeAndFlush(
@@ -124,7 +127,7 @@ final class GrpcTunnel extends ChannelOutboundHandlerAdapter {
         promise.trySuccess();
     }
 
-    /** In a later task, because the server is in the middle of a write. */
+    /** Delivers the server's bytes in a later task, because the server is mid-write. */
     @Override
     public void flush(ChannelHandlerContext context) {
         if (!fromServer.isEmpty()) context.executor().execute(this::deliver);
@@ -136,7 +139,7 @@ final class GrpcTunnel extends ChannelOutboundHandlerAdapter {
         openStreams().forEach(Stream::progress);
     }
 
-    /** The last response may still be on its way through the translation. */
+    /** Defers the server's close, because its last response may still be in translation. */
     @Override
     public void close(ChannelHandlerContext context, ChannelPromise promise) {
         context.channel().closeFuture().addListener(_ -> promise.trySuccess());

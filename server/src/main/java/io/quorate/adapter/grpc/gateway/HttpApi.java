@@ -30,7 +30,7 @@ interface HttpApi {
 
         void fail(Status status, ResponseWriter out) throws IOException;
 
-        /** What translates a response that is too large to be held whole, if that can be done. */
+        /** The incremental translator for responses too large to hold whole, if there is one. */
         default Optional<RangeParts> parts() {
             return Optional.empty();
         }

@@ -3,14 +3,14 @@ package io.quorate.adapter.grpc.gateway;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
-/** Why a request does not become a call. So it is not done. */
+/** Rejects an HTTP request before it becomes a gRPC call, so nothing was done. */
 final class HttpRefusal extends RuntimeException {
 
     private static final long serialVersionUID = 1;
 
     private final int status;
 
-    /** For the header Allow; empty unless the method is wrong. */
+    /** The value of the Allow header; empty unless the HTTP method was wrong. */
     private final String allowed;
 
     HttpRefusal(HttpResponseStatus status, String message) {

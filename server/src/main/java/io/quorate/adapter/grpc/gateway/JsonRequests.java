@@ -18,9 +18,9 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Reads messages from JSON, and skips unknown fields as etcd does. Protobuf's own reader would then
- * also skip a misspelt enum, such as the target of a compare, and it first builds a tree that can
- * be forty times as large as the text.
+ * Parses protobuf messages from JSON, skipping unknown fields as etcd does. Protobuf's own parser
+ * is not used: it would also skip a misspelled enum, such as the target of a compare, and it first
+ * builds a tree that can be forty times as large as the text.
  */
 final class JsonRequests {
 

@@ -40,7 +40,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Makes the calls for Quorate's HTTP API, which {@code docs/users/openapi.yaml} describes. */
+/** Translates Quorate's HTTP API into gRPC calls. See {@code docs/users/openapi.yaml}. */
 final class KeyApi implements HttpApi {
 
     private static final Pattern PATH =
@@ -66,10 +66,10 @@ final class KeyApi implements HttpApi {
                     "count",
                     RangeContent.RANGE_CONTENT_COUNT);
 
-    /** So often a quiet watch sends an event, which keeps proxies from closing it. */
+    /** How often an idle watch sends a progress event, which keeps proxies from closing it. */
     private static final long PROGRESS_MILLIS = 15_000;
 
-    /** gRPC takes eight digits. */
+    /** The longest timeout, because the grpc-timeout header has at most eight digits. */
     private static final int TIMEOUT_MILLIS_MAX = 99_999_999;
 
     private final Predicate<String> isOwnHost;
@@ -169,7 +169,7 @@ final class KeyApi implements HttpApi {
                     KeyResponses.Write.CONDITIONAL);
         }
 
-        /** A key's ETag is its mod revision. */
+        /** The compares for If-Match and If-None-Match. A key's ETag is its mod revision. */
         private List<Compare> conditions(ByteString key) {
             return Stream.concat(
                             header("If-Match").map(Translation::matching).stream(),
@@ -232,7 +232,7 @@ final class KeyApi implements HttpApi {
                     .ifPresentOrElse(
                             prefix -> range.setStart(prefix).setEnd(endOf(prefix)),
                             () -> query.key("end").ifPresent(range::setEnd));
-            // With a prefix, a start serves to ask for the next page.
+            // Together with a prefix, a start key selects the next page.
             query.key("start")
                     .filter(
                             start ->
@@ -243,7 +243,7 @@ final class KeyApi implements HttpApi {
             return range.build();
         }
 
-        /** Empty if every key from the prefix on has it. */
+        /** The exclusive end of a prefix's range; empty if the range has no end. */
         private static ByteString endOf(ByteString prefix) {
             int length = prefix.size();
             while (length > 0 && prefix.byteAt(length - 1) == (byte) 0xff) length--;

@@ -77,7 +77,7 @@ final class KeyResponses {
         out.text("{\"message\":").string(message).text(",\"detail\":").json(detail).text("}\n");
     }
 
-    /** 504, and no other status, means that a write may have been done. */
+    /** Writes an error response. Only status 504 means that a write may have been done. */
     private static void fail(Status status, boolean isWrite, ResponseWriter out)
             throws IOException {
         ErrorDetail detail = detail(status, isWrite);
@@ -118,7 +118,7 @@ final class KeyResponses {
         }
     }
 
-    /** A value as it is, or several as JSON. */
+    /** Writes a key's value as raw bytes, or its siblings as JSON. */
     static final class Value implements Read {
 
         @Override
@@ -144,7 +144,7 @@ final class KeyResponses {
         }
     }
 
-    /** The pages of a range as one object. */
+    /** Writes the pages of a range as one JSON object. */
     static final class Pages implements Read {
 
         private String separator = "";
@@ -174,7 +174,7 @@ final class KeyResponses {
         }
     }
 
-    /** A watch as server-sent events. */
+    /** Writes a watch as server-sent events. */
     static final class Events implements Read {
 
         @Override
@@ -195,7 +195,7 @@ final class KeyResponses {
         }
     }
 
-    /** A conditional write has the response of the plain one. */
+    /** Writes the response to a write. A conditional write responds like the plain one. */
     enum Write implements HttpApi.Responder {
         PUT,
         DELETE,

@@ -25,15 +25,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * An HTTP/2 connection on which each stream is either a gRPC call or a request of an HTTP route.
- * The first kind goes through the tunnel as it is, and the second is translated. On the loop.
+ * An HTTP/2 connection on which each stream is either a gRPC call or a request to the HTTP API.
+ * gRPC calls pass through the tunnel unchanged, and HTTP requests are translated. Runs on the event
+ * loop.
  */
 final class MixedConnection extends ChannelInboundHandlerAdapter {
 
-    /** A proxy opens another connection for more. */
+    /** The limit on concurrent streams. A proxy opens another connection for more. */
     static final int STREAMS_MAX = 256;
 
-    /** Enough for a key of 8 KiB in the path, with each byte escaped, and for a session token. */
+    /** The limit on headers. It fits an 8 KiB key with each byte escaped, and a session token. */
     private static final int HEADER_BYTES_MAX = 96 << 10;
 
     private static final long IDLE_SECONDS = 60;
@@ -49,7 +50,8 @@ final class MixedConnection extends ChannelInboundHandlerAdapter {
                                     .maxConcurrentStreams(STREAMS_MAX)
                                     .maxHeaderListSize(HEADER_BYTES_MAX))
                     .gracefulShutdownTimeoutMillis(CLOSE_MILLIS_MAX)
-                    // A proxy passes on the cancellations of all its clients.
+                    // No limit on stream resets, because a proxy passes on those of all its
+                    // clients.
                     .decoderEnforceMaxRstFramesPerWindow(0, 0)
                     .encoderEnforceMaxRstFramesPerWindow(0, 0)
                     .build();
@@ -63,7 +65,7 @@ final class MixedConnection extends ChannelInboundHandlerAdapter {
         this.slots = slots;
     }
 
-    /** What stands between the socket and the tunnel, in that order. */
+    /** The Netty handlers between the socket and the tunnel, in order. */
     List<ChannelHandler> handlers() {
         var streams =
                 new ChannelInitializer<>() {
@@ -78,7 +80,7 @@ final class MixedConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
-        // A stream that waits keeps its part of the connection's window.
+        // Enlarge the connection's flow-control window, since a stalled stream keeps its share.
         var _ =
                 context.writeAndFlush(
                         new DefaultHttp2WindowUpdateFrame(
@@ -105,7 +107,7 @@ final class MixedConnection extends ChannelInboundHandlerAdapter {
         wasUsed = codec.connection().numActiveStreams() > 0;
     }
 
-    /** The frames of the connection itself are the codec's business. */
+    /** Discards connection-level frames, which the codec has already handled. */
     @Override
     public void channelRead(ChannelHandlerContext context, Object frame) {
         ReferenceCountUtil.release(frame);
@@ -122,14 +124,14 @@ final class MixedConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** The codec answers an error of the protocol by itself. */
+    /** Closes the connection, except on an HTTP/2 error, which the codec answers itself. */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (Http2CodecUtil.getEmbeddedHttp2Exception(cause) != null) return;
         var _ = context.close();
     }
 
-    /** Gives a stream its handlers by its first frame. */
+    /** Chooses a stream's handlers, gRPC or HTTP, from its first frame. */
     private final class StreamRouter extends ChannelInboundHandlerAdapter {
 
         @Override

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * The path and the query of a request. A character stands for one byte. Methods throw {@link
+ * The path and query of a request, decoded as one character per byte. Methods throw {@link
  * HttpRefusal}.
  */
 final class Parameters {
@@ -72,7 +72,7 @@ final class Parameters {
                         });
     }
 
-    /** A misspelt parameter must not pass for an absent one. */
+    /** Rejects unread parameters, so that a misspelled one is not silently ignored. */
     void refuseRest() {
         if (!unread.isEmpty())
             throw HttpRefusal.invalid(

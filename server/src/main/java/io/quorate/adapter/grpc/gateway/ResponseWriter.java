@@ -27,8 +27,8 @@ import java.io.Writer;
 import java.util.Optional;
 
 /**
- * Gathers one HTTP response, in buffers that count in the budget of responses. One thread at a time
- * writes to it, and the loop sends what is written.
+ * Buffers one HTTP response, charged to the response budget. One thread at a time writes to it, and
+ * the event loop sends what is written.
  */
 final class ResponseWriter {
 
@@ -54,7 +54,10 @@ final class ResponseWriter {
         this.buffers = buffers;
     }
 
-    /** Begins the response, in place of all that is not sent. No browser runs or shows it. */
+    /**
+     * Begins the response, discarding anything unsent. Its headers keep browsers from running or
+     * rendering it.
+     */
     HttpHeaders begin(HttpResponseStatus status, String contentType) {
         release();
         state = State.WHOLE;
@@ -79,7 +82,7 @@ final class ResponseWriter {
         return state == State.STREAMING;
     }
 
-    /** The response gets no end, so that the client sees that it is incomplete. */
+    /** Aborts the response without ending it, so that the client sees that it is incomplete. */
     void abort() {
         state = State.ABORTED;
     }
@@ -109,10 +112,10 @@ final class ResponseWriter {
         body().writeBytes(bytes.asReadOnlyByteBuffer());
     }
 
-    /** How the connection is to go on after the response, which has no body after a HEAD. */
+    /** How to frame a response: chunked or not, keep-alive or not, and no body for HEAD. */
     record Framing(boolean isChunked, boolean staysOpen, boolean hasBody) {}
 
-    /** Sends what is written, if the response streams or has its end. */
+    /** Sends what is buffered, if the response is streaming or complete. */
     ChannelFuture send(ChannelHandlerContext context, boolean isLast, Framing framing) {
         if (state == State.ABORTED || (state == State.NEW && isLast)) return context.close();
         if (!isLast && !isStreaming()) return context.newSucceededFuture();

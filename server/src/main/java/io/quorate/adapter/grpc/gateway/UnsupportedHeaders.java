@@ -7,13 +7,16 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 
 import java.util.List;
 
-/** Refuses the headers with which a request means something else than {@link KeyApi} would do. */
+/** Rejects headers that change a request's meaning in ways that {@link KeyApi} does not support. */
 final class UnsupportedHeaders {
 
     private static final List<String> OF_ALL =
             List.of("If-Unmodified-Since", "X-HTTP-Method-Override");
 
-    /** A value is written whole (RFC 9110, section 14.5). A read may answer a range with all. */
+    /**
+     * Headers rejected on writes, because a value is written whole (RFC 9110, section 14.5). A read
+     * may ignore a range and return everything.
+     */
     private static final List<String> OF_WRITES = List.of("Content-Range", "Range");
 
     private UnsupportedHeaders() {}

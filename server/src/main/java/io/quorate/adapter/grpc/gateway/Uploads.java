@@ -3,8 +3,9 @@ package io.quorate.adapter.grpc.gateway;
 import io.quorate.adapter.grpc.memory.RequestBudget;
 
 /**
- * Counts the bodies that are still arriving, at all connections. No credential is checked until a
- * body is whole, so together they may take only half of the budget of requests. On the loop.
+ * Counts the bytes of request bodies still arriving, on all connections. No credential is checked
+ * until a body is complete, so together they may take only half of the request budget. Used on the
+ * event loop.
  */
 final class Uploads {
 
@@ -15,13 +16,13 @@ final class Uploads {
         this.budget = budget;
     }
 
-    /** Returns whether they fit. They count nevertheless. */
+    /** Charges more bytes, and returns whether they fit. They are charged either way. */
     boolean add(long more) {
         bytes += more;
         return budget.acquire(more) && bytes <= budget.bytesMax() / 2;
     }
 
-    /** A body is whole. It stays in the budget, until its exchange releases it. */
+    /** Marks a body as complete. It stays in the request budget until its exchange ends. */
     void complete(long ofBody) {
         bytes -= ofBody;
     }

@@ -11,7 +11,7 @@ import io.quorate.v1.ResponseHeader;
 
 import java.util.function.Consumer;
 
-/** Serves gets at a past revision. They run outside the loop, because they may read the disk. */
+/** Serves gets at a past revision. They run off the event loop, as they may read the disk. */
 public final class HistoricalGets {
 
     private final ViewReads reads;

@@ -38,7 +38,7 @@ import java.util.function.Predicate;
 
 /**
  * Translates requests to commands and reads, and outcomes to responses, for single calls and for
- * pipelines. Each method throws the status of an invalid request.
+ * pipelines. Each method throws a gRPC error for an invalid request.
  */
 final class KvRequests {
 
@@ -158,7 +158,7 @@ final class KvRequests {
         return new Command.Fenced(fence, change);
     }
 
-    /** Wraps a valid change so that it takes effect once, if the request numbers it. */
+    /** Wraps a valid change for exactly-once execution, if the request has a client id. */
     static Command numbered(Command.Write change, RequestContext context) {
         boolean isNumbered = context.getClientId() != 0;
         if (!isNumbered && (context.getSequence() != 0 || context.getLowestUnanswered() != 0)) {

@@ -26,8 +26,8 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * The parts of one request for a transaction across keyspaces. It joins those of a group for the
- * command, and splits the outcome among them again.
+ * The parts of one transaction across keyspaces. Merges the parts of each group for the command,
+ * and splits the outcome back into parts.
  */
 final class MultiTxnParts {
 
@@ -35,11 +35,11 @@ final class MultiTxnParts {
     record Place(GroupId group, int keyspace) {}
 
     /**
-     * @param position in the request
+     * @param position the part's index in the request
      */
     private record Part(int position, MultiTxnPart request, Place place) {}
 
-    /** Ascending by group, and within a group as in the request. */
+    /** The parts, sorted by group, and within a group in request order. */
     private final List<Part> parts;
 
     /**
@@ -57,7 +57,7 @@ final class MultiTxnParts {
         return parts.getFirst().place().group();
     }
 
-    /** A keyspace of the coordinator. */
+    /** The name of a keyspace in the coordinating group. */
     String firstKeyspace() {
         return MultiTxns.keyspace(parts.getFirst().request());
     }
@@ -70,7 +70,7 @@ final class MultiTxnParts {
         return parts.stream().filter(part -> part.place().group().equals(group)).toList();
     }
 
-    /** Throws the call's status if a part cannot be translated. */
+    /** The command for all parts. Throws a gRPC error if a part is invalid. */
     Command.MultiTxn command() {
         return new Command.MultiTxn(groups().stream().map(this::joined).toList());
     }
@@ -86,7 +86,7 @@ final class MultiTxnParts {
         return new TxnPart(group, all);
     }
 
-    /** Whether an outcome has the form of this request's. */
+    /** Whether an outcome has the shape that this request would produce. */
     boolean matches(Outcome outcome) {
         return switch (outcome) {
             case Outcome.Unmet unmet -> failed(unmet).isPresent();

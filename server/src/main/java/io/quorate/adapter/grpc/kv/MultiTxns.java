@@ -32,7 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** Serves transactions across keyspaces, in the group that coordinates them. On the loop. */
+/** Serves transactions across keyspaces, in the coordinating group. Runs on the event loop. */
 public final class MultiTxns {
 
     private final KeyValueMachine first;
@@ -44,7 +44,7 @@ public final class MultiTxns {
 
     /**
      * @param first the state of group 1, which has the names of all keyspaces
-     * @param directory the newest that this node has seen
+     * @param directory the newest keyspace directory that this node has seen
      * @param writes responds when a transaction is complete
      */
     public MultiTxns(
@@ -66,7 +66,7 @@ public final class MultiTxns {
         return part.getKeyspace().isEmpty() ? Keyspaces.DEFAULT_NAME : part.getKeyspace();
     }
 
-    /** What depends on group 1 is refused only when this node has caught up with it. */
+    /** Runs a transaction. Before refusing it based on group 1's state, catches up with group 1. */
     void run(Permit permit, MultiTxnRequest request, StreamObserver<MultiTxnResponse> responses) {
         Responses.checked(
                 responses,
@@ -141,7 +141,10 @@ public final class MultiTxns {
                         KeyspaceErrors.coordinatedBy(parts.coordinator(), parts.firstKeyspace()));
     }
 
-    /** After a restart, group 1 replays keyspaces whose groups have ended. */
+    /**
+     * Finds a keyspace's group and id. Skips those of deleted groups, which reappear while group 1
+     * replays its log after a restart.
+     */
     private Optional<MultiTxnParts.Place> place(String name) {
         Optional<KeyspaceLocation> elsewhere = directory.get().named(name);
         if (elsewhere.isPresent())

@@ -22,9 +22,8 @@ public final class PipelineFailures {
     private PipelineFailures() {}
 
     /**
-     * Whether the stream ends after an operation with this failure. That is so if another member or
-     * a later attempt might do the operation, because later operations would then take effect
-     * before it.
+     * Whether this failure of an operation ends the stream. It does if a retry could succeed,
+     * because later operations must not take effect before the retry.
      */
     static boolean endsStream(Failure failure) {
         return switch (failure) {
@@ -53,7 +52,7 @@ public final class PipelineFailures {
         };
     }
 
-    /** The same refusal with a reason that tells the client not to try again. */
+    /** Changes an error's reason from OVERLOADED to INVALID, so that the client does not retry. */
     static StatusRuntimeException nonRetryable(StatusRuntimeException why) {
         Status rpc = GrpcErrors.rpc(why);
         ErrorDetail detail = GrpcErrors.detail(rpc);
@@ -72,7 +71,10 @@ public final class PipelineFailures {
                 .build();
     }
 
-    /** The end of a stream after this failure. Operations without a result are not done. */
+    /**
+     * The status that ends a stream after this failure. It marks the unanswered operations as not
+     * done.
+     */
     static StatusRuntimeException endingWith(StatusRuntimeException last) {
         Status rpc = GrpcErrors.rpc(last);
         ErrorDetail notDone =

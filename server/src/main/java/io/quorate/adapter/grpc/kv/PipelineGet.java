@@ -14,8 +14,8 @@ import io.quorate.v1.PipelineResult;
 import java.util.Optional;
 
 /**
- * A get on a stream. Its size is known only when it reads. If there is no memory for its response,
- * it reads later, when the state is at least as current.
+ * A get in a pipeline. Its response's size is known only once it reads. If there is no memory for
+ * the response, it reads later, from a state at least as current.
  */
 final class PipelineGet extends PipelineStep implements ReadCallback {
 
@@ -47,7 +47,7 @@ final class PipelineGet extends PipelineStep implements ReadCallback {
         return mayBeHeld(request.level());
     }
 
-    /** Whether the condition of its consistency level is met. */
+    /** Whether the replica's state has satisfied this get's consistency level. */
     boolean isServed() {
         return isServed;
     }
@@ -65,7 +65,7 @@ final class PipelineGet extends PipelineStep implements ReadCallback {
         }
     }
 
-    /** Reads now. The condition of its consistency level was met before. */
+    /** Reads now, after waiting for memory. The consistency level was already satisfied. */
     void resume() {
         stream().pipelines().post(ReadLevel.EVENTUAL, this);
     }
@@ -81,7 +81,7 @@ final class PipelineGet extends PipelineStep implements ReadCallback {
         return stream().pipelines().names().find(request.keyspace()).flatMap(request.guard()::keys);
     }
 
-    /** A linearizable get whose key was locked while it waited for earlier ones begins again. */
+    /** Reads the key. A linearizable get starts over if its key was locked while it waited. */
     void read(KeyValueMachine state, ReplicaPosition position) {
         if (state.txns().hasLocks()
                 && request.level().equals(ReadLevel.LINEARIZABLE)
@@ -90,8 +90,7 @@ final class PipelineGet extends PipelineStep implements ReadCallback {
             begin();
             return;
         }
-        // The state includes everything that it had when the name was found. So a keyspace that is
-        // missing now was deleted.
+        // The name was resolved in an earlier state, so a missing keyspace was deleted since.
         stream()
                 .pipelines()
                 .names()

@@ -6,7 +6,7 @@ import io.quorate.v1.PipelineRequest;
 
 import java.util.Optional;
 
-/** What holds for the batches of every kind of keyspace. */
+/** The limits on pipeline batches, for both consensus and quorum keyspaces. */
 public final class PipelineLimits {
 
     /** How many operations a batch may hold. */
@@ -17,7 +17,7 @@ public final class PipelineLimits {
 
     private PipelineLimits() {}
 
-    /** Why a batch ends its stream; empty if it is valid. */
+    /** The error for an invalid batch, which ends its stream; empty if the batch is valid. */
     public static Optional<StatusRuntimeException> whyInvalid(PipelineRequest batch) {
         int count = batch.getOperationsCount();
         if (count > 0 && count <= BATCH_OPERATIONS_MAX) return Optional.empty();
@@ -29,7 +29,7 @@ public final class PipelineLimits {
                                 + count));
     }
 
-    /** Why an operation without a request fails. */
+    /** The error for an operation that contains no request. */
     public static StatusRuntimeException emptyOperation() {
         return GrpcErrors.invalid("an operation of the batch is empty or unknown");
     }

@@ -6,8 +6,8 @@ import io.quorate.replica.api.Failure;
 import io.quorate.v1.PipelineOperation;
 
 /**
- * An operation in a keyspace that this node does not know, or not yet. It waits until the name is
- * resolved, and then begins as another step. All later operations wait for it.
+ * A pipelined operation whose keyspace this node does not know yet. Once the name is resolved, the
+ * real step replaces it. All later operations wait for it.
  */
 final class PipelineLookup extends PipelineStep {
 

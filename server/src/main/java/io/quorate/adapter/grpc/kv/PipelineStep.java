@@ -6,18 +6,18 @@ import io.quorate.adapter.grpc.call.CallListener;
 import io.quorate.replica.api.Failure;
 import io.quorate.v1.PipelineResult;
 
-/** One operation of a stream, from its request to its result. On the loop. */
+/** One operation of a pipeline, from its request to its result. Used on the event loop. */
 abstract sealed class PipelineStep
         permits PipelineWrite, PipelineGet, PipelineLookup, PipelineStep.Refused {
 
-    /** Its effect on the state, which determines the steps with which it may overlap. */
+    /** A step's effect on the state, which determines the steps with which it may overlap. */
     enum Effect {
         READS,
         WRITES,
         NONE
     }
 
-    /** The size of its result. */
+    /** How large a step's result can be. */
     enum ResultSize {
         SMALL,
         /** Up to some megabytes. The size is known only when the step is done. */
@@ -51,7 +51,7 @@ abstract sealed class PipelineStep
         return requestBytes;
     }
 
-    /** Its position among the steps that its stream has begun. */
+    /** This step's index among the steps that its stream has begun. */
     final long position() {
         return position;
     }
@@ -60,7 +60,7 @@ abstract sealed class PipelineStep
         position = newPosition;
     }
 
-    /** When it arrived, by {@link System#nanoTime}. */
+    /** When the operation arrived, by {@link System#nanoTime}. */
     final long arrivedNanos() {
         return arrivedNanos;
     }
@@ -88,7 +88,7 @@ abstract sealed class PipelineStep
         stream.done(this);
     }
 
-    /** The operation fails, and the stream goes on. */
+    /** Fails this operation without ending the stream. */
     final void refused(StatusRuntimeException why) {
         if (why.getStatus().getCode() == Status.Code.PERMISSION_DENIED) {
             stream.pipelines().calls().refused(CallListener.Refusal.DENIED);
@@ -110,7 +110,7 @@ abstract sealed class PipelineStep
     /** An invalid operation. It fails when its position in the stream is reached. */
     static final class Refused extends PipelineStep {
 
-        /** About the size of a status with its details and its stack trace. */
+        /** The approximate heap size of an error, with its details and stack trace. */
         private static final int STATUS_BYTES = 2 << 10;
 
         private final StatusRuntimeException why;
@@ -122,7 +122,7 @@ abstract sealed class PipelineStep
 
         @Override
         void begin() {
-            // The client signs in, and needs a new stream for that.
+            // End the stream: the client must sign in again, and open a new one.
             if (why.getStatus().getCode() == Status.Code.UNAUTHENTICATED)
                 stream().endAfter(this, why);
             refused(why);

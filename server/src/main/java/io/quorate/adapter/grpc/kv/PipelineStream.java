@@ -18,10 +18,10 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 
 /**
- * One stream of batches. It passes the operations to the replica in the order sent. A read waits
- * until the writes before it are done, and a write until the reads before it are done, so each
- * takes effect in order. All operations that are done in one turn are answered together after the
- * turn. On the loop.
+ * One pipeline: a stream of batches, whose operations go to the replica in the order sent. A read
+ * waits until the writes before it are done, and a write until the reads before it are done, so
+ * each takes effect in order. All operations that finish in one event loop iteration are answered
+ * together. Runs on the event loop.
  */
 final class PipelineStream implements StreamObserver<PipelineRequest> {
 
@@ -32,7 +32,8 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     static final int PENDING_BYTES_MAX = 4 << 20;
 
     /**
-     * The same while half the budget for requests is used. Streams slow down before others fail.
+     * The lower limit on pending bytes once half the request budget is used, so that pipelines slow
+     * down before other calls fail.
      */
     private static final int OVERLOADED_PENDING_BYTES_MAX = 8 << 10;
 
@@ -43,12 +44,12 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     private static final int LARGE_MAX = 16;
 
     /**
-     * One task of the loop turns transactions of so many bytes into steps: about 4,000 of their
-     * operations. The rest of a batch waits until the loop has served its sockets.
+     * How many bytes of transactions one task turns into steps: about 4,000 of their operations.
+     * The rest of a batch waits until the event loop has served its sockets.
      */
     static final int TXN_BYTES_PER_TASK = 32 << 10;
 
-    /** An operation that is no step yet, and the memory that it is charged with. */
+    /** An operation not yet validated and turned into a step, and the memory charged for it. */
     private record Unchecked(PipelineOperation operation, int bytes) {}
 
     private final Pipelines pipelines;
@@ -57,7 +58,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     private final Context context = Context.current();
     private final ServerCallStreamObserver<PipelineResponse> call;
 
-    /** The end of the last batch, as far as it waits for a later task. */
+    /** The operations of the last batch that a later task still has to validate. */
     private final ArrayDeque<Unchecked> unchecked = new ArrayDeque<>();
 
     /** The operations that have not begun, in the order sent. */
@@ -68,13 +69,13 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
 
     /**
      * The gets that have begun and can wait for memory, in the order sent. They read in this order,
-     * so no result takes the memory that an earlier one needs before both can leave.
+     * so that a later result, which cannot be sent first, never starves an earlier one of memory.
      */
     private final ArrayDeque<PipelineGet> held = new ArrayDeque<>();
 
     private long nextPosition;
 
-    /** The position of the last operation that may be done. */
+    /** The position of the last operation that is still allowed to take effect. */
     private long lastPosition = Long.MAX_VALUE;
 
     private int reads;
@@ -131,7 +132,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
         int left = batch.getOperationsCount();
         for (PipelineOperation operation : batch.getOperationsList()) {
             int bytes = operation.getSerializedSize() + CallMeter.OPERATION_BYTES;
-            // The last operation is answered last, so it stands for the whole parsed batch.
+            // Charge the parsed batch's memory to its last operation, which is answered last.
             if (--left == 0) bytes += meter.parsedBytes();
             addPendingBytes(bytes);
             unchecked.add(new Unchecked(operation, bytes));
@@ -183,7 +184,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
         return false;
     }
 
-    /** Replaces the next operation, now that its keyspace was found or not. */
+    /** Replaces the waiting keyspace lookup with the real step, or with a refusal. */
     void resolved(PipelineStep next) {
         if (isClosed || end.isPresent()) return;
         addPendingBytes(next.requestBytes() - waiting.remove().requestBytes());
@@ -273,8 +274,8 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     }
 
     /**
-     * A get may read now. Gets that already wait come first, because a later read must not show an
-     * older state.
+     * Called when a get's consistency level is satisfied. Earlier waiting gets read first, because
+     * a later read must not show an older state.
      */
     void served(PipelineGet get, KeyValueMachine state, ReplicaPosition position) {
         if (isClosed) return;
@@ -401,9 +402,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
         pipelines.ended(this);
     }
 
-    /**
-     * Whether a step that has begun takes memory until it is done, although no client waits for it.
-     */
+    /** Whether a started step keeps its memory until it is done, even after the stream closes. */
     private static boolean holdsMemoryAfterClose(PipelineStep step) {
         return step.effect() == PipelineStep.Effect.WRITES;
     }

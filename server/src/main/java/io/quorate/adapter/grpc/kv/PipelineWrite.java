@@ -39,13 +39,13 @@ final class PipelineWrite extends PipelineStep implements WriteCallback {
         return stream().mayBeDone(this);
     }
 
-    /** All writes of a stream take effect in order. */
+    /** Returns the stream as the ordering key, so that all its writes take effect in order. */
     @Override
     public Object order() {
         return stream();
     }
 
-    /** Until it is clear whether this write reaches the log, no later one may. */
+    /** Ends the stream: no later write may reach the log while this one's fate is unknown. */
     @Override
     public void leadershipEnded() {
         var elsewhere = new Failure.NotLeader(Optional.empty());
@@ -63,9 +63,9 @@ final class PipelineWrite extends PipelineStep implements WriteCallback {
     }
 
     /**
-     * The log contained the write in its turn, and later operations may already be done. So the
-     * client must not send it again, and gets a reason that says so. Only the writes of an ordered
-     * client also wait for their turn in the log.
+     * Reports a write that the state machine rejected. Later operations may already be done, so the
+     * error tells the client not to retry. The exception is a skipped sequence number of an ordered
+     * client, which ends the stream.
      */
     private void refused(Rejection objection, ReplicaPosition position) {
         StatusRuntimeException why =

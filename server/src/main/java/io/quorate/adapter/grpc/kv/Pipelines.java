@@ -39,7 +39,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.IntConsumer;
 
-/** The open streams of batches, and how their operations reach the replica. On the loop. */
+/** One group's open pipelines, and their access to the replica. Used on the event loop. */
 public final class Pipelines {
 
     /** The limit on one group's streams, because each may hold some megabytes. */
@@ -111,7 +111,7 @@ public final class Pipelines {
         return loop;
     }
 
-    /** Runs a task on the loop after that has read its sockets, which a timer waits for. */
+    /** An executor whose tasks run after the event loop has read its sockets, as timers do. */
     Executor afterSockets() {
         if (loop instanceof EventLoop timers)
             return task -> {
@@ -160,7 +160,7 @@ public final class Pipelines {
                 response -> loop.execute(() -> get.complete(response)));
     }
 
-    /** Finds the keyspace of an operation in a state that is as current as the cluster's. */
+    /** Looks up an operation's keyspace with a linearizable read. */
     void confirm(PipelineOperation operation, FailureCallback caller, IntConsumer then) {
         names.confirm(context(operation).getKeyspace(), caller, then);
     }
@@ -178,7 +178,7 @@ public final class Pipelines {
     /**
      * Makes the step of an operation. Each operation names its own keyspace.
      *
-     * @param bytes what it counts in the budget for requests
+     * @param bytes what the operation is charged in the request budget
      */
     PipelineStep step(PipelineStream stream, int bytes, PipelineOperation operation) {
         Access access = stream.permit().judge(operation);
@@ -249,7 +249,7 @@ public final class Pipelines {
                 : PipelineStep.ResultSize.SMALL;
     }
 
-    /** The response to a transaction with only puts takes a few bytes for each. */
+    /** A transaction's result size: small if it has only puts, which take a few bytes each. */
     private static PipelineStep.ResultSize resultSizeOf(TxnRequest request) {
         boolean putsAlone =
                 request.getTxn().getSuccessList().stream().allMatch(Pipelines::isPlainPut)

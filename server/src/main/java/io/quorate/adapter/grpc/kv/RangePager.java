@@ -39,7 +39,7 @@ final class RangePager {
      */
     private static final long IDLE_SECONDS_MAX = 10;
 
-    /** The source of a range's keys. All its methods are called by tasks that follow each other. */
+    /** The source of a range's keys. Its methods are never called concurrently. */
     interface Source {
 
         ResponseHeader header();
@@ -47,7 +47,7 @@ final class RangePager {
         /** Opens a cursor at a key. It may take long to find the first key. */
         RangeCursor open(Bytes start);
 
-        /** How many keys there are from a key on. That may take long. */
+        /** Counts the range's keys from {@code start} on, which may take long. */
         long count(Bytes start);
 
         boolean isOpen();
@@ -66,7 +66,7 @@ final class RangePager {
     private final RangeContent content;
     private final Selection.Order order;
 
-    /** Whether the caller wants only the number of all keys, so that none has to be read. */
+    /** Whether the caller wants only the count of all keys, so that no rows have to be fetched. */
     private final boolean countsAll;
 
     private final ViewReads reads;
@@ -74,7 +74,7 @@ final class RangePager {
     /** How many tasks were requested since the running one began; 0 if none runs. */
     private final AtomicInteger scheduled = new AtomicInteger();
 
-    /** It keeps this call on the heap, with all that its caller has gathered, until it is done. */
+    /** The idle timer. Cancel it early: while pending, it keeps the whole call on the heap. */
     private CompletableFuture<Void> idleTimer = CompletableFuture.completedFuture(null);
 
     private volatile Optional<Source> source = Optional.empty();
@@ -107,7 +107,7 @@ final class RangePager {
                         && selection.limit() == Long.MAX_VALUE
                         && selection.filter().equals(Selection.Filter.ALL);
         this.reads = reads;
-        // A call accepts handlers only before anything waits.
+        // gRPC accepts these handlers only before the service method returns.
         call.setOnReadyHandler(this::schedule);
         call.setOnCancelHandler(this::schedule);
     }
@@ -168,14 +168,20 @@ final class RangePager {
         else sendPage(from, cursor.get());
     }
 
-    /** A sorted range is read from its start again. Its position is the number of its next key. */
+    /**
+     * Opens a cursor at the current position. A sorted range is read from its start again, skipping
+     * the keys already sent.
+     */
     private RangeCursor open(Source from) {
         RangeCursor opened = from.open(next);
         if (order.isSorted()) opened.skip(count);
         return opened;
     }
 
-    /** Closes the cursor, because it holds the current row, or everything that it has sorted. */
+    /**
+     * Frees memory while the caller is not reading: closes the cursor, and after a long wait the
+     * view. A sorted range keeps its cursor as long as the view.
+     */
     private void pause(Source from) {
         long nanos = System.nanoTime() - lastPageNanos;
         boolean isLong =

@@ -36,7 +36,7 @@ public final class RangeReads {
         this.sorts = reads.sorts();
     }
 
-    /** Begins a range. Throws the call's status if the request cannot be served. */
+    /** Begins a range read. Throws a gRPC error if the request cannot be served. */
     void begin(RangeRequest request, ServerCallStreamObserver<RangeResponse> call) {
         ReadLevel level = ReadLevel.of(request.getContext(), reads.headers());
         Bytes start = Requests.bytes(request.getStart());

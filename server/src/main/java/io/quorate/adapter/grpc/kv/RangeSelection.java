@@ -19,7 +19,7 @@ final class RangeSelection {
 
     private RangeSelection() {}
 
-    /** Throws the call's status if the request is invalid. */
+    /** The filter, order and limit of a request. Throws a gRPC error if they are invalid. */
     static Selection of(RangeRequest request, BooleanSupplier isWanted) {
         if (request.getLimit() < 0) throw GrpcErrors.invalid("the limit is over 2^63");
         long limit = request.getLimit() == 0 ? Long.MAX_VALUE : request.getLimit();
@@ -40,7 +40,7 @@ final class RangeSelection {
                 request.getMaxCreateRevision());
     }
 
-    /** The bounds of a request; 0 means none. Throws the call's status if they are invalid. */
+    /** A filter from a request's revision bounds; 0 means none. Throws a gRPC error if invalid. */
     static Filter filter(long minMod, long maxMod, long minCreate, long maxCreate) {
         return new Filter(
                 bound(minMod, 0),
@@ -54,7 +54,7 @@ final class RangeSelection {
         return requested == 0 ? none : requested;
     }
 
-    /** If keys are only counted, their order does not matter. */
+    /** The requested order, or the natural one if the keys are only counted. */
     private static Order order(RangeRequest request) {
         Order requested =
                 new Order(
@@ -64,7 +64,7 @@ final class RangeSelection {
         return isCounted ? Order.NATURAL : requested;
     }
 
-    /** Throws the call's status if this release does not know the sort. */
+    /** Decodes the sort field. Throws a gRPC error for an unknown value. */
     static SortBy by(RangeSort sort, int number) {
         return switch (sort) {
             case RANGE_SORT_BY_KEY -> SortBy.KEY;
@@ -76,7 +76,7 @@ final class RangeSelection {
         };
     }
 
-    /** Throws the call's status if this release does not know the order. */
+    /** Decodes the sort direction. Throws a gRPC error for an unknown value. */
     static Direction direction(RangeOrder order, int number) {
         return switch (order) {
             case RANGE_ORDER_ASCENDING -> Direction.ASCENDING;

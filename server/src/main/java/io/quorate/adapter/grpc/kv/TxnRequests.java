@@ -27,9 +27,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Translates transactions to commands. An invalid transaction throws the call's status. {@link
- * Limits} checks sizes later, except for the depth, which has to be limited here to protect the
- * stack.
+ * Translates transactions to commands, and throws a gRPC error for an invalid one. {@link Limits}
+ * checks sizes later, except for the depth, which has to be limited here to protect the stack.
  */
 final class TxnRequests {
 

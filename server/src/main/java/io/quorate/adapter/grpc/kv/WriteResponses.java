@@ -98,8 +98,8 @@ final class WriteResponses {
     }
 
     /**
-     * Walks through the request beside its outcome, because a put's previous version does not
-     * contain its key.
+     * Builds a transaction's result. It needs the request too, because a put's previous version
+     * does not contain its key.
      */
     static TxnResult result(io.quorate.v1.Txn request, Outcome.Txn done) {
         boolean succeeded = done.branch() == Outcome.Branch.SUCCESS;

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.Queue;
 
 /**
- * What one call takes of its user's limits. Requests come on the loop, and responses on any thread,
- * so the lock of the user's usage guards it.
+ * What one call uses of its user's limits. Requests arrive on the event loop and responses on any
+ * thread, so it is guarded by the lock of the user's {@code UserUsage}.
  */
 public final class CallUsage {
 
@@ -24,7 +24,7 @@ public final class CallUsage {
     /** The requests that hold memory until all their operations are answered, the oldest first. */
     private final Queue<RequestCost> unanswered = new ArrayDeque<>();
 
-    /** How many operations of these are answered. */
+    /** How many operations of the {@code unanswered} requests already have a response. */
     private long answered;
 
     private long unreadBytes;
@@ -78,7 +78,7 @@ public final class CallUsage {
         }
     }
 
-    /** The connection has taken the responses so far. */
+    /** Releases the memory of the responses so far, which the connection has now sent. */
     public void drained() {
         synchronized (user) {
             user.addResponseBytes(-unreadBytes);

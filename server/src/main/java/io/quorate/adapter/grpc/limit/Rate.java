@@ -3,14 +3,14 @@ package io.quorate.adapter.grpc.limit;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A token bucket that holds a second's worth. It may be overdrawn, so a request of any size gets
- * its turn, and the next one waits the longer. Its owner guards it against other threads.
+ * A token bucket with one second's burst. It may go into debt, so a request of any size passes, and
+ * the next one waits longer. Not thread-safe: its owner locks.
  */
 final class Rate {
 
     private static final long BURST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** A watch is never slowed, so its debt could grow without end. */
+    /** Caps the debt. Watches are charged but never slowed, so it could grow without end. */
     private static final long DEBT_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
     private final double nanosPerUnit;
@@ -26,7 +26,7 @@ final class Rate {
         this.fullNanos = nowNanos;
     }
 
-    /** How long until something is in the bucket; 0 if it is now. */
+    /** How long until the bucket has a token; 0 if it has one now. */
     long waitNanos(long nowNanos) {
         return Math.max(0, fullNanos - nowNanos - BURST_NANOS + 1);
     }

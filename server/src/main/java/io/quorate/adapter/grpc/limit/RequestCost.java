@@ -20,12 +20,14 @@ public record RequestCost(Kind kind, int operations, int bytes, long memoryBytes
 
     public enum Kind {
         ORDINARY,
-        /** It has a rate of its own, so that a user at its limit keeps its leases and locks. */
+        /**
+         * A keep-alive. It has its own rate, so that a user at its limit keeps leases and locks.
+         */
         RENEWAL,
         WATCH
     }
 
-    /** A renewal has a few bytes, unless it is padded with unknown fields. */
+    /** The largest request that counts as a renewal. A larger one is padded with unknown fields. */
     private static final int RENEWAL_BYTES_MAX = 64;
 
     static RequestCost of(MethodDescriptor.MethodType type, Object request, CallMeter meter) {

@@ -15,8 +15,8 @@ import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps each user within its limits at the client port. A call that another member has forwarded
- * was counted there. On the loop.
+ * Enforces the per-user limits at the client port. A forwarded call was already counted by the
+ * member that received it. Runs on the event loop.
  */
 public final class UserLimiter {
 
@@ -66,7 +66,7 @@ public final class UserLimiter {
         return clock.getAsLong();
     }
 
-    /** A connection is a user's from its first call until it closes. */
+    /** Counts a connection against a user, from the user's first call on it until it closes. */
     void connect(UserUsage user, ServerCall<?, ?> call, InetSocketAddress from) {
         if (!user.connected(from)) return;
         Runnable closed =

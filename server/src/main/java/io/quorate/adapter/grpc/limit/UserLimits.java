@@ -1,12 +1,12 @@
 package io.quorate.adapter.grpc.limit;
 
 /**
- * What each user may take of this member. 0 means no limit.
+ * The limits for each user at this member. 0 means no limit.
  *
- * @param requestsPerSecond each operation of a pipeline is a request
+ * @param requestsPerSecond each operation of a pipeline counts as a request
  * @param bytesPerSecond of requests and responses together
- * @param watches open ones; an observer of an election is one too
- * @param memoryPercent of the budget for requests, and of the budget for responses
+ * @param watches open watches, including observers of elections
+ * @param memoryPercent the user's share of the request budget, and of the response budget
  */
 public record UserLimits(
         long requestsPerSecond,

@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** What one user takes of this member now. Whoever uses it holds its lock. */
+/** One user's current resource usage at this member. Callers synchronize on it. */
 final class UserUsage {
 
-    /** Nobody knows when a connection or a watch will end. */
+    /** The retry delay at the connection or watch limit; a guess, as those may stay open. */
     private static final long PLACE_RETRY_MILLIS = 1_000;
 
     private static final long MEMORY_RETRY_MILLIS = 20;
@@ -43,7 +43,7 @@ final class UserUsage {
         this.bytes = new Rate(limits.bytesPerSecond(), nowNanos);
     }
 
-    /** The limit that keeps a request out, if one does. */
+    /** The limit that a request would exceed, if any. */
     Optional<Excess> excess(RequestCost cost, InetSocketAddress connection, long nowNanos) {
         if (!connections.contains(connection)
                 && isReached(connections.size(), limits.connections())) {
@@ -90,7 +90,7 @@ final class UserUsage {
         bytes.take(count, nowNanos);
     }
 
-    /** Returns whether the connection counts from now on, and did not before. */
+    /** Records a connection. Returns true if it is new and connections are limited. */
     boolean connected(InetSocketAddress connection) {
         return limits.connections() > 0 && connections.add(connection);
     }

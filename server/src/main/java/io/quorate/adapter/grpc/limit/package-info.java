@@ -1,6 +1,6 @@
 /**
- * The limits on what one user may take of one member. This package must not know how callers are
- * judged, or any service.
+ * The per-user rate and resource limits at one member. This package must not know how callers are
+ * authorized, or any service.
  *
  * <p>Start reading at {@link io.quorate.adapter.grpc.limit.UserLimiter}, then {@code UserUsage}.
  */

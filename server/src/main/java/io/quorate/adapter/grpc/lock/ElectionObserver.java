@@ -16,14 +16,14 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Streams the current leader of an election to one observer. It reads the queue, responds, and
+ * Streams the current leader of an election to one client. It reads the queue, responds, and
  * watches the leader's key until that changes, or the whole queue while there is no leader. If the
- * observer does not read its responses, it reads the queue only once more and then waits. On the
- * loop, except for the reads of the queue.
+ * client stops reading, this reads the queue only once more and then waits. Runs on the event loop,
+ * except for the reads of the queue.
  */
 final class ElectionObserver implements OneShotWatch.Listener {
 
-    /** How often the watch reports that nothing happened, which is of no use here. */
+    /** The watch's progress interval. It is long, because an observer needs no progress reports. */
     private static final long IDLE_NANOS = TimeUnit.HOURS.toNanos(1);
 
     private LockQueue queue;

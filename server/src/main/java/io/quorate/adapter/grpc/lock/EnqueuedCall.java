@@ -12,8 +12,8 @@ import io.quorate.v1.ErrorReason;
 import io.quorate.v1.OperationOutcome;
 
 /**
- * A call whose place in a queue was taken. If the call has to end here, the place stays and the
- * client may yet get the lock. So the call never fails with the outcome "not done".
+ * Fails a call that has already joined a lock's queue. Its queue entry stays, and the client may
+ * yet get the lock, so the error never has the outcome "not done".
  */
 final class EnqueuedCall implements StreamObserver<Object> {
 
@@ -41,7 +41,7 @@ final class EnqueuedCall implements StreamObserver<Object> {
         throw new UnsupportedOperationException("only told of failures");
     }
 
-    /** The status for the caller. Its outcome is unknown unless the place itself is gone. */
+    /** The error for the caller. Its outcome is unknown unless the queue entry is gone. */
     private static StatusRuntimeException toClientStatus(StatusRuntimeException why) {
         Status rpc = GrpcErrors.rpc(why);
         ErrorDetail detail = GrpcErrors.detail(rpc);

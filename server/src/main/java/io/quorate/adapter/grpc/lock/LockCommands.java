@@ -22,15 +22,15 @@ import java.util.OptionalLong;
 /** The commands of locks and elections. Each is idempotent. */
 final class LockCommands {
 
-    /** No lease has this id. */
+    /** A lease id that is never granted. */
     private static final long NO_LEASE = Long.MAX_VALUE;
 
     private LockCommands() {}
 
     /**
-     * Takes a place in a queue, or finds the existing one.
+     * The command that adds a lease's entry to a queue, or finds the existing one.
      *
-     * @param value the value of the place's key. If empty, a new key gets an empty value, and an
+     * @param value the value of the entry's key. If absent, a new key gets an empty value, and an
      *     existing key keeps its value
      */
     static Command enqueue(LockQueue queue, long lease, Optional<Bytes> value) {
@@ -48,7 +48,7 @@ final class LockCommands {
         return new Command.Txn(List.of(created(key, 0)), List.of(put, read), again);
     }
 
-    /** Puts the value unless the key already has it or is no place. */
+    /** Puts the value, unless the key already has it or is not a queue entry. */
     private static Operation putIfChanged(Keys.One key, Command.Put put) {
         var holds = new Compare(key, new Compare.Test.Value(Compare.Relation.EQUAL, put.value()));
         var unlessSo = new Command.Txn(List.of(holds), List.of(), List.of(put));
@@ -56,8 +56,8 @@ final class LockCommands {
     }
 
     /**
-     * The create revision of the place that {@link #enqueue} took or found; empty if another key
-     * has its name.
+     * The create revision of the entry that {@link #enqueue} added or found; empty if an ordinary
+     * key has its name.
      */
     static OptionalLong enqueued(Outcome outcome) {
         if (outcome instanceof Outcome.Txn txn
@@ -71,8 +71,8 @@ final class LockCommands {
     }
 
     /**
-     * Gives up a place if it still exists. Throws the call's status if the fence cannot name a
-     * place.
+     * The command that removes a queue entry if it still exists. Throws a gRPC error if the fence
+     * is invalid.
      */
     static Command dequeue(int keyspace, io.quorate.v1.Fence wireFence) {
         Fence place = fence(keyspace, wireFence);
@@ -85,19 +85,21 @@ final class LockCommands {
                 List.of());
     }
 
-    /** Whether {@link #dequeue} found the place. */
+    /** Whether {@link #dequeue} found the queue entry. */
     static boolean dequeued(Outcome outcome) {
         if (outcome instanceof Outcome.Txn txn) return txn.branch() == Outcome.Branch.SUCCESS;
         throw new InvariantViolation("a place in a queue went as " + outcome);
     }
 
-    /** The revision that a command for a place made, or the current one if it changed nothing. */
+    /** The revision that a queue command created, or the current one if it changed nothing. */
     static long revision(Outcome outcome) {
         if (outcome instanceof Outcome.Txn txn) return txn.revision();
         throw new InvariantViolation("a place in a queue came out as " + outcome);
     }
 
-    /** Changes the value of a place. Throws the call's status if the fence cannot name a place. */
+    /**
+     * The command that changes a queue entry's value. Throws a gRPC error if the fence is invalid.
+     */
     static Command proclaim(int keyspace, io.quorate.v1.Fence wireFence, Bytes value) {
         Fence place = fence(keyspace, wireFence);
         long lease =
@@ -107,13 +109,13 @@ final class LockCommands {
                                         GrpcErrors.invalid(
                                                 "the fence's key belongs to no candidate"));
         var put = new Command.Put(place.keyspace(), place.key(), value, lease, Previous.LEFT_OUT);
-        // An ordinary key may have the name of a place, and the right to lock must not change it.
+        // An ordinary key may be named like an entry, and the right to lock must not change it.
         Compare isPlace = attached(new Keys.One(place.keyspace(), place.key()), lease);
         return new Command.Fenced(
                 place, new Command.Txn(List.of(isPlace), List.of(put), List.of()));
     }
 
-    /** A key that is no place is refused like a place that is gone. */
+    /** Rejects a proclaim on an ordinary key as a stale fence, as if the entry were gone. */
     static Outcome refuseUnlessProclaimed(io.quorate.v1.Fence place, Outcome outcome) {
         return outcome instanceof Outcome.Txn txn && txn.branch() != Outcome.Branch.SUCCESS
                 ? new Outcome.Refused(new Rejection.StaleFence(place.getCreateRevision(), 0))

@@ -37,9 +37,9 @@ public record LockContext(GroupContext group, WatchHub hub, LongSupplier clock) 
     }
 
     /**
-     * Gives up a place and responds to the call.
+     * Removes a queue entry and responds to the call.
      *
-     * @param response makes the response from the header and from whether the place still existed
+     * @param response makes the response from the header and from whether the entry still existed
      */
     <R> void dequeue(
             Fence place,

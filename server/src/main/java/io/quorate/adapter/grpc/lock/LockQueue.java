@@ -21,38 +21,38 @@ import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /**
- * The queue of a lock or an election. Its places are the live keys NAME/LEASE that are attached to
- * the lease that they name (in lower-case hexadecimal), in the order of their create revisions. The
- * keys are those of etcd. A key with another slash after the name belongs to another lock. A key
- * that is attached to no lease or to another one is no place.
+ * The queue of a lock or an election. Its entries ("places") are the live keys NAME/LEASE that are
+ * attached to the lease that they name (in lower-case hexadecimal), in the order of their create
+ * revisions. etcd uses the same keys. A key with another slash after the name belongs to another
+ * lock. A key that is attached to no lease or to another one is not an entry.
  */
 record LockQueue(int keyspace, Bytes name) {
 
     private static final byte SLASH = '/';
     private static final int DIGITS_MAX = 2 * Long.BYTES;
 
-    /** The longest name, so that its places are valid keys. */
+    /** The longest lock name for which the keys of its queue entries are still valid. */
     private static final int NAME_BYTES_MAX = Limits.KEY_BYTES_MAX - 1 - DIGITS_MAX;
 
     private static final int PAGE_KEYS = 1_000;
     private static final int PAGE_BYTES = 1 << 20;
 
-    /** The position of a place. */
+    /** The position of an entry in the queue. */
     sealed interface Rank {
 
-        /** The place does not exist, or not any more. */
+        /** The entry does not exist, or not any more. */
         record Gone() implements Rank {}
 
-        /** It is the first. */
+        /** The entry is first in the queue, so its client holds the lock. */
         record First() implements Rank {}
 
-        /** Another place is right before it. */
+        /** The entry waits directly behind the one with this key. */
         record Behind(Bytes key) implements Rank {}
     }
 
     /**
-     * The queue that a request names, in the default keyspace until the request's keyspace is
-     * found. Throws the call's status if the name is invalid.
+     * The queue with this name, in the default keyspace until the request's keyspace is resolved.
+     * Throws a gRPC error if the name is invalid.
      */
     static LockQueue of(ByteString name) {
         if (name.isEmpty() || name.size() > NAME_BYTES_MAX) {
@@ -67,18 +67,18 @@ record LockQueue(int keyspace, Bytes name) {
         return new LockQueue(other, name);
     }
 
-    /** The key of a lease's place. */
+    /** The key of a lease's entry in this queue. */
     Bytes key(long lease) {
         byte[] digits = Long.toHexString(lease).getBytes(StandardCharsets.US_ASCII);
         return joined(SLASH, digits);
     }
 
-    /** The range of keys that contains all places. */
+    /** The range of keys that contains all entries. */
     KeySpan span() {
         return KeySpan.ofRange(keyspace, start(), end());
     }
 
-    /** The same keys in a keyspace, for the judgement of a read. */
+    /** The queue's key range in the given keyspace, for authorizing a read. */
     Keys keysIn(int other) {
         return new Keys.Range(other, start(), end());
     }
@@ -99,7 +99,7 @@ record LockQueue(int keyspace, Bytes name) {
         return Bytes.wrap(key);
     }
 
-    /** The lease of a place's key; empty if the key cannot be a place of any queue. */
+    /** The lease that an entry's key names; empty if the key cannot be an entry of any queue. */
     static OptionalLong lease(Bytes key) {
         int slash = key.size() - 1;
         while (slash >= 0 && key.at(slash) != SLASH) slash--;
@@ -112,7 +112,7 @@ record LockQueue(int keyspace, Bytes name) {
             if (!isDigit) return OptionalLong.empty();
             lease = lease << 4 | Character.digit(digit, 16);
         }
-        // A key without a lease has the lease 0.
+        // Reject 0, which would match every key that has no lease.
         return lease == 0 ? OptionalLong.empty() : OptionalLong.of(lease);
     }
 
@@ -123,12 +123,12 @@ record LockQueue(int keyspace, Bytes name) {
                 && live.key().equals(key(lease.getAsLong()));
     }
 
-    /** Whether a key that was a place is still one with this version. */
+    /** Whether this version of an entry's key is still attached to the lease that it names. */
     static boolean isStillEntry(Bytes key, Version live) {
         return live.lease() == lease(key).orElse(0);
     }
 
-    /** Finds the position of a place in a view. Reads the disk. */
+    /** Finds an entry's position in the queue. Reads the disk. */
     Rank rank(KeyValueView view, Bytes key, long createRevision) {
         boolean isThere =
                 view.get(keyspace, key)
@@ -141,12 +141,12 @@ record LockQueue(int keyspace, Bytes name) {
                 .orElseGet(Rank.First::new);
     }
 
-    /** The last place that was taken before a revision. */
+    /** The last entry that was created before a revision. */
     private Optional<KeyVersion> last(KeyValueView view, long before) {
         return best(view, place -> created(place) < before, (one, other) -> one > other);
     }
 
-    /** The first place, whose client holds the lock. Reads the disk. */
+    /** The first entry, whose client holds the lock. Reads the disk. */
     Optional<KeyVersion> first(KeyValueView view) {
         return best(view, _ -> true, (one, other) -> one < other);
     }

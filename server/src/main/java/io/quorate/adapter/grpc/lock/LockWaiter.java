@@ -23,13 +23,12 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One lock or campaign call, which takes a place in a queue and waits until it is the first. It
- * finds its position, and watches only the place before its own. So when a client leaves the queue,
- * only one call wakes. If the client cancels the call, the place stays until its lease ends, and
- * the client may call again. A waiting call costs one watch, so the limit on watches is also the
- * limit on waiting calls.
+ * One lock or campaign call, which joins a queue and waits until its entry is first. It watches
+ * only the entry before its own, so when a client leaves the queue, only one call wakes. If the
+ * client cancels the call, the entry stays until its lease ends, and the client may call again. A
+ * waiting call costs one watch, so the limit on watches is also the limit on waiting calls.
  *
- * <p>On the loop, except for the reads of the queue.
+ * <p>Runs on the event loop, except for the reads of the queue.
  */
 final class LockWaiter<T> implements OneShotWatch.Listener {
 
@@ -40,17 +39,17 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
     interface ResponseFactory<T> {
 
         /**
-         * @param isFirst whether the place is the first; if not, the time to wait is over
+         * @param isFirst whether the entry is first in the queue; if not, the wait has timed out
          */
         T of(ResponseHeader header, Fence place, boolean isFirst);
     }
 
     /**
-     * The content of a request.
+     * A lock or campaign request.
      *
-     * @param lease the lease of the place
-     * @param value the value for the place's key; if empty, the key keeps its value
-     * @param createRevision the create revision of an existing place; 0 to take a place
+     * @param lease the lease of the queue entry
+     * @param value the value for the entry's key; if absent, the key keeps its value
+     * @param createRevision the create revision of an existing entry; 0 to join the queue
      * @param waitMs how long to wait; 0 for the maximum
      */
     record WaitRequest(
@@ -61,7 +60,7 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
             long createRevision,
             long waitMs) {
 
-        /** Throws the call's status if the request is invalid. */
+        /** Throws a gRPC error if the request is invalid. */
         void check() {
             if (lease < 1) throw GrpcErrors.invalid("a lease's id is 1 to 2^63 - 2");
             if (createRevision < 0) throw GrpcErrors.invalid("create_revision is over 2^63");
@@ -117,7 +116,7 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
         call.setOnCancelHandler(() -> watch.ifPresent(OneShotWatch::cancel));
     }
 
-    /** Takes the place, unless the request names an existing one. */
+    /** Joins the queue, unless the request names an existing entry, and starts to wait. */
     void begin() {
         context.group().names().resolve(request.keyspace(), call, this::begin);
     }
@@ -193,7 +192,7 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
         watchAfter(seen.getRevision());
     }
 
-    /** Watches the place before this one for the time that is left. */
+    /** Watches the preceding queue entry for the remaining wait time. */
     private void watchAfter(long revision) {
         long left = deadlineNanos - context.nanoTime();
         if (left <= 0) {
@@ -210,7 +209,7 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
         next.begin();
     }
 
-    /** The client before this one may change its value, and keeps its place. */
+    /** Whether the preceding entry has left the queue. A change of its value does not count. */
     @Override
     public boolean matches(KeyEvent event) {
         return event.version().filter(live -> LockQueue.isStillEntry(event.key(), live)).isEmpty();
@@ -235,10 +234,7 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
         respond(header, false);
     }
 
-    /**
-     * The wait has ended for a reason that does not concern the place, so this checks the queue
-     * again.
-     */
+    /** Rechecks the queue if a compaction ended the watch, and otherwise fails the call. */
     @Override
     public void ended(WatchEnd why) {
         if (why instanceof WatchEnd.Compacted) checkRank();

@@ -16,12 +16,12 @@ import io.quorate.replica.watch.WatchSink;
 
 import java.util.Optional;
 
-/** Waits for one change of some keys with a watch, and then ends the watch. On the loop. */
+/** Uses a watch to wait for one change of some keys, then ends it. Runs on the event loop. */
 final class OneShotWatch implements ReadCallback, WatchSink {
 
     /**
-     * The caller. One of {@link #changed}, {@link #ended} and {@link #failed} is called, once, on
-     * the loop.
+     * Receives the result. One of {@link #changed}, {@link #ended} and {@link #failed} is called,
+     * once, on the event loop.
      */
     interface Listener {
 
@@ -30,13 +30,13 @@ final class OneShotWatch implements ReadCallback, WatchSink {
             return true;
         }
 
-        /** Such a change was made. */
+        /** A matching change was made. */
         void changed();
 
         /** Other changes were made, up to a revision. The wait goes on, and its timer restarts. */
         default void othersChanged(long through) {}
 
-        /** The wait had to end here. */
+        /** The watch was ended before a matching change. */
         void ended(WatchEnd why);
 
         /** The wait could not begin. */
@@ -101,10 +101,7 @@ final class OneShotWatch implements ReadCallback, WatchSink {
         return true;
     }
 
-    /**
-     * The first response says that the watch is open. Later ones without events say that time has
-     * passed.
-     */
+    /** Handles a batch. The first confirms the watch; a later empty one means it is idle. */
     @Override
     public void send(WatchBatch batch) {
         boolean isOpening = isFirstBatch;

@@ -10,8 +10,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The buffers of a node's connections. Small ones come from the heap, which costs less than the
- * pool does. The headers of HTTP/2 are copied and dropped as soon as they are written. Messages may
+ * Allocates the buffers of a node's connections. Small ones come from the heap, which is cheaper
+ * than the pool; HTTP/2 headers are copied and dropped as soon as they are written. Messages may
  * wait for their client, so beyond a small allowance they come from the pool, which the {@link
  * ResponseBudget} counts. Safe to share between threads.
  */
@@ -20,23 +20,20 @@ final class BufferAllocator extends PooledByteBufAllocator {
     /** How many small messages may be on the heap at once. */
     static final int HEAP_MESSAGES_MAX = 1024;
 
-    /** The header of a frame is no larger. */
+    /** The largest buffer that is treated as an HTTP/2 frame header. */
     private static final int FRAME_HEADER_BYTES_MAX = 32;
 
-    /** Netty names no size for the headers of a call, most of which take one byte. */
+    /** The initial size for a call's headers, for which Netty gives none. Most take one byte. */
     private static final int CALL_HEADERS_BYTES = 64;
 
-    /**
-     * Buffers come from chunks of 4 MiB. This is the power of two by which a chunk is larger than a
-     * page.
-     */
+    /** The log2 of the pages per chunk, which makes the pool's chunks 4 MiB. */
     private static final int CHUNK_ORDER = 9;
 
     private static final int PAGE_BYTES = 8 << 10;
 
     /**
-     * The pools of nodes that have stopped. Only a finalizer frees the chunks of a pool, and Netty
-     * refuses new ones at its limit without asking for a garbage collection.
+     * The pools of stopped nodes, kept for reuse. Only a finalizer frees a pool's chunks, and at
+     * its memory limit Netty refuses new ones without triggering a garbage collection.
      */
     private static final Queue<BufferAllocator> IDLE = new ConcurrentLinkedQueue<>();
 
@@ -60,7 +57,8 @@ final class BufferAllocator extends PooledByteBufAllocator {
     }
 
     /**
-     * Buffers that were never released would count against the next node, so such a pool is lost.
+     * Offers this pool for reuse, unless it has leaked buffers, which the next node would be
+     * charged for.
      */
     void recycle() {
         if (pinnedDirectMemory() > 0) return;
@@ -78,7 +76,7 @@ final class BufferAllocator extends PooledByteBufAllocator {
         return bytes <= FRAME_HEADER_BYTES_MAX ? onHeap(bytes) : super.buffer(bytes);
     }
 
-    /** gRPC calls this for a message. */
+    /** Allocates a buffer for a message; gRPC calls this overload for those. */
     @Override
     public ByteBuf buffer(int bytes, int bytesMax) {
         boolean isSmall = bytesMax <= ResponseBudget.SMALL_BYTES_MAX;

@@ -7,17 +7,17 @@ import io.quorate.core.BudgetShare;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * How much memory clients' calls may take, in bytes: a share of the heap for requests, and a share
- * of the memory outside it for responses in flight.
+ * The memory budgets for clients' calls: a share of the heap for requests, and a share of the
+ * off-heap memory for responses in flight.
  *
  * @param calls the number of open calls
  * @param callsMax the limit on open calls, because even an idle one costs some KiB
- * @param streams the open streams of batches; each group takes a share
+ * @param streams the budget of open pipelines; each group takes a share
  * @param reads the open views
- * @param requests the requests that have arrived
- * @param strangerCalls the number of open calls whose callers are not known to be signed in
- * @param strangerRequests their requests, which do not count among the others
- * @param responses the responses that will be sent
+ * @param requests the budget for requests that have arrived
+ * @param strangerCalls the number of open calls that are not yet authenticated
+ * @param strangerRequests the separate budget for their requests
+ * @param responses the budget for unsent responses
  * @param buffers the buffers of clients' connections
  */
 public record CallMemory(
@@ -32,31 +32,30 @@ public record CallMemory(
         PooledByteBufAllocator buffers) {
 
     /**
-     * Requests may take this part of the heap. Each is in memory twice, as it arrived and as the
-     * replicated command. The log, its followers and watches hold more.
+     * Requests may take the heap size divided by this. Each is in memory twice, as it arrived and
+     * as the replicated command. The log, its followers and watches hold more.
      */
     private static final int HEAP_DIVISOR = 8;
 
-    /** Strangers may have this part of the open calls. */
+    /** Unauthenticated callers may have the limit on open calls divided by this. */
     private static final int STRANGER_CALLS_DIVISOR = 4;
 
-    /** The budget for the requests of strangers is this much smaller than that of users. */
+    /** The request budget for unauthenticated callers is that of users divided by this. */
     private static final int STRANGER_BYTES_DIVISOR = 8;
 
-    /** There may be one open call for this many bytes of the heap. */
+    /** The heap per open call, from which the limit on open calls is derived. */
     private static final int BYTES_PER_CALL = 8 << 10;
 
     /**
-     * Buffers may take this part of the memory outside the heap before responses have to wait.
-     * Twice as much may be allocated for them, because a chunk is freed only when all of it is
-     * unused.
+     * The fraction of off-heap memory that buffers may take before responses have to wait. Twice as
+     * much may be allocated for them, because a chunk is freed only when all of it is unused.
      */
     private static final double DIRECT_FRACTION = 0.375;
 
-    /** The limit on streams of batches. A client opens one for each group that it uses. */
+    /** The limit on open pipelines. A client opens one for each group that it uses. */
     private static final int STREAMS_MAX = 4_096;
 
-    /** Even with little memory, there is space for some of the largest requests and responses. */
+    /** The smallest budget, which still fits a few of the largest requests or responses. */
     private static final long BYTES_MIN = 4 << 20;
 
     /** Whether more calls are open than allowed. */
@@ -64,7 +63,7 @@ public record CallMemory(
         return calls.get() > callsMax;
     }
 
-    /** Leaves the pool of buffers to the next node of this process. Nothing may use it any more. */
+    /** Hands the buffer pool to the next node in this process. This node must no longer use it. */
     public void recycleBuffers() {
         if (buffers instanceof BufferAllocator own) own.recycle();
     }
@@ -111,7 +110,7 @@ public record CallMemory(
                 buffers);
     }
 
-    /** The heap that these budgets are made for, in bytes. */
+    /** The heap size, in bytes, for which these budgets were computed. */
     public long heapBytes() {
         return (long) callsMax * BYTES_PER_CALL;
     }

@@ -14,12 +14,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * Counts the bytes of one call. A request counts from its first byte on. If there is no memory for
- * the next one, the service that handles the call is notified once to end it.
+ * Charges the memory of one call to the budgets. A request is charged from its first byte on. If
+ * there is no memory for more, the call's service is told, once, to end the call.
  */
 public final class CallMeter extends ServerStreamTracer {
 
-    /** About how much memory a waiting operation of a pipeline takes beside its request. */
+    /** The approximate memory overhead of a waiting pipeline operation, beyond its request. */
     public static final int OPERATION_BYTES = 128;
 
     private static final Context.Key<CallMeter> OF_CALL =
@@ -27,7 +27,7 @@ public final class CallMeter extends ServerStreamTracer {
                     "metered",
                     new CallMeter(CallMemory.of(Long.MAX_VALUE, Long.MAX_VALUE), Runnable::run));
 
-    /** So much of a parsed request is within the memory that each call may take. */
+    /** A parsed request up to this size is not charged; the per-call allowance covers it. */
     private static final int UNCOUNTED_BYTES_MAX = 4 << 10;
 
     private final CallMemory memory;
@@ -46,7 +46,7 @@ public final class CallMeter extends ServerStreamTracer {
         this.loop = loop;
     }
 
-    /** Makes a counter for each call. */
+    /** A factory that creates a meter for each call. */
     public static Factory factory(CallMemory memory, Executor loop) {
         return new Factory() {
             @Override
@@ -57,7 +57,7 @@ public final class CallMeter extends ServerStreamTracer {
         };
     }
 
-    /** The same for the peers' port, where the members' own messages do not count. */
+    /** A factory for the peer port: meters forwarded calls, but not the members' own messages. */
     public static Factory ofForwarded(CallMemory memory, Executor loop) {
         Factory counting = factory(memory, loop);
         return new Factory() {
@@ -70,9 +70,7 @@ public final class CallMeter extends ServerStreamTracer {
         };
     }
 
-    /**
-     * The counter of the call that is being handled. Outside of calls, a counter without limits.
-     */
+    /** The meter of the call that is being handled. Outside of calls, a meter without limits. */
     public static CallMeter ofCall() {
         return OF_CALL.get();
     }
@@ -97,7 +95,9 @@ public final class CallMeter extends ServerStreamTracer {
         onMalformed.accept(why);
     }
 
-    /** Moves the call to the limits for strangers, or back. On the loop. */
+    /**
+     * Moves the call to the budgets for unauthenticated callers, or back. Call on the event loop.
+     */
     public void setStranger(boolean is) {
         if (is == isStranger || isClosed) return;
         budget().release(held.get());
@@ -114,7 +114,7 @@ public final class CallMeter extends ServerStreamTracer {
         return isStranger ? memory.strangerRequests() : memory.requests();
     }
 
-    /** Has the service end the call, because there is no memory for what it sends. On the loop. */
+    /** Tells the service to end the call for lack of request memory. Call on the event loop. */
     void refuseNow() {
         if (!isOverloaded) memory.requests().countRefusal();
         isOverloaded = true;
@@ -122,8 +122,8 @@ public final class CallMeter extends ServerStreamTracer {
     }
 
     /**
-     * Counts what a request takes beyond its bytes on the wire, before it is parsed. If there is no
-     * memory for that, this refuses the call. On the loop.
+     * Charges the extra memory that a request will take once parsed. If there is none, refuses the
+     * call and returns false. Call on the event loop.
      */
     boolean admitParsed(long bytes) {
         parsedBytes = Math.toIntExact(bytes);
@@ -140,38 +140,38 @@ public final class CallMeter extends ServerStreamTracer {
     }
 
     /**
-     * What the last request takes beyond its bytes on the wire. A stream that keeps the request
-     * counts that too.
+     * The extra memory that the last request takes once parsed. A stream that keeps the request
+     * must charge it too.
      */
     public int parsedBytes() {
         return parsedBytes;
     }
 
-    /** All that the last request takes while it waits for its response. */
+    /** The total memory that the last request takes while it waits for its response. */
     public long memoryBytes(Object request) {
         long wire = request instanceof MessageLite message ? message.getSerializedSize() : 0;
         long operations = request instanceof PipelineRequest batch ? batch.getOperationsCount() : 0;
         return wire + parsedBytes + operations * OPERATION_BYTES;
     }
 
-    /** Whether a request was not parsed. Neither it nor a later one may be handled. */
+    /** Whether a request was dropped unparsed. Neither it nor a later one may be handled. */
     boolean hasDropped() {
         return hasDropped;
     }
 
-    /** The bytes that count now. */
+    /** The bytes currently charged for this call. */
     long held() {
         return held.get();
     }
 
-    /** Whether there was no memory for the last bytes. */
+    /** Whether this call has exceeded the request budget. */
     public boolean isOverloaded() {
         return isOverloaded;
     }
 
     /**
-     * Keeps counting what has arrived, even if the call ends, until the caller runs the result,
-     * once.
+     * Keeps the request's bytes charged, even if the call ends. Run the result once to release
+     * them.
      */
     public Runnable retain() {
         long retained = held.getAndSet(0);
@@ -179,7 +179,7 @@ public final class CallMeter extends ServerStreamTracer {
         return () -> budget.release(retained);
     }
 
-    /** Counts a request again that was refused, and waits for another attempt. */
+    /** Charges a refused request again while it waits for a retry. */
     public void holdAtLeast(long bytes) {
         long more = bytes - held.get();
         if (more <= 0 || isClosed) return;
@@ -187,7 +187,7 @@ public final class CallMeter extends ServerStreamTracer {
         held.addAndGet(more);
     }
 
-    /** Stops counting what has arrived, because it is answered or counted elsewhere. */
+    /** Releases the request bytes, because they are answered or charged elsewhere. */
     void release() {
         budget().release(held.getAndSet(0));
     }
@@ -204,7 +204,7 @@ public final class CallMeter extends ServerStreamTracer {
         if (hasCapacity || isOverloaded || all <= RequestBudget.SMALL_BYTES_MAX) return;
         isOverloaded = true;
         memory.requests().countRefusal();
-        // The call may get another service until then.
+        // Read the handler only when the task runs, since a service may replace it meanwhile.
         loop.execute(() -> onOverload.run());
     }
 

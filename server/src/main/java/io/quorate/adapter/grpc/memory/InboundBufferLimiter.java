@@ -10,17 +10,20 @@ import java.util.List;
 import java.util.concurrent.Executor;
 
 /**
- * Limits inbound buffers under overload. It ends streams whose clients have sent ahead, before
- * their requests use up the memory outside the heap. HTTP/2 lets each stream send a window that its
- * service has not asked for, and nothing else limits the sum of these windows. On the loop.
+ * Limits inbound buffers under overload, by ending streams whose clients have sent ahead before
+ * they use up the off-heap memory. HTTP/2 lets each stream send a flow-control window that its
+ * service has not asked for, and nothing else limits the sum of these windows. Runs on the event
+ * loop.
  */
 @Sharable
 public final class InboundBufferLimiter extends ChannelInboundHandlerAdapter {
 
-    /** How often to check: so often that a fast network cannot fill the rest of the memory. */
+    /** The check interval, short enough that a fast network cannot fill the remaining memory. */
     private static final long CHECK_NANOS = 20_000_000;
 
-    /** If all streams together have sent no more ahead, something else fills the buffers. */
+    /**
+     * If the bytes sent ahead on all streams stay within this, something else fills the buffers.
+     */
     private static final long HARMLESS_BYTES = 16 << 20;
 
     private final List<ConnectionTracker> ports;
@@ -50,7 +53,10 @@ public final class InboundBufferLimiter extends ChannelInboundHandlerAdapter {
         check();
     }
 
-    /** Streams share their buffers, so ending only some of them might free nothing. */
+    /**
+     * Under memory pressure, refuses all streams that have sent ahead. They share buffers, so
+     * ending only some might free nothing.
+     */
     public void check() {
         if (!budget.isUnderPressure()) return;
         List<OpenStream> ahead =
@@ -60,14 +66,13 @@ public final class InboundBufferLimiter extends ChannelInboundHandlerAdapter {
                         .toList();
         if (unrequestedBytes(ahead) <= HARMLESS_BYTES) return;
         ahead.forEach(streams::refuseRest);
-        // A pipeline refuses in one task, and gRPC writes the refusal and frees buffers in the
-        // next.
+        // Wait two tasks: one for a pipeline to refuse, one for gRPC to send that and free buffers.
         loop.execute(() -> loop.execute(() -> resetIfOverrun(ahead)));
     }
 
     /**
-     * A reset leaves outcomes unknown, so it hits as few streams as possible, and first those whose
-     * clients read neither their responses nor their refusals.
+     * Resets streams if the buffers are still far over budget. A reset leaves outcomes unknown, so
+     * it hits as few streams as possible, first those whose clients read nothing.
      */
     private void resetIfOverrun(List<OpenStream> ahead) {
         if (!budget.isOverrun()) return;

@@ -28,10 +28,9 @@ import io.quorate.v1.TxnResponse;
 import java.util.Optional;
 
 /**
- * Sheds load under overload. It refuses requests and responses for which there is no memory: a
- * request before anything handles it, and the single response of a read. The client of a write that
- * was done learns that it was done, but not what the write found. A request on a stream counts
- * until the stream takes it over.
+ * Sheds load under overload. If memory is short, it refuses a request before anything handles it,
+ * and drops the response of a unary call. A write whose response is dropped is still reported as
+ * done, without its results. A request on a stream is charged here until the stream takes it over.
  */
 public final class MemoryLimiter implements ServerInterceptor {
 
@@ -84,7 +83,7 @@ public final class MemoryLimiter implements ServerInterceptor {
             meter.onMalformed(this::abort);
         }
 
-        /** Whether the request may be handled now. If not, this has answered it. */
+        /** Whether the request may be handled now. If not, the call has been refused. */
         boolean begin() {
             if (meter.isOverloaded()) refuse();
             isStarted = !isRefused;
@@ -108,7 +107,9 @@ public final class MemoryLimiter implements ServerInterceptor {
             isRefused = true;
         }
 
-        /** Whether the next request of a stream may be handled now. From then on it counts. */
+        /**
+         * Whether the next request of a stream may be handled. The stream then charges its memory.
+         */
         boolean takeNext() {
             meter.release();
             return !isRefused && !meter.hasDropped();
@@ -136,13 +137,13 @@ public final class MemoryLimiter implements ServerInterceptor {
         }
 
         /**
-         * Does not close a call that gRPC has ended itself, because a message was too long. The
-         * second end would break the connection, with all calls of that client.
+         * Closes the call, unless gRPC already has, as for a message that is too long. Closing
+         * twice would break the connection, with all calls of that client.
          */
         @Override
         public void close(Status status, Metadata trailers) {
-            // gRPC keeps a stream's incomplete request until the end has left, behind all
-            // responses.
+            // Not for streams: gRPC holds their partial request until all responses and the end are
+            // sent.
             if (getMethodDescriptor().getType().clientSendsOneMessage()) meter.release();
             if (isRefused || isCancelled()) return;
             isClosed = true;
@@ -152,7 +153,7 @@ public final class MemoryLimiter implements ServerInterceptor {
         }
     }
 
-    /** The header of a large response, if the response reports a change. */
+    /** The header of a response that reports a write; empty for any other response. */
     private static Optional<ResponseHeader> receipt(Object response) {
         return switch (response) {
             case PutResponse put -> Optional.of(put.getHeader());
@@ -198,7 +199,7 @@ public final class MemoryLimiter implements ServerInterceptor {
         }
     }
 
-    /** A stream can be answered or ended at any time. */
+    /** The listener of a stream, which drops requests once the call is refused. */
     private static final class StreamListener<Q> extends SimpleForwardingServerCallListener<Q> {
 
         private final LimitedCall<Q, ?> call;
@@ -218,7 +219,7 @@ public final class MemoryLimiter implements ServerInterceptor {
             if (!call.isAborted) super.onHalfClose();
         }
 
-        /** A service that has not ended its stream itself has to let go of it. */
+        /** Reports an aborted stream as canceled, so that its service releases it. */
         @Override
         public void onComplete() {
             if (call.isAborted) super.onCancel();

@@ -3,7 +3,7 @@ package io.quorate.adapter.grpc.memory;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The long reads of all groups. Any thread may count.
+ * Counts the long reads of all groups. Thread-safe.
  *
  * @param views the open views
  * @param sorts the open sorted ranges

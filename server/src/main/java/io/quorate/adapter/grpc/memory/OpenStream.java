@@ -61,8 +61,7 @@ record OpenStream(ChannelHandlerContext context, Http2ConnectionHandler http, Ht
     }
 
     /**
-     * Resets the stream. The service sees it as cancelled, and the client learns that it has asked
-     * for too much.
+     * Resets the stream. The service sees it as canceled, and the client gets ENHANCE_YOUR_CALM.
      */
     void reset() {
         long code = Http2Error.ENHANCE_YOUR_CALM.code();

@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.LongAdder;
 public final class RequestBudget {
 
     /**
-     * Smaller requests are accepted, unless they take much more when parsed. For them the number of
-     * calls matters, and not their size.
+     * A request up to this size is accepted even over budget, unless it is much larger once parsed.
+     * The limit on open calls bounds such requests.
      */
     static final int SMALL_BYTES_MAX = 1 << 10;
 
@@ -25,16 +25,16 @@ public final class RequestBudget {
     }
 
     /**
-     * Adds bytes. Returns false if they exceed the budget; they count nevertheless until they are
-     * released.
+     * Charges bytes. Returns false if they exceed the budget, but charges them anyway until they
+     * are released.
      */
     public boolean acquire(long bytes) {
         return held.addAndGet(bytes) <= bytesMax;
     }
 
     /**
-     * Adds what one request takes when it is parsed, or else nothing. That may exceed the budget by
-     * half, so that the largest valid batch fits when nothing else is held.
+     * Charges a parsed request's memory, all or nothing. It may exceed the budget by half, so that
+     * the largest valid batch fits when nothing else is held.
      */
     boolean tryAcquireWhole(long bytes) {
         long before = held.getAndAdd(bytes);
@@ -51,7 +51,7 @@ public final class RequestBudget {
         return bytesMax;
     }
 
-    /** The current sum. */
+    /** The bytes currently charged. */
     public long held() {
         return held.get();
     }

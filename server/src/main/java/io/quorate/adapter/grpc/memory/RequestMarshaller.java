@@ -24,35 +24,35 @@ import java.util.List;
  */
 public final class RequestMarshaller<Q> implements MethodDescriptor.Marshaller<Q> {
 
-    /** What fits into so few bytes is within the memory that each call may take. */
+    /** A single request up to this size is not scanned; the per-call allowance covers it. */
     private static final int UNSCANNED_BYTES_MAX = 64;
 
-    /** A newer client may send some fields that its leader knows, and this member does not. */
+    /** How many unknown fields are kept for forwarding, since a newer leader may know them. */
     private static final int UNKNOWN_FIELDS_MAX = 16;
 
     /** A rough size of a nested message or an element of a list, without its content. */
     private static final int OBJECT_BYTES = 96;
 
-    /** Grows to the largest request. */
+    /** A per-thread buffer for the request's bytes. It grows to the largest request. */
     private static final ThreadLocal<byte[]> SCRATCH = ThreadLocal.withInitial(() -> new byte[0]);
 
     private final MethodDescriptor.PrototypeMarshaller<Q> plain;
     private final Message prototype;
     private final int unknownFieldsMax;
 
-    /** Whether a call has only one request. Those of a stream add up. */
+    /** Whether the call has only one request. Even tiny requests of a stream add up. */
     private final boolean isSingle;
 
     private RequestMarshaller(MethodDescriptor<Q, ?> method) {
         this.plain = (MethodDescriptor.PrototypeMarshaller<Q>) method.getRequestMarshaller();
         this.isSingle = method.getType().clientSendsOneMessage();
         this.prototype = (Message) plain.getMessagePrototype();
-        // The requests of other APIs are never forwarded as they are.
+        // Only Quorate's requests are forwarded unchanged, so only they keep unknown fields.
         boolean isOwn = prototype.getDescriptorForType().getFullName().startsWith("quorate.");
         this.unknownFieldsMax = isOwn ? UNKNOWN_FIELDS_MAX : 0;
     }
 
-    /** The same service, whose requests are parsed in this way. */
+    /** A copy of the service whose methods parse requests with this marshaller. */
     public static ServerServiceDefinition useIn(ServerServiceDefinition service) {
         List<ServerMethodDefinition<?, ?>> methods =
                 service.getMethods().stream()
@@ -106,7 +106,7 @@ public final class RequestMarshaller<Q> implements MethodDescriptor.Marshaller<Q
         return Status.INTERNAL.withDescription("the request is no valid " + type);
     }
 
-    /** After an exception, gRPC would answer UNKNOWN and log a stack trace. */
+    /** Refuses the call without throwing, or gRPC would answer UNKNOWN and log a stack trace. */
     private Q refuse(Status why) {
         CallMeter.ofCall().refuseMalformed(why);
         return plain.getMessagePrototype();

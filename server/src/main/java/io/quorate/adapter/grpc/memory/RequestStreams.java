@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The open streams of requests. What a client sends while the service asks for nothing stays in
- * gRPC's buffers, and only reading it frees them. On the loop.
+ * Tracks the open client streams, so that their buffered requests can be dropped. What a client
+ * sends ahead stays in gRPC's buffers, and only reading it frees them. Runs on the event loop.
  */
 public final class RequestStreams implements ServerInterceptor {
 
@@ -26,7 +26,10 @@ public final class RequestStreams implements ServerInterceptor {
         this.ports = List.copyOf(ports);
     }
 
-    /** gRPC calls this while it reads the call's headers, so its stream is the newest. */
+    /**
+     * Registers a client stream. gRPC calls this while reading its headers, so it is the
+     * connection's newest.
+     */
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {

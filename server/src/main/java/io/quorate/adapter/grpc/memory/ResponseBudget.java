@@ -9,13 +9,13 @@ import java.util.function.LongSupplier;
 
 /**
  * Limits the memory of responses that clients have not read yet, and so applies backpressure. It
- * adds up what is sent, and checks the connections' buffers only when the sum reaches the maximum.
- * A caller that finds the budget used up waits in line, or refuses its call. Safe to share between
- * threads.
+ * adds up what is sent, and measures the connections' buffers only when the sum reaches the
+ * maximum. A caller that finds the budget used up waits in a queue, or refuses its call. Safe to
+ * share between threads.
  */
 public final class ResponseBudget {
 
-    /** Smaller responses are always sent. */
+    /** A response up to this size is sent even when the budget is used up. */
     static final int SMALL_BYTES_MAX = 1 << 10;
 
     /** The expected size of a waiting response: a page, or a large value. */
@@ -25,11 +25,12 @@ public final class ResponseBudget {
     private static final long CHECK_NANOS_MIN = 500_000;
 
     /**
-     * Responses, and the requests that services have asked for, take this multiple of the budget.
+     * Buffers above this multiple of the budget are under pressure. Responses, and the requests
+     * that services have asked for, stay below it.
      */
     private static final double PRESSURE_FACTOR = 1.25;
 
-    /** Beyond this multiple, the memory outside the heap may soon run out. */
+    /** With buffers above this multiple of the budget, off-heap memory may soon run out. */
     private static final double OVERRUN_FACTOR = 1.5;
 
     private final long bytesMax;
@@ -53,7 +54,7 @@ public final class ResponseBudget {
         this.checkedNanos = clock.getAsLong() - CHECK_NANOS_MIN;
     }
 
-    /** Sets what runs a tick after a short time. There are ticks only while tasks wait. */
+    /** Sets the timer that runs a tick after a short delay. Ticks run only while tasks wait. */
     public void setTimer(Executor timer) {
         synchronized (waiting) {
             tickTimer = timer;
@@ -65,22 +66,22 @@ public final class ResponseBudget {
         estimate.addAndGet(bytes);
     }
 
-    /** Adds bytes that were read and will be sent; negative once they were sent. */
+    /** Charges responses that are built but not yet sent; pass a negative number to release. */
     public void pending(long bytes) {
         pending.addAndGet(bytes);
     }
 
-    /** The bytes of responses that were read, or sent and not read by their clients yet. */
+    /** The bytes of responses that are built but unsent, or sent but not yet read by clients. */
     public long held() {
         return pending.get() + inBuffers.getAsLong();
     }
 
-    /** Whether the buffers hold more than responses may take, because requests share them. */
+    /** Whether the buffers hold well over the budget, as when requests fill them too. */
     boolean isUnderPressure() {
         return inBuffers.getAsLong() > PRESSURE_FACTOR * bytesMax;
     }
 
-    /** Whether they hold far more. */
+    /** Whether the buffers hold so much that off-heap memory may run out. */
     boolean isOverrun() {
         return inBuffers.getAsLong() > OVERRUN_FACTOR * bytesMax;
     }
@@ -93,7 +94,7 @@ public final class ResponseBudget {
         return remaining() > 0;
     }
 
-    /** Whether a response may be sent that cannot wait. */
+    /** Whether a response that cannot wait may be sent now. */
     public boolean hasCapacityFor(MessageLite response) {
         return response.getSerializedSize() <= SMALL_BYTES_MAX || hasCapacity();
     }
@@ -122,7 +123,7 @@ public final class ResponseBudget {
         tickTimer.execute(this::tick);
     }
 
-    /** Time has passed. Runs the tasks that have waited longest, as far as the budget allows. */
+    /** Runs the tasks that have waited longest, as far as the budget allows. */
     public void tick() {
         synchronized (waiting) {
             isTickScheduled = false;

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Ends calls whose clients do not read their responses, if these keep other clients from getting
- * theirs. As long as there is memory for all, clients may take their time. On the loop.
+ * Resets streams whose clients do not read their responses, but only while the response budget is
+ * used up. Otherwise clients may take their time. Runs on the event loop.
  */
 public final class SlowClientEvictor {
 
@@ -24,7 +24,7 @@ public final class SlowClientEvictor {
     /** How long a client may read nothing while the response budget is used up. */
     private static final long UNREAD_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
-    /** How much more a stream's client would accept, and since when this number has not changed. */
+    /** A stream's flow-control window, and since when it has not changed. */
     private record WindowSample(int window, long sinceNanos) {}
 
     private final ConnectionTracker connections;
@@ -61,8 +61,8 @@ public final class SlowClientEvictor {
     }
 
     /**
-     * Notices that a client has read something of a stream. The number alone does not show that:
-     * whatever a client accepts is sent at once, and it is 0 again.
+     * Notices window updates, which show that a client is reading. The window's size alone does
+     * not: new credit is used at once, and the window is 0 again.
      */
     private final class WindowUpdateListener extends Http2FrameListenerDecorator {
 

@@ -9,9 +9,8 @@ import io.grpc.ServerInterceptor;
 import java.util.function.BiPredicate;
 
 /**
- * Moves the calls of strangers to limits of their own, so that they cannot crowd out users. It is
- * for requests that are read before the guard can refuse them, and comes before {@link
- * MemoryLimiter}.
+ * Moves unauthenticated calls to separate limits, so that they cannot crowd out users. It covers
+ * requests that are read before authorization, and must precede {@link MemoryLimiter}.
  */
 public final class StrangerLimiter implements ServerInterceptor {
 
@@ -45,7 +44,7 @@ public final class StrangerLimiter implements ServerInterceptor {
         return next.startCall(paused, headers);
     }
 
-    /** Reads no request until it is known in which budget that counts. On the loop. */
+    /** A call that reads no request until authentication has decided which budget to charge. */
     private static final class PausedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
         private boolean isPaused = true;

@@ -41,14 +41,12 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Translates the messages of Paxos. It refuses malformed messages, and the engine checks the
- * numbers.
+ * Encodes and decodes the messages of Paxos. It rejects malformed messages; the engine validates
+ * the numbers in them.
  */
 public final class PaxosCodec {
 
-    /**
-     * The longest list in a message: more than a node sends, and few enough for the memory here.
-     */
+    /** The longest list in a message: more than any node sends, yet small enough for memory. */
     static final int ITEMS_MAX = 1 << 18;
 
     public static final MessageKind<PaxosMessage> KIND =

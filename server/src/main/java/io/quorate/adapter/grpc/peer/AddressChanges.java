@@ -23,21 +23,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 
 /**
- * Tracks the members that came back at a different address from the one in the log. The leader
- * writes their new addresses into the log. Owned by the loop.
+ * Tracks the members that restarted at a different address from the one in the log. The leader
+ * writes their new addresses into the log. Owned by the event loop.
  */
 final class AddressChanges {
 
     private static final Logger LOG = LoggerFactory.getLogger(AddressChanges.class);
 
-    /** How often a leader checks whether the log lacks addresses. */
+    /** How often a leader checks for new addresses that are not yet in the log. */
     private static final long RECORD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * One move.
+     * A member's change of address.
      *
-     * @param from the member's address in the log when it came back. If the log has another one by
-     *     now, that is newer
+     * @param from its address in the log when it restarted. If the log has another one by now, that
+     *     one is newer
      */
     private record Move(String from, String to) {}
 
@@ -60,7 +60,7 @@ final class AddressChanges {
     }
 
     /**
-     * If this node leads, writes what the log lacks into the log, periodically.
+     * Periodically proposes the new addresses that the log lacks, if this node leads.
      *
      * @param isThere whether a member was found at an address that all members can dial
      */
@@ -77,8 +77,8 @@ final class AddressChanges {
     }
 
     /**
-     * Removes moves that the log has, so that they do not undo a later change back to the old
-     * address, and those of nodes that are no members.
+     * Forgets the moves of non-members, and committed moves, which could otherwise undo a later
+     * change back to the old address.
      */
     private void removeCommitted(Members committed) {
         moves.keySet().retainAll(committed.ids());
@@ -88,7 +88,7 @@ final class AddressChanges {
         }
     }
 
-    /** Leaves out an address that another member has, until that one has moved too. */
+    /** The new addresses that the log lacks, except those that another member still has. */
     private SortedMap<NodeId, String> missing(
             Members members, BiPredicate<NodeId, String> isThere) {
         var missing = new TreeMap<NodeId, String>();
@@ -100,7 +100,7 @@ final class AddressChanges {
         }
         boolean areFree = false;
         while (!areFree) {
-            // A member that stays may still occupy the new address of another one.
+            // Repeat: each dropped move keeps an old address in use, which may block another move.
             areFree = !missing.entrySet().removeIf(move -> isTaken(move, missing, members));
         }
         return Collections.unmodifiableSortedMap(missing);
@@ -114,7 +114,7 @@ final class AddressChanges {
                 .anyMatch(move.getValue()::equals);
     }
 
-    /** The next check follows in any case, so a refusal needs no retry. */
+    /** Only logs the result. The next periodic check retries a failed change. */
     private record LoggingCallback(SortedMap<NodeId, String> addresses) implements ChangeCallback {
 
         @Override

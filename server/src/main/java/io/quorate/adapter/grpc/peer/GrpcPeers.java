@@ -38,8 +38,8 @@ import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 
 /**
- * This node's connections to its peers: the links on which it sends, and what it knows of them.
- * Owned by the loop.
+ * This node's connections to its peers: the links on which it sends, and what it knows of the
+ * peers. Owned by the event loop.
  */
 public final class GrpcPeers implements Outbox {
 
@@ -75,7 +75,7 @@ public final class GrpcPeers implements Outbox {
     private boolean isOpen;
     private boolean isReportedRemoved;
 
-    /** The other members, while this node is one. */
+    /** The other members; empty unless this node is a member itself. */
     private List<NodeId> otherMembers = List.of();
 
     /**
@@ -120,7 +120,7 @@ public final class GrpcPeers implements Outbox {
                         node -> isInOtherGroup(node) || isFenced.test(node));
     }
 
-    /** Lets in the removed nodes that have to learn of a promotion. */
+    /** Sets which removed nodes may still connect, so that they learn of a site promotion. */
     public void admit(Predicate<NodeId> fenced) {
         isFenced = fenced;
     }
@@ -129,7 +129,7 @@ public final class GrpcPeers implements Outbox {
         return mailbox.status().engine();
     }
 
-    /** A channel to a peer that is not built yet. It resolves the name for each connection. */
+    /** A builder for a channel to a peer. The host name is resolved for each connection. */
     public static NettyChannelBuilder channelTo(
             EventLoop loop, TlsDialler tls, NodeId peer, Address address) {
         var builder = Sockets.channelTo(loop, address, tls, Optional.of(peer));
@@ -160,8 +160,8 @@ public final class GrpcPeers implements Outbox {
     }
 
     /**
-     * Keeps the links to a group's members. It needs the vote of a removed node until it has
-     * removed it too.
+     * Keeps links to a group's members. The group needs the vote of a node that group 1 has
+     * removed, until it has removed that node too.
      */
     private void connect(GroupId group, Members now) {
         otherGroups.put(group, now);
@@ -171,13 +171,16 @@ public final class GrpcPeers implements Outbox {
         scheduleUnlinks();
     }
 
-    /** A group has ended, and needs no links any more. */
+    /** Forgets a deleted group, and closes the links that only it needed. */
     public void removeGroup(GroupId group) {
         otherGroups.remove(group);
         scheduleUnlinks();
     }
 
-    /** A group that has not reached this node yet may come from any node. */
+    /**
+     * Whether a group other than group 1 may need this node. One whose members are still unknown
+     * may need any node.
+     */
     private boolean isInOtherGroup(NodeId node) {
         return otherGroups.values().stream()
                 .anyMatch(group -> group.find(node).isPresent() || group.isEmpty());
@@ -209,7 +212,7 @@ public final class GrpcPeers implements Outbox {
         }
     }
 
-    /** The log names this node. */
+    /** Called when this node first appears in the log. Records a move if its address differs. */
     private void onSelfInLog(Member here) {
         if (!movedTo.containsKey(self.node()) || here.address().equals(self.peerAddress())) return;
         moves.onMoved(self.node(), here.address(), self.peerAddress());
@@ -224,15 +227,15 @@ public final class GrpcPeers implements Outbox {
     }
 
     /**
-     * A peer has advertised its peer address. This node's log may lack the peer or its move. Then
-     * this node can only answer at this address, and must answer to get the rest of the log.
+     * Uses the address that a peer has advertised. This node's log may lack the peer or its move,
+     * and then this is the only address at which to reply and get the rest of the log.
      */
     void onHello(NodeId peer, String address) {
         linkTo(peer, address).ifPresent(link -> link.useAdvertisedAddress(Address.parse(address)));
     }
 
     /**
-     * A peer has come back at another address than the one in its log.
+     * Handles a peer that restarted at an address other than the one in its log.
      *
      * @param from the address in its log
      */
@@ -284,7 +287,10 @@ public final class GrpcPeers implements Outbox {
         if (isOpen) link.open();
     }
 
-    /** A member says that this node was removed. Its rings may name members that its log lacks. */
+    /**
+     * Handles a member's report that this node was removed. Links to the listed members, which this
+     * node's rings may need although its log lacks them.
+     */
     private void onRemoved(NodeId by, Map<String, String> addresses) {
         if (members.isRemoved(by)) return; // A sole survivor has left that cluster behind.
         isReportedRemoved = true;
@@ -305,7 +311,7 @@ public final class GrpcPeers implements Outbox {
         return handshake.helloTo(peer).toBuilder().setMovedFrom(movedFrom).build();
     }
 
-    /** Whether the log knows the peer by no other data directory. */
+    /** Whether a peer's incarnation (disk id) matches the one in the log, if the log has one. */
     private boolean matchesIncarnation(NodeId peer, long incarnation) {
         return members.find(peer).stream()
                 .flatMapToLong(member -> member.incarnation().stream())
@@ -321,7 +327,10 @@ public final class GrpcPeers implements Outbox {
                         && links.get(member).connectedAddress().equals(Optional.of(there));
     }
 
-    /** The leader of a group, if this node takes part, knows the leader, and does not lead. */
+    /**
+     * A group's leader, if it is known and is another node. Empty while the lost-disk guard keeps
+     * this node out of the cluster.
+     */
     public Optional<Member> otherLeader(EngineView now) {
         if (!lostDiskGuard.participates()) return Optional.empty();
 
@@ -378,7 +387,7 @@ public final class GrpcPeers implements Outbox {
         directory.probes().setMembers(probed());
     }
 
-    /** A member of an older release answers no probes, and must not look dead for that. */
+    /** The members to probe. Those of an older release answer no probes, and would look dead. */
     private List<NodeId> probed() {
         if (!lostDiskGuard.participates()) return List.of();
         if (clusterVersion.getAsInt() >= ClusterVersion.WITH_PROBES) return otherMembers;

@@ -23,8 +23,8 @@ final class Handshake {
     private static final int PROTOCOL = 1;
 
     /**
-     * The end of the refusal of a node with another data directory. Members of all releases use
-     * these words, and look for them.
+     * The suffix of the error that refuses a node with a different data directory. All releases
+     * send and match this exact text.
      */
     private static final String WITHOUT_ITS_DATA =
             "a member without its data may not come back under its old id";
@@ -41,7 +41,7 @@ final class Handshake {
     /**
      * @param status what this node's engine knows of the members
      * @param clusterVersion the version that every member has to support
-     * @param isStillNeeded whether a node is let in although group 1 has removed it
+     * @param isStillNeeded whether a node is accepted although group 1 has removed it
      */
     Handshake(
             LocalNodeInfo self,
@@ -158,8 +158,9 @@ final class Handshake {
     }
 
     /**
-     * The id of a restored cluster depends on its backup. So a member that comes back on an empty
-     * disk computes another id. Its name and address show that it is no stranger.
+     * The lost-disk message for a peer with another cluster id, if its name and address are a
+     * member's. A restored cluster's id depends on its backup, so a member that restarts on an
+     * empty disk computes a different one.
      */
     private Optional<String> lostDiskOfStranger(Hello hello) {
         if (!hello.getTo().equals(self.node().name()) || !NodeId.isValid(hello.getFrom()))
@@ -182,10 +183,7 @@ final class Handshake {
         return reason.endsWith(WAS_REMOVED);
     }
 
-    /**
-     * Whether a node surely was removed. An unknown node may be a new member that this node does
-     * not know yet.
-     */
+    /** Whether a node's removal is committed. An unknown node may just be a new member. */
     private boolean isRemoved(NodeId node) {
         EngineStatus now = status.get();
         return now.commitIndex() >= now.membersIndex() && now.members().isRemoved(node);

@@ -7,14 +7,14 @@ import io.quorate.core.placement.Sites;
  * What this node tells clients and peers about itself.
  *
  * @param clusterId the same on all members of a cluster
- * @param incarnation the random number of the data directory
+ * @param incarnation the random id of the data directory
  * @param clientAddress the host:port for clients
  * @param peerAddress the host:port for peers
  * @param version the release
  * @param engine the consensus engine: "raft" or "paxos"
  * @param zone empty if the node has none
  * @param site the default one if the node names none
- * @param capacity for how many groups and rings its limits suffice
+ * @param capacity how many groups and rings the node can hold
  */
 public record LocalNodeInfo(
         long clusterId,

@@ -6,7 +6,7 @@ import io.quorate.peer.v1.PeerMessage.BodyCase;
 import java.util.function.BiConsumer;
 
 /**
- * One row of a {@link PeerCodec}: how the messages of one type become one case of the wire's body.
+ * One row of a {@link PeerCodec}: maps one message type to one case of the protobuf body.
  *
  * @param encoder sets that case; it may share the payloads' arrays
  */
@@ -16,7 +16,7 @@ public record MessageKind<M extends PeerMessage>(
         BiConsumer<io.quorate.peer.v1.PeerMessage.Builder, M> encoder,
         Decoder<M> decoder) {
 
-    /** Reads the body of a wire form that has this kind's case. */
+    /** Decodes a protobuf message whose body has this kind's case. */
     public interface Decoder<M> {
         M decode(io.quorate.peer.v1.PeerMessage wire) throws MalformedMessage;
     }

@@ -10,12 +10,12 @@ import io.quorate.adapter.grpc.transport.RemoteEnd;
 
 import java.util.Optional;
 
-/** Denies every call at the peer port that has come by TLS without the certificate of a node. */
+/** Denies every TLS call at the peer port that lacks a node's certificate. */
 public final class NodeCertificateCheck implements ServerInterceptor {
 
     private static final Context.Key<String> NODE = Context.key("certified-node");
 
-    /** While a call starts: the node that its certificate names. Empty in plain text. */
+    /** The node that the certificate of the call now starting names. Empty without TLS. */
     static Optional<String> certifiedNode() {
         return Optional.ofNullable(NODE.get());
     }

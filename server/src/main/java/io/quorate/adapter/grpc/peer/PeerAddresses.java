@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 final class PeerAddresses {
 
     /**
-     * How long an attempt may take while the peer may be elsewhere too. At the old address there
-     * may be nobody to refuse the connection.
+     * The connect timeout while a peer has several candidate addresses. An old address may drop the
+     * connection silently instead of refusing it.
      */
     private static final long CONNECT_TIMEOUT_MILLIS = 500;
 
@@ -28,13 +28,13 @@ final class PeerAddresses {
     private int cursor;
     private int failures;
 
-    /** The peer has moved here. */
+    /** Records the address to which the peer has moved, and dials it next. */
     void movedTo(Address address) {
         moved = Optional.of(address);
         cursor = all().indexOf(address);
     }
 
-    /** The log has this address. Returns whether it is new. */
+    /** Records the peer's address in the log. Returns whether it is new. */
     boolean loggedAt(Address address) {
         if (logged.equals(Optional.of(address))) return false;
         logged = Optional.of(address);
@@ -43,8 +43,9 @@ final class PeerAddresses {
     }
 
     /**
-     * The peer has advertised this address as its own. Returns whether it is new. A node that
-     * listens on all interfaces may name a loopback address, which is of no use on other machines.
+     * Records the address that the peer advertises. Returns whether it is new. A loopback address
+     * is ignored unless another candidate is one, since a node that listens on all interfaces may
+     * name it.
      */
     boolean advertisedAt(Address address) {
         if (advertised.equals(Optional.of(address))) return false;
@@ -69,7 +70,7 @@ final class PeerAddresses {
         return all.get(cursor % all.size());
     }
 
-    /** How long the peer may take to answer there; empty if it can only be there. */
+    /** The timeout for the next attempt; empty if the peer has only one candidate address. */
     Optional<Long> connectTimeoutMillis() {
         if (all().size() == 1) return Optional.empty();
         return Optional.of(
@@ -81,7 +82,7 @@ final class PeerAddresses {
         failures = 0;
     }
 
-    /** The peer has not answered there. */
+    /** Records a failed attempt, and moves on to the next address. */
     void onFailed() {
         failures++;
         cursor++;

@@ -10,16 +10,14 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/** The {@link ClockOffsets} of this node, by the clocks of its machine. Thread-safe. */
+/** This node's {@link ClockOffsets}, fed from its machine's clocks. Thread-safe. */
 public final class PeerClocks {
 
     private final ClockOffsets offsets = new ClockOffsets();
     private LongSupplier sinceBoot = System::nanoTime;
     private boolean isMember;
 
-    /**
-     * Sets a monotonic clock that goes on while the machine is suspended. Before the first ping.
-     */
+    /** Sets a monotonic clock that keeps running during a suspend. Call before the first ping. */
     public synchronized void countTimeBy(LongSupplier nanos) {
         sinceBoot = nanos;
     }

@@ -10,7 +10,7 @@ public final class PeerCodec {
 
     private final List<MessageKind<?>> kinds;
 
-    /** The table is searched in order, so frequent kinds should come first. */
+    /** Creates a codec. The kinds are searched in order, so frequent ones should come first. */
     public PeerCodec(MessageKind<?>... kinds) {
         this.kinds = List.of(kinds);
     }
@@ -31,7 +31,7 @@ public final class PeerCodec {
     }
 
     /**
-     * The message of a wire form.
+     * Decodes a message from protobuf.
      *
      * @throws MalformedMessage if it is forged, corrupt or of an unknown kind
      */

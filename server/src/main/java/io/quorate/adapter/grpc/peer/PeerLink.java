@@ -57,8 +57,8 @@ final class PeerLink {
     static final long WAITING_BYTES_MAX = 16L << 20;
 
     /**
-     * The size at which a frame is sent, in bytes. One more message must still fit the largest
-     * frame that peers accept.
+     * The size at which a frame is sent, in bytes. With one more message, the frame must still fit
+     * the size limit of peers.
      */
     private static final int FRAME_BYTES = 2 << 20;
 
@@ -79,7 +79,7 @@ final class PeerLink {
     private Optional<Connection> connection = Optional.empty();
     private Optional<Stream> stream = Optional.empty();
 
-    /** The stream that will replace the current one, once the peer has welcomed it. */
+    /** The stream that will replace the current one, once the peer has accepted its hello. */
     private Optional<Stream> successor = Optional.empty();
 
     private final Map<Address, String> lastErrors = new HashMap<>();
@@ -92,11 +92,11 @@ final class PeerLink {
     /**
      * @param addresses where the peer may be; at least one address is known
      * @param channelFactory makes a channel to an address
-     * @param matchesIncarnation whether an incarnation (the number of a data directory) may be the
+     * @param matchesIncarnation whether an incarnation (the id of a data directory) may be the
      *     peer's
      * @param hello called for each connection
-     * @param onRemoved learns that the peer takes this node for removed, and the members' addresses
-     *     by their ids if it names them
+     * @param onRemoved called if the peer says that this node was removed, with the members'
+     *     addresses by id if it sent them
      */
     PeerLink(
             NodeId peer,
@@ -139,9 +139,9 @@ final class PeerLink {
     }
 
     /**
-     * The connection takes no new calls, and will soon be cut if its certificate is no longer
-     * trusted. The link moves to a new one first: a peer takes a broken link for a dead leader, and
-     * nobody repeats a forwarded write of a ring.
+     * Opens a replacement stream when the connection stops taking new calls, and may soon be cut
+     * for an untrusted certificate. The link must not break: a peer takes that for a dead leader,
+     * and nobody retries a ring's forwarded write.
      */
     private void renew(Stream old) {
         if (isClosed || !isCurrent(old)) return;
@@ -162,21 +162,21 @@ final class PeerLink {
         return dialled;
     }
 
-    /** The log has an address of the peer. A connection on which the peer has answered stays. */
+    /** Adds the peer's address from the log. An established connection is kept. */
     void useLoggedAddress(Address address) {
         if (addresses.loggedAt(address)) stream.ifPresent(Stream::endUnlessWelcome);
     }
 
-    /** The peer has advertised its address. A connection on which it has answered stays. */
+    /** Adds the address that the peer advertises. An established connection is kept. */
     void useAdvertisedAddress(Address address) {
         if (addresses.advertisedAt(address))
             streamToOtherAddress(address).ifPresent(Stream::endUnlessWelcome);
     }
 
     /**
-     * The peer has come back at this address. It repeats that in each hello, and only the first one
+     * Switches to the peer's new address. The peer repeats it in each hello, but only the first
      * ends a connection. Otherwise two peers that answer only at their old addresses would end each
-     * other's connections for ever.
+     * other's connections forever.
      */
     void moveTo(Address address) {
         addresses.movedTo(address);
@@ -189,12 +189,12 @@ final class PeerLink {
         return stream.filter(open -> !open.to.equals(address));
     }
 
-    /** Where the peer has answered; empty while it does not. */
+    /** The address at which the peer is connected; empty while the link is down. */
     Optional<Address> connectedAddress() {
         return stream.filter(open -> open.isWelcome).map(open -> open.to);
     }
 
-    /** The socket at which the peer has answered; empty while it does not. */
+    /** The resolved socket address of the peer; empty while the link is down. */
     Optional<InetSocketAddress> remoteSocket() {
         return stream.filter(open -> open.isWelcome)
                 .map(open -> open.exchange.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR))
@@ -280,8 +280,8 @@ final class PeerLink {
     }
 
     /**
-     * Moves to the loop, because gRPC resolves addresses on its own thread, and reports there that
-     * a name is unknown, for example.
+     * Runs a task on the event loop. gRPC reports some failures, such as an unknown host name, on
+     * its resolver thread.
      */
     private void onLoop(Runnable task) {
         if (loop.inEventLoop()) task.run();
@@ -379,7 +379,8 @@ final class PeerLink {
         }
 
         /**
-         * Sends a ping unless one is still in flight. Whole seconds usually fall on a heartbeat.
+         * Sends a ping unless one is in flight. Pings align to whole seconds, usually with a
+         * heartbeat.
          */
         private void ping() {
             if (!isCurrent(this)) return;

@@ -66,8 +66,8 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
     }
 
     /**
-     * Logs why a hello was refused, but only once for each reason, because the sender tries again
-     * and again. Only a hash is remembered, because strangers choose the length of the text.
+     * Logs why a hello was refused, but only once for each reason, because the sender keeps
+     * retrying. Only a hash is kept, because an unauthenticated peer controls the text's length.
      */
     private void logRefusal(String from, String reason) {
         if (loggedRefusals.size() >= LOGGED_REFUSALS_MAX) loggedRefusals.clear();
@@ -115,8 +115,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
         }
 
         /**
-         * Answers a ping, unless the peer does not read its stream. So the waiting bytes stay
-         * bounded.
+         * Answers a ping, unless the peer is not reading, which keeps the buffered bytes bounded.
          */
         private void pong(NodeId peer, long ping) {
             if (!responses.isReady()) return;

@@ -16,9 +16,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Connects the peer links to the SWIM failure detector. The links know which members understand
- * probes, lend it the addresses that gRPC has resolved and the handshake has proved, and carry its
- * messages where datagrams do not pass. Owned by the loop.
+ * Connects the peer links to the SWIM failure detector. The links tell it which members understand
+ * probes, give it addresses that are resolved and verified by the handshake, and carry its messages
+ * where UDP is blocked. Owned by the event loop.
  */
 public final class ProbeLinks {
 
@@ -34,16 +34,16 @@ public final class ProbeLinks {
         /** A message has come on the link of a node. */
         void received(NodeId from, ByteBuffer message);
 
-        /** Draws the key for the datagrams of a node whose link has come by TLS. */
+        /** Generates the key for the datagrams from a node that has connected over TLS. */
         Bytes issueKey(NodeId sender);
 
-        /** The link of a node has ended, and its key with it. */
+        /** Revokes a node's datagram key, because its link has ended. */
         void revokeKey(NodeId sender);
 
-        /** The key for datagrams to a node from now on; empty if there is none. */
+        /** Sets the key for datagrams to a node; an empty key means none. */
         void useKey(NodeId receiver, Bytes key);
 
-        /** Its verdict on a node. */
+        /** The detector's view of whether a node is alive. */
         MemberLiveness on(NodeId peer);
     }
 
@@ -57,7 +57,7 @@ public final class ProbeLinks {
         prober = Optional.of(detector);
     }
 
-    /** Takes the members that understand probes, which may or may not have changed. */
+    /** Sets the members to probe. Does nothing if they have not changed. */
     void setMembers(List<NodeId> peers) {
         if (peers.equals(probed) || prober.isEmpty()) return;
         probed = peers;

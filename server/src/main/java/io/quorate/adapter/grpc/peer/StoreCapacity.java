@@ -6,12 +6,12 @@ import io.quorate.peer.v1.Hello;
 /**
  * How many groups and rings a node can hold. Each has a store.
  *
- * @param stores with that of group 1
+ * @param stores the number of stores, including group 1's
  * @param limitedBy the resource that runs out first
  */
 public record StoreCapacity(int stores, Hello.Resource limitedBy) {
 
-    /** That of a node which has not reported any. */
+    /** The capacity assumed for a node that has not reported one. */
     public static final StoreCapacity UNLIMITED = byOpenFiles(Integer.MAX_VALUE);
 
     public static StoreCapacity byOpenFiles(int stores) {

@@ -8,7 +8,7 @@ import io.quorate.core.engine.MembersCodec;
 import io.quorate.peer.v1.EntryKind;
 import io.quorate.peer.v1.LogEntry;
 
-/** Translates the entries of a log, which look the same under every engine. */
+/** Encodes and decodes log entries, which are the same for Raft and Paxos. */
 public final class WireEntries {
 
     private WireEntries() {}
@@ -30,7 +30,7 @@ public final class WireEntries {
         };
     }
 
-    /** The entry with an id; malformed if its payload does not fit its kind. */
+    /** Decodes an entry with the given id. Throws if its payload does not match its kind. */
     public static Entry decode(LogId id, LogEntry wire) throws MalformedMessage {
         return switch (wire.getKind()) {
             case NO_OP -> {

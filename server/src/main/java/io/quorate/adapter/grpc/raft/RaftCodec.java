@@ -24,16 +24,13 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Translates Raft's messages. It refuses everything that is invalid by itself: numbers beyond the
- * signed range, unknown kinds, and terms that fall within a log or are higher than the message's.
- * The engine checks the rest.
+ * Encodes and decodes Raft's messages. It rejects those that are invalid on their own: numbers
+ * beyond the signed range, unknown kinds, and entry terms that decrease or exceed the message's
+ * term. The engine checks the rest.
  */
 public final class RaftCodec {
 
-    /**
-     * The most entries of one message: more than a leader sends, and few enough for the memory
-     * here.
-     */
+    /** The most entries in one message: more than a leader sends, yet small enough for memory. */
     static final int ENTRIES_MAX = 1 << 18;
 
     public static final MessageKind<RaftMessage> KIND =

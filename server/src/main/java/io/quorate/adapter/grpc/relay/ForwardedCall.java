@@ -79,9 +79,9 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     }
 
     /**
-     * The same to any member.
+     * Begins to forward a call to any member.
      *
-     * @param unreachable the refusal if that member has not got the call
+     * @param unreachable the error if the call did not reach that member
      */
     ForwardedCall(
             EventLoop loop,
@@ -126,15 +126,13 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
         isOpen = false;
         isCancelled = true;
         leader.cancel(why, null);
-        // If the connection has ended, cancelling does nothing, and unread responses keep their
-        // buffers.
+        // Drain the responses: on a closed connection, canceling does not free their buffers.
         leader.request(Integer.MAX_VALUE);
     }
 
     /**
-     * Forwards nothing more of a stream. The client may be refused only after the leader's
-     * responses to everything before, because it treats an operation without a response as not
-     * done.
+     * Stops forwarding a stream. The error is sent only after the leader's responses to all earlier
+     * requests, because the client treats an operation without a response as not done.
      */
     void endEarly(Failure why) {
         if (!isOpen) return;
@@ -209,8 +207,8 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     }
 
     /**
-     * What a client learns if the leader has not answered. A stream ends without a type: its
-     * clients take a typed end as a promise that nothing else of the stream was done.
+     * The error for a call that the leader has not answered. A stream that reached the leader gets
+     * no typed error, which its client would take to mean that nothing more was done.
      */
     private Optional<StatusRuntimeException> refusal(Status status) {
         boolean isOlderRelease = status.getCode() == Status.Code.UNIMPLEMENTED;
@@ -220,7 +218,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
         return Optional.of(failures.of(new Failure.OutcomeUnknown(lost + ", and got no answer")));
     }
 
-    /** What the leader sends. */
+    /** Passes the leader's responses on to the client. */
     private final class ResponseListener extends ClientCall.Listener<A> {
 
         @Override
@@ -241,7 +239,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
             requestFromClient();
         }
 
-        /** Comes from gRPC's own thread if the leader's name cannot be resolved. */
+        /** May be called on gRPC's own thread, if the leader's name cannot be resolved. */
         @Override
         public void onClose(Status status, Metadata trailers) {
             if (loop.inEventLoop()) ended(status, trailers);

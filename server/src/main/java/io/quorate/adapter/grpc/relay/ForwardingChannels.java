@@ -20,22 +20,21 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The connections on which this node forwards clients' calls to leaders. All groups with the same
- * leader share one. It leads to the leader's peer address, because members always reach each other
- * there. The members' own messages have another connection, because large requests would delay
- * them. Owned by the loop.
+ * leader share one. It goes to the leader's peer address, because members always reach each other
+ * there. The members' own messages use another connection, because large requests would delay them.
+ * Owned by the event loop.
  */
 public final class ForwardingChannels {
 
     /**
-     * Shorter than the time after which the leader ends an idle connection: if the leader did that
-     * just when a call leaves, nobody would know whether the call arrived.
+     * The idle timeout, shorter than the leader's. If the leader closed the connection just as a
+     * call was sent, the call's outcome would be unknown.
      */
     private static final long IDLE_SECONDS_MAX = KeepAlive.PEER_IDLE_SECONDS_MAX / 2;
 
     /**
-     * Some calls wait at the leader for long, such as those for a lock. If the leader has been
-     * silent for this long, this node pings it. Otherwise a client would wait for a machine that
-     * has vanished. gRPC does not ping more often.
+     * How long the leader may be silent before this node pings it, the shortest that gRPC allows.
+     * Otherwise a long call, such as for a lock, could wait for a machine that has vanished.
      */
     private static final long SILENCE_SECONDS_MAX = 10;
 
@@ -72,7 +71,7 @@ public final class ForwardingChannels {
             cached = open(leader);
             open.put(leader.id(), cached);
         }
-        // The member may have been down while it led nothing.
+        // Reconnect at once: the backoff may stem from an outage before this member became leader.
         cached.target().channel().resetConnectBackoff();
         return Optional.of(cached.target());
     }
@@ -88,13 +87,13 @@ public final class ForwardingChannels {
         return new CachedChannel(to.address(), new Target(to.id(), channel));
     }
 
-    /** The same channel to any node, for a request of this node's own. */
+    /** The shared channel to any node, for this node's own requests. */
     public Optional<Channel> channelTo(NodeId node, String address) {
         Member.Suffrage any = Member.Suffrage.LEARNER;
         return to(new Member(node, address, OptionalLong.empty(), any, any)).map(Target::channel);
     }
 
-    /** Calls that are in flight end by themselves. */
+    /** Shuts the channels down, and lets the calls in flight finish. */
     public void close() {
         open.values().forEach(old -> old.target().channel().shutdown());
         open.clear();

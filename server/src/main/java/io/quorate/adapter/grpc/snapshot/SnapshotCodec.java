@@ -20,7 +20,7 @@ import io.quorate.replica.snapshot.Manifest;
 import io.quorate.replica.snapshot.SnapshotMessage;
 import io.quorate.replica.snapshot.SnapshotMessage.Outcome;
 
-/** Translates the messages of snapshots. */
+/** Encodes and decodes the messages of snapshot transfers. */
 public final class SnapshotCodec {
 
     public static final MessageKind<SnapshotMessage> KIND =
@@ -30,7 +30,10 @@ public final class SnapshotCodec {
                     (wire, message) -> wire.setSnapshot(encode(message)),
                     wire -> decode(wire.getSnapshot()));
 
-    /** Stands for a snapshot that is not taken yet. Older releases refuse a new kind of message. */
+    /**
+     * The id of a snapshot that is not taken yet. It lets Busy stand in for Preparing, because
+     * older releases reject a new kind of message.
+     */
     private static final Bytes UNNAMED = Bytes.wrap(new byte[ContentHash.BYTES]);
 
     private SnapshotCodec() {}

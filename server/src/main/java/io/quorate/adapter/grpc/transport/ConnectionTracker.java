@@ -31,14 +31,14 @@ public final class ConnectionTracker extends ChannelInboundHandlerAdapter {
     private volatile int count;
     private volatile long refused;
 
-    /** For a port without handshakes. */
+    /** Creates a tracker that never evicts, for a port without TLS handshakes. */
     public ConnectionTracker(int connectionsMax, Consumer<ChannelPipeline> prepare) {
         this(connectionsMax, prepare, () -> false);
     }
 
     /**
      * @param prepare adds this node's own handlers to a new connection
-     * @param evict closes a connection for a newer one, and returns whether it has found one
+     * @param evict closes a connection to make room for a new one, and returns whether it found one
      */
     public ConnectionTracker(
             int connectionsMax, Consumer<ChannelPipeline> prepare, BooleanSupplier evict) {
@@ -57,7 +57,7 @@ public final class ConnectionTracker extends ChannelInboundHandlerAdapter {
         return count;
     }
 
-    /** The number of connections that were closed at once. */
+    /** The number of connections that were refused at the limit. */
     public long refused() {
         return refused;
     }

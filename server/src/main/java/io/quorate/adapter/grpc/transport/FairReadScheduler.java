@@ -12,27 +12,27 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Shares the event loop fairly among clients under overload. One pass of the loop reads every
- * connection that has sent something, and heartbeats of other members wait for its end. So while
- * clients send more than a short pass can take, each waits until it is read again, in turn. Owned
- * by the loop.
+ * Shares the event loop fairly among clients under overload. One pass (iteration) of the loop reads
+ * every connection that has data, and other members' heartbeats wait for its end. So while clients
+ * send more than a short pass can handle, their connections are read in round-robin order. Owned by
+ * the event loop.
  */
 public final class FairReadScheduler {
 
-    /** The time that one pass may always spend on what clients send. */
+    /** The least time that one pass of the event loop may spend reading from clients. */
     private static final long PASS_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /** The longest time of a pass. */
+    /** The most time that one pass of the event loop may spend reading from clients. */
     private static final long PASS_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
     /**
-     * While clients wait, reading them gets at least this part of the loop's time. Otherwise a loop
-     * that is slow for other reasons would read each client so seldom that it considers the client
-     * gone.
+     * While clients wait, reading them gets at least the loop's time divided by this. Otherwise a
+     * loop that is slow for other reasons would read each client so rarely that it considers the
+     * client gone.
      */
     private static final int LOOP_SHARE_DIVISOR = 4;
 
-    /** How many buffers of up to 64 KiB a client that has waited may send in its turn. */
+    /** How many buffers of up to 64 KiB are read in one turn from a client that has waited. */
     private static final int BUFFERS_MAX = 16;
 
     private final EventLoop loop;
@@ -51,7 +51,7 @@ public final class FairReadScheduler {
         this.clock = clock;
     }
 
-    /** The handler by which one more connection takes part; it must be the first. */
+    /** A handler that schedules one connection's reads. It must be first in the pipeline. */
     public ChannelHandler newHandler() {
         return new ConnectionHandler();
     }
@@ -82,7 +82,7 @@ public final class FairReadScheduler {
     /** Controls when one connection is read. */
     private final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
-        /** Allocates what is read, one buffer at a time unless the client has waited. */
+        /** Allocates the read buffers: one per read, or more after the client has waited. */
         private final AdaptiveRecvByteBufAllocator buffers = new AdaptiveRecvByteBufAllocator();
 
         private ChannelConfig connection;
@@ -111,7 +111,8 @@ public final class FairReadScheduler {
 
         @Override
         public void channelReadComplete(ChannelHandlerContext ctx) {
-            // Without this, HTTP/2 would ask for a read that nothing takes back.
+            // Turn auto-read on for a moment, or HTTP/2 would request a read that cannot be
+            // canceled.
             if (isCut) connection.setAutoRead(true);
             isCut = false;
             ctx.fireChannelReadComplete();

@@ -11,9 +11,10 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 
 /**
- * Keeps gRPC from beginning HTTP/2 until the connection is {@link Negotiated}, and gives its calls
- * their {@link RemoteEnd}. gRPC takes every connection for plain text: its own TLS would run
- * handshakes on the loop, and could not share a port with plain text. One for each connection.
+ * Keeps gRPC from starting HTTP/2 until the connection is {@link Negotiated}, and gives its calls
+ * their {@link RemoteEnd}. gRPC treats every connection as plain text, because its own TLS would
+ * run handshakes on the event loop, and could not share a port with plain text. One for each
+ * connection.
  */
 public final class GreetingGate extends ChannelInboundHandlerAdapter {
 

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class IdleClientCloser extends IdleStateHandler {
 
-    /** The allowed time is counted in this many periods. */
+    /** The idle timeout is split into this many periods, so that paused ones can be skipped. */
     private static final int PERIODS = 5;
 
     private int silentPeriods;

@@ -20,16 +20,16 @@ public record KeepAlive(Duration idleTime, Duration timeout, Duration pingInterv
             new KeepAlive(Duration.ofSeconds(30), Duration.ofSeconds(20), Duration.ofSeconds(5));
 
     /**
-     * An overloaded member reads its clients in turn, so a response can lie unread for a long time.
-     * gRPC does not know that. So it only pings, and {@link IdleClientCloser} closes the
-     * connection.
+     * The settings for the client port, where gRPC only pings and {@link IdleClientCloser} does the
+     * closing. An overloaded member reads its clients in turn, so a ping's response can lie unread
+     * for long, which gRPC would take for silence.
      */
     public static final KeepAlive FOR_CLIENTS =
             new KeepAlive(DEFAULT.idleTime, Duration.ofDays(1), DEFAULT.pingIntervalMin);
 
     /**
-     * A member opens its stream at once and keeps it open. A connection without one is closed after
-     * this time, because it takes the place of a member.
+     * A peer connection without a stream is closed after this time, because it occupies a slot that
+     * a member needs. A member opens its stream at once and keeps it open.
      */
     public static final long PEER_IDLE_SECONDS_MAX = 10;
 

@@ -10,9 +10,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 
-/**
- * Converts between the core's bytes and protobuf's, and shares the array if there is a single one.
- */
+/** Converts between the core's bytes and protobuf's, without a copy where possible. */
 public final class Payloads {
 
     private Payloads() {}

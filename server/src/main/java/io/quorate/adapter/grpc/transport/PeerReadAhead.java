@@ -8,13 +8,13 @@ import io.netty.channel.Channel;
 import io.netty.channel.MaxMessagesRecvByteBufAllocator;
 
 /**
- * Lets each pass of the loop read all that another member's link has brought. Netty reads 1 MiB of
- * a connection in a pass. While clients make the passes long, entries would then wait for seconds,
- * and the heartbeats behind them. On the loop.
+ * Raises the read limit of peer connections, so that each event loop iteration reads all that a
+ * member has sent. Netty's default is 1 MiB, so under client load entries would wait for seconds,
+ * and the heartbeats behind them.
  */
 public final class PeerReadAhead implements ServerInterceptor {
 
-    /** Buffers have up to 64 KiB, so these hold the 8 MiB that a leader sends unacknowledged. */
+    /** Buffers read per iteration. At 64 KiB each, they hold a leader's 8 MiB in flight. */
     static final int BUFFERS_MAX = 128;
 
     private final ConnectionTracker connections;

@@ -8,14 +8,15 @@ import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Stream;
 
 /**
- * Tells a client to stop sending a request that is refused already (RFC 9113, 8.1). gRPC would let
- * it send the rest. A client that tries again would then pile up requests in its own memory, and
- * the overloaded member would have to read them all. The reset follows the call's responses and its
- * end, so the client keeps these. One for each connection; on the loop.
+ * Resets a stream whose request is already refused, so that the client stops sending it (RFC 9113,
+ * 8.1). gRPC would let it send the rest: a retrying client would pile up requests in its own
+ * memory, and the overloaded member would have to read them all. The reset follows the call's
+ * responses and status, so the client still gets those. One for each connection; runs on the event
+ * loop.
  */
 public final class RefusedUploadCanceller extends ChannelInboundHandlerAdapter {
 
-    /** gRPC adds its handler after this one, but before the first bytes. */
+    /** Installs the listener at the first read, by when gRPC has added its HTTP/2 handler. */
     @Override
     public void channelRead(ChannelHandlerContext context, Object bytes) {
         var http = context.pipeline().get(Http2ConnectionHandler.class);
@@ -37,7 +38,7 @@ public final class RefusedUploadCanceller extends ChannelInboundHandlerAdapter {
             this.context = context;
         }
 
-        /** Netty calls this in the middle of a write. */
+        /** Defers the reset to a later task, because Netty calls this in the middle of a write. */
         @Override
         public void onStreamHalfClosed(Http2Stream stream) {
             if (isRefusedAndSending(stream)) context.executor().execute(() -> stop(stream));

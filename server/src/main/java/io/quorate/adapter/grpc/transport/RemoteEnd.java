@@ -15,8 +15,8 @@ import java.util.Optional;
 /**
  * What is known of the other end of a call's connection.
  *
- * @param address the wildcard address if the call has come by no socket
- * @param ipAddress its text, without the port and the zone of an IPv6 one
+ * @param address the wildcard address if the call did not come through a socket
+ * @param ipAddress the address as text, without the port or an IPv6 zone
  * @param node from a verified certificate: {@code quorate://CLUSTER-NAME/node/ID}. The node need
  *     not be a member
  * @param user from a verified certificate: {@code quorate://CLUSTER-NAME/user/NAME}, or its common
@@ -39,12 +39,12 @@ public record RemoteEnd(
         return zone < 0 ? text : text.substring(0, zone);
     }
 
-    /** Cheap enough for each call. */
+    /** The remote end of a call. Cheap enough to look up for each call. */
     public static RemoteEnd of(ServerCall<?, ?> call) {
         return of(call.getAttributes());
     }
 
-    /** The same from the attributes of a call. */
+    /** The remote end, from a call's attributes. */
     public static RemoteEnd of(Attributes connection) {
         RemoteEnd known = connection.get(KEY);
         if (known != null) return known;

@@ -55,10 +55,10 @@ public final class Sockets {
     }
 
     /**
-     * A channel to a node that is not built yet. Each of its connections takes the certificates of
-     * its time.
+     * A builder for a channel to a node. Each new connection uses the then current certificates.
      *
-     * @param node whom a certificate there must name; if empty, any node of this cluster
+     * @param node the node that the remote certificate must name; if empty, any node of this
+     *     cluster
      */
     public static NettyChannelBuilder channelTo(
             EventLoopGroup loop, Address address, TlsDialler tls, Optional<NodeId> node) {
@@ -78,7 +78,7 @@ public final class Sockets {
                 });
     }
 
-    /** The status of a failed call, with what TLS has to say about it. */
+    /** Describes a failed call's status, with the TLS failure if that was the cause. */
     public static String describe(Status status) {
         return status.getCode()
                 + " "

@@ -18,15 +18,15 @@ import java.util.List;
  */
 public final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
 
-    /** Larger buffers are passed on as they are. */
+    /** The largest buffer that is coalesced. Larger ones are passed on unchanged. */
     private static final int SMALL_BYTES_MAX = 4 << 10;
 
     /** The greatest size of a coalesced buffer. */
     private static final int COALESCED_BYTES_MAX = 32 << 10;
 
     /**
-     * The pieces meet here first. To append to a buffer of Netty costs several times as much, above
-     * all in a process that has TLS, and so uses many kinds of buffers.
+     * The array in which the pieces are joined. Appending to a Netty buffer costs several times as
+     * much, above all in a process with TLS, which uses many kinds of buffers.
      */
     private static final ThreadLocal<byte[]> SCRATCH =
             ThreadLocal.withInitial(() -> new byte[COALESCED_BYTES_MAX]);
@@ -51,7 +51,7 @@ public final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
         if (!promise.isVoid()) promises.add(promise);
     }
 
-    /** HTTP/2 flushes after each read, and TLS works even for a flush of nothing. */
+    /** Skips empty flushes. HTTP/2 flushes after each read, and each flush costs TLS work. */
     @Override
     public void flush(ChannelHandlerContext ctx) {
         if (!needsFlush) return;

@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/** Submits changes of users and roles to group 1, and reads the accounts. On the loop. */
+/** Submits changes of users and roles to group 1, and reads them. Runs on the event loop. */
 public final class AccountChanges {
 
     /** How long the response to a change waits until all groups have it. */
@@ -46,7 +46,7 @@ public final class AccountChanges {
         this.access = access;
     }
 
-    /** Makes a change for the call whose method is running. */
+    /** Submits a change on behalf of the call that is being handled. */
     void submit(AccountChange change, StreamObserver<AccountsResponse> call) {
         submit(Permit.ofCall(), change, call);
     }
@@ -56,7 +56,7 @@ public final class AccountChanges {
     }
 
     /**
-     * @param response what the response has beside its header and the groups that lag
+     * @param response the response's fields, other than its header and the lagging keyspaces
      */
     void submit(
             Permit permit,
@@ -79,7 +79,10 @@ public final class AccountChanges {
                 });
     }
 
-    /** The log trusts a change without a user, so none may leave a call that nobody has judged. */
+    /**
+     * Refuses a change while users are off, unless it turns them on. The state machine trusts a
+     * change without a user, so an unauthorized call must never submit one.
+     */
     private void requireUsers(Permit permit, Command.ChangeAccounts command) {
         if (command.change().enables()) return;
         boolean isJudged = permit.caller().isEmpty() || permit.bind(command) instanceof Command.By;
@@ -87,7 +90,7 @@ public final class AccountChanges {
             throw AccessErrors.of(AccountRefusal.USERS_OFF);
     }
 
-    /** Makes a change with the hash of a password. */
+    /** Hashes a password, and then submits the change built from the hash. */
     void submit(
             Permit permit,
             String password,
@@ -150,9 +153,9 @@ public final class AccountChanges {
     }
 
     /**
-     * Reads the current state for root, while users are on.
+     * Does a linearizable read of the accounts. Requires root, and that users are on.
      *
-     * @param then may throw the call's status
+     * @param then may throw a gRPC error, which fails the call
      */
     void read(StreamObserver<?> call, BiConsumer<KeyValueMachine, ResponseHeader> then) {
         Permit permit = Permit.ofCall();

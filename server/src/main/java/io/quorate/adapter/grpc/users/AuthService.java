@@ -34,12 +34,14 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Signs users in, and turns users on and off. On the loop. */
+/** Signs users in, and turns authentication on and off. Runs on the event loop. */
 public final class AuthService extends AuthGrpc.AuthImplBase {
 
     /** What has to hold in the cluster before users are turned on. */
     public interface Precondition {
-        /** Runs a task if it holds, or else fails the call. May throw the call's status. */
+        /**
+         * Runs a task if the precondition holds, or else fails the call. May throw a gRPC error.
+         */
         void require(StreamObserver<?> call, Runnable then);
     }
 
@@ -50,7 +52,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
     private final Supplier<ResponseHeader> header;
 
     /**
-     * @param header that of an eventual read of group 1
+     * @param header supplies the response header of an eventual read of group 1
      */
     public AuthService(
             AccessControl access,
@@ -65,7 +67,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         this.header = header;
     }
 
-    /** Catches up first, so that an old password gets no token, and a new one does. */
+    /** Issues a token. Catches up with group 1 first, so that only the current password works. */
     @Override
     public void signIn(SignInRequest request, StreamObserver<SignInResponse> call) {
         String address = Permit.ofCall().address();
@@ -146,7 +148,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
                         });
     }
 
-    /** The log needs no user for this: it refuses the change while users are on. */
+    /** Turns users on. It needs no user, as the state machine refuses this once they are on. */
     @Override
     public void enable(EnableAuthRequest request, StreamObserver<AccountsResponse> call) {
         Responses.checked(

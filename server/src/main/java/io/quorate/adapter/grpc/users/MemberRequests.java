@@ -20,7 +20,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * The changes of the accounts that this member asks of the leader of its own accord. On the loop.
+ * The account changes that this member requests from the leader on its own behalf. Runs on the
+ * event loop.
  */
 public final class MemberRequests {
 
@@ -48,10 +49,10 @@ public final class MemberRequests {
     }
 
     /**
-     * Has the log store the key of this process's tokens, if it lacks it. Until then they are good
-     * only here.
+     * Stores this process's token verification key in the log, if it is missing. Until then only
+     * this member accepts its tokens.
      *
-     * @param then runs when that is done, has failed, or takes too long
+     * @param then runs when that is done, has failed, or has timed out
      */
     public void publishKey(Runnable then) {
         Accounts accounts = access.rights().first();

@@ -57,7 +57,7 @@ public final class RolesService extends RolesGrpc.RolesImplBase {
         changeGrants(request, AccountChange.RemoveGrants::new, call);
     }
 
-    /** Reads first, to find the numbers of the keyspaces. */
+    /** Changes a role's grants. Reads the state first, to resolve keyspace names to ids. */
     private void changeGrants(
             RoleGrantRequest request,
             BiFunction<String, List<Grant>, AccountChange> change,

@@ -19,12 +19,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/**
- * What this member may do to the user root, because its operator says so. Any thread may use it.
- */
+/** Lets this member's operator inspect and reset the root user. Any thread may use it. */
 public final class RootAccount {
 
-    /** The leader may have many passwords to hash before this one. */
+    /** The timeout of a reset. It is long, as the leader may have many passwords to hash first. */
     private static final long RESET_SECONDS_MAX = 20;
 
     private final Executor loop;
@@ -46,7 +44,7 @@ public final class RootAccount {
         this.otherLeader = otherLeader;
     }
 
-    /** Root's present generation; empty while users are off. It fails without a leader. */
+    /** Root's current credential generation; empty while users are off. Fails without a leader. */
     public Future<Optional<Long>> generation() {
         var result = new CompletableFuture<Optional<Long>>();
         loop.execute(
@@ -67,7 +65,7 @@ public final class RootAccount {
         return result;
     }
 
-    /** If this fails, the change may still be done. */
+    /** Sets root's password. If the future fails, the change may still have been made. */
     public Future<?> setPassword(String password) {
         var result = new CompletableFuture<AccountsResponse>();
         var observer =

@@ -34,23 +34,23 @@ import java.util.function.Consumer;
 /** Serves watches. It checks requests, and the hub sends the changes. */
 public final class WatchService extends WatchGrpc.WatchImplBase {
 
-    /**
-     * A caller within the process gets here what makes its watch respond soon, even without events.
-     */
+    /** Lets an in-process caller obtain a trigger that makes its watch report progress soon. */
     public static final Context.Key<Consumer<Runnable>> PROGRESS_TRIGGER =
             Context.keyWithDefault("progress-trigger", _ -> {});
 
-    /** A caller within the process may say here that its watch stays while there is no leader. */
+    /** Lets an in-process caller keep its watch open while there is no leader. */
     public static final Context.Key<BooleanSupplier> WAITS_FOR_LEADER =
             Context.keyWithDefault("waits-for-leader", () -> false);
 
-    /** The least time between two responses without events that a client may ask for. */
+    /** The shortest interval between progress notifications that a client may ask for. */
     private static final long PROGRESS_MS_MIN = 100;
 
-    /** The greatest such time. */
+    /** The longest interval between progress notifications that a client may ask for. */
     private static final long PROGRESS_MS_MAX = TimeUnit.DAYS.toMillis(1);
 
-    /** The default. With 10,000 idle watches, it makes about 170 responses a second. */
+    /**
+     * The default progress interval. 10,000 idle watches then cost about 170 responses a second.
+     */
     private static final long PROGRESS_MS_DEFAULT = TimeUnit.MINUTES.toMillis(1);
 
     private final ReplicaMailbox mailbox;

@@ -32,8 +32,9 @@ import java.util.function.IntFunction;
 import java.util.function.LongFunction;
 
 /**
- * Connects one watch to its client. A read opens it, so that the node has applied the revision at
- * which it begins. The hub then sends as much as the stream accepts. On the loop.
+ * Connects one watch to its client. It opens with a read, which ensures that the node has applied
+ * the revision at which it begins. The watch hub then sends as much as the stream accepts. Runs on
+ * the event loop.
  */
 final class WatchStream implements WatchSink {
 
@@ -122,7 +123,7 @@ final class WatchStream implements WatchSink {
         if (!guard.admits(state, keyspace, FailureCallback.of(call, failures))) return;
         keyspaceId = keyspace;
         epoch = position.epoch();
-        // The revision of a creation is one of group 1. Any other group ends with its keyspace.
+        // Creation revisions belong to group 1. Any other group is deleted with its keyspace.
         if (failures.group().isFirst()) {
             keyspaceCreated =
                     state.keyspaces().named(keyspaceName).map(Keyspace::createdRevision).orElse(0L);

@@ -14,12 +14,14 @@ import java.util.Optional;
 
 /**
  * Caches the wire form of watch events. Watches of the same key get the same event one after the
- * other, so it is encoded only once if little else comes in between. All groups of a node share
- * one. On the loop.
+ * other, so it is usually encoded only once. All groups of a node share one cache. Used on the
+ * event loop.
  */
 public final class WireEventCache {
 
-    /** The heap of a cached event beside its key and values: both its forms, and its map entry. */
+    /**
+     * The heap overhead of a cached event, beyond its key and values: two forms and a map entry.
+     */
     private static final int OBJECT_BYTES = 640;
 
     private record CacheKey(ChangeId change, boolean hasPrevious) {}
@@ -31,7 +33,7 @@ public final class WireEventCache {
     private long bytes;
 
     /**
-     * @param bytesMax the heap that it may take; a single event may take more
+     * @param bytesMax the cache's heap limit; a single event may exceed it
      */
     public WireEventCache(int bytesMax) {
         this.bytesMax = bytesMax;

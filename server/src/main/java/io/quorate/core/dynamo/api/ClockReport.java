@@ -5,10 +5,11 @@ import io.quorate.core.causal.DotSet;
 /**
  * A summary of a member's durable state, which it sends to a peer for anti-entropy.
  *
- * @param condition a leaver that never got all rows, or has lost some, says that it is joining
- * @param unlisted the part of its clock that only a full sync can pass on
- * @param isSettled whether it has no write that its clock does not show: no stray and no hint
- * @param reportedByReceiver what the receiver has reported to it since the receiver last joined
+ * @param condition the sender's condition. A leaving replica with incomplete data reports JOINING
+ * @param unlisted the writes in its clock that only a full sync can transfer
+ * @param isSettled whether its clock shows every write that it stores, and it has no hints
+ * @param reportedByReceiver the writes that the receiver has reported since the receiver last
+ *     joined
  */
 public record ClockReport(
         ReplicaCondition condition,
@@ -18,12 +19,12 @@ public record ClockReport(
         boolean isSettled,
         DotSet reportedByReceiver) {
 
-    /** Whether its sender is a replica that serves, and has no strays and no hints. */
+    /** Whether the sender is a serving replica whose clock shows all that it stores. */
     public boolean isSteady() {
         return condition == ReplicaCondition.SERVING && isSettled;
     }
 
-    /** Whether its sender has served in its seat, and has lost nothing since. */
+    /** Whether the sender has finished joining, and has lost no data since. */
     public boolean isComplete() {
         return condition == ReplicaCondition.SERVING || condition == ReplicaCondition.LEAVING;
     }

@@ -6,12 +6,11 @@ import io.quorate.core.causal.Ring;
 import java.util.List;
 
 /**
- * An update about the cluster, which a node gives to a ring before the first turn, and after each
- * change.
+ * An update about the cluster. A node sends these to a ring at its start, and after each change.
  */
 public sealed interface ClusterUpdate {
 
-    /** The ring in the node's directory. An older one than the machine knows has no effect. */
+    /** The ring as the node's directory has it. Ignored if the machine knows a newer one. */
     record RingChanged(Ring ring) implements ClusterUpdate {}
 
     /** The limits of the keyspace. */
@@ -20,9 +19,12 @@ public sealed interface ClusterUpdate {
     /** The cluster's voters. */
     record MembersChanged(List<NodeId> members) implements ClusterUpdate {}
 
-    /** The cluster version, once it is higher than the one that brought rings. */
+    /** The cluster version. Sent only once it is above the version that introduced rings. */
     record VersionChanged(int clusterVersion) implements ClusterUpdate {}
 
-    /** The members that seem dead. They are asked last, get hints, and cause early refusals. */
+    /**
+     * The members that seem down. They are avoided, hints are stored for them, and requests that
+     * need them fail fast.
+     */
     record DownChanged(List<NodeId> down) implements ClusterUpdate {}
 }

@@ -2,10 +2,10 @@ package io.quorate.core.dynamo.api;
 
 import io.quorate.core.Bytes;
 
-/** An entry of the index of times to live: when the first value of a key expires. */
+/** An entry of the expiry index: the earliest time at which one of a key's values expires. */
 public record Expiry(long millis, Bytes key) implements Comparable<Expiry> {
 
-    /** Before all entries. */
+    /** Sorts before every real entry, so a scan can start here. */
     public static final Expiry FIRST = new Expiry(0, Bytes.EMPTY);
 
     @Override

@@ -5,14 +5,14 @@ import io.quorate.core.causal.Dot;
 import io.quorate.core.causal.Row;
 
 /**
- * A hint for hinted handoff: a filled row that a member outside the ring stores for an unreachable
- * replica.
+ * A hint for hinted handoff: a row with its full context, which a member outside the ring stores
+ * for an unreachable replica.
  *
- * @param storedMillis when, by the wall clock of that member
+ * @param storedMillis when it was stored, by that member's wall clock
  */
 public record Hint(Id id, Bytes key, Row row, long storedMillis) {
 
-    /** The seat of the replica, and the write that it missed. */
+    /** Identifies a hint: the target replica's seat, and the write that it missed. */
     public record Id(int seat, Dot dot) {
 
         public Id {

@@ -4,7 +4,7 @@ import io.quorate.core.Bytes;
 
 import java.util.Optional;
 
-/** What a write does to its key. A time to live of 0 has no end. */
+/** What a write does to its key. A time to live of 0 means no expiry. */
 public sealed interface Mutation {
 
     record Put(Bytes value, long ttlMillis) implements Mutation {}
@@ -17,7 +17,7 @@ public sealed interface Mutation {
 
     record Remove(Bytes element) implements Mutation {}
 
-    /** Deletes the values whose time is surely over. Replicas do that by themselves. */
+    /** Deletes the values that have certainly expired. Only replicas issue it, never clients. */
     record Expire() implements Mutation {}
 
     /** A put that never expires, or a delete if there is no value. */
@@ -29,17 +29,17 @@ public sealed interface Mutation {
         return 0;
     }
 
-    /** Whether it adds no value. */
+    /** Whether this mutation only removes values. */
     default boolean isDelete() {
         return this instanceof Delete || this instanceof Remove || this instanceof Expire;
     }
 
-    /** Whether members before cluster version 7 know it. */
+    /** Whether members before cluster version 7 support this mutation. */
     default boolean isPlain() {
         return this instanceof Delete || (this instanceof Put && ttlMillis() == 0);
     }
 
-    /** The value or element that it names. */
+    /** The value or set element that this mutation carries, if any. */
     default Optional<Bytes> operand() {
         return switch (this) {
             case Put put -> Optional.of(put.value);

@@ -11,18 +11,18 @@ import java.util.List;
  * The node clock: a replica's version vector over all writes of its ring.
  *
  * @param seen the dots whose effect is in its rows
- * @param listed those of them whose keys it can still look up
- * @param closed those of them that no holder had, and that therefore count as never given. Only the
- *     newest runs are remembered
- * @param pruned those of them for which it keeps nothing for the sake of other replicas
- * @param strays includes the dot of every sibling in its rows that is not among those seen
+ * @param listed the seen dots whose keys are still in the change list
+ * @param closed the seen dots that no replica had, and that count as never issued. Only the newest
+ *     runs are kept
+ * @param pruned the seen dots for which no repair data is kept for other replicas
+ * @param strays covers the dot of every stored sibling that is not in {@code seen}
  */
 public record NodeClock(DotSet seen, DotSet listed, DotSet closed, DotSet pruned, DotSet strays) {
 
     public static final NodeClock NONE =
             new NodeClock(DotSet.NONE, DotSet.NONE, DotSet.NONE, DotSet.NONE, DotSet.NONE);
 
-    /** Each start of a replica closes one run, and each journal entry has them all. */
+    /** The most closed runs kept. Each start of a replica adds one, and every WAL entry has all. */
     private static final int CLOSED_RUNS_MAX = 64;
 
     public NodeClock {
@@ -59,14 +59,15 @@ public record NodeClock(DotSet seen, DotSet listed, DotSet closed, DotSet pruned
         return new NodeClock(seen, listed, closed, pruned, dots);
     }
 
-    /** A clock that claims nothing, for the same rows. */
+    /** A clock that has seen nothing. All dots of the existing rows become strays. */
     public NodeClock reset() {
         return NONE.withStrays(strays.with(seen.gapless()));
     }
 
     /**
-     * The closed dots that must have been given, and so were lost with a disk: those before a
-     * surviving dot of their incarnation, and those with which a run of a session's floor ends.
+     * The closed dots that must have been issued, and so were lost with a disk: those before a
+     * surviving dot of their incarnation, and those that end a run of the session's dots in {@code
+     * floor}.
      */
     public DotSet lost(DotSet floor) {
         List<DotSet.Run> lost = new ArrayList<>();
@@ -84,7 +85,7 @@ public record NodeClock(DotSet seen, DotSet listed, DotSet closed, DotSet pruned
         return !floor.isEmpty() && floor.intersects(lost(floor));
     }
 
-    /** Whether it can be decoded again. */
+    /** Whether this clock has few enough runs to be decoded. */
     public boolean fits() {
         int runs = seen.runCount() + listed.runCount() + pruned.runCount() + strays.runCount();
         return runs + closed.runCount() <= RowCodec.RUNS_MAX;

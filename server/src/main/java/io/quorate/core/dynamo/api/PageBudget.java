@@ -13,21 +13,21 @@ public final class PageBudget {
         this(limits, limits.pageRows());
     }
 
-    /** For a page that may have to be shorter than the limits allow. */
+    /** Creates a budget for a page of at most {@code rowsWanted} rows. */
     public PageBudget(RingLimits limits, int rowsWanted) {
         this.rowsWanted = rowsWanted;
         this.rowsMax = limits.pageRows();
         this.bytesMax = limits.pageBytes();
     }
 
-    /** Whether a row of this size still belongs to the page. */
+    /** Counts a row of this size, and returns whether it fits the page. */
     public boolean tryAdd(int rowBytes) {
         rows++;
         bytes += rowBytes;
         return rows == 1 || (rows <= Math.min(rowsWanted, rowsMax) && bytes <= bytesMax);
     }
 
-    /** The last row was none of those that are wanted. It counts only toward the limits. */
+    /** Excludes the last row from the wanted count. It still counts toward the page limits. */
     public void skipLastRow() {
         rowsWanted++;
     }

@@ -4,16 +4,19 @@ package io.quorate.core.dynamo.api;
 public enum ReplicaCondition {
     /** A replica that counts toward R and W. */
     SERVING,
-    /** A replica that is new or has lost writes. It counts once it has merged all other holders. */
+    /** A replica that is new or has lost writes. It serves after a full sync with every peer. */
     JOINING,
-    /** A holder that has found a bad row, and checks all its rows before it joins again. */
+    /** A replica that found a corrupt row. It scrubs all its rows before it joins again. */
     DAMAGED,
     /** A former replica, which only hands off its rows. */
     LEAVING,
-    /** No replica. It forwards requests, and stores hints. */
+    /** A member that is not a replica. It only forwards requests and stores hints. */
     OUTSIDE;
 
-    /** The store of any other member would pass for the keyspace in a backup, and may be empty. */
+    /**
+     * Whether a backup may use this member's store. Unless it is serving, its data may be
+     * incomplete.
+     */
     public boolean givesSnapshots() {
         return this == SERVING;
     }

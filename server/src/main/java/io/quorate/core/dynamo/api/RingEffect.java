@@ -11,12 +11,12 @@ public sealed interface RingEffect {
     /** Fsync these together, then apply them, and then report {@link RingInput.Persisted}. */
     record Persist(List<StoreEdit> edits, RingMetadata metadata) implements RingEffect {}
 
-    /** A message may be lost or overtaken, but must not arrive twice. */
+    /** Send a message. It may be lost or reordered, but must not arrive twice. */
     record Send(NodeId to, RingEnvelope envelope) implements RingEffect {}
 
     record Respond(long ticket, RingReply reply) implements RingEffect {}
 
-    /** Ask the directory for a change. */
+    /** Propose a change of the ring to the keyspace directory. */
     record Propose(RingChange change) implements RingEffect {}
 
     /** Write a line to the operator's log. */

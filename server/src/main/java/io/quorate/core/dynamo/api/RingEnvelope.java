@@ -14,8 +14,8 @@ public record RingEnvelope(long version, RingMessage message) implements PeerMes
     private static final int DOT_BYTES = 2 * Long.BYTES;
 
     /**
-     * The response of a member whose part in the ring is not running. Other requests are retried,
-     * but silence would leave the outcome of a write unknown.
+     * The response to send if this member is not running the ring. Only writes get one: other
+     * requests are retried, but silence would leave a write's outcome unknown.
      */
     public Optional<RingEnvelope> refusal() {
         if (!(message instanceof RingMessage.Coordinate write)) return Optional.empty();
@@ -25,7 +25,7 @@ public record RingEnvelope(long version, RingMessage message) implements PeerMes
                         new RingMessage.Coordinated(write.id(), RingRefusals.NOT_SERVING)));
     }
 
-    /** At least the size of its encoding, because links fill their frames by it. */
+    /** An upper bound on the encoded size, which links use to fill their frames. */
     @Override
     public int bytes() {
         return OVERHEAD_BYTES

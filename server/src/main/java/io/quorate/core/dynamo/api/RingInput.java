@@ -3,13 +3,14 @@ package io.quorate.core.dynamo.api;
 import io.quorate.core.NodeId;
 import io.quorate.core.clock.ClockReading;
 
-/** What can happen to a {@code RingMachine}. */
+/** An input event of a {@code RingMachine}. */
 public sealed interface RingInput {
 
     /**
-     * The first input of each turn.
+     * The first input of each event loop iteration.
      *
-     * @param waitedNanos how long the turn's calls and messages may have waited at this member
+     * @param waitedNanos how long the iteration's requests and messages may have been queued at
+     *     this member
      */
     record TurnBegins(ClockReading time, long waitedNanos) implements RingInput {}
 
@@ -27,23 +28,26 @@ public sealed interface RingInput {
     record PeerSuspected(NodeId peer) implements RingInput {}
 
     /**
-     * The oldest open {@link RingEffect.Persist} is synced, and {@link RowStore} shows it from now
-     * on.
+     * The oldest pending {@link RingEffect.Persist} is fsynced, and now visible in the {@link
+     * RowStore}.
      */
     record Persisted() implements RingInput {}
 
-    /** Whether the journal has free space. */
+    /** Reports whether the write-ahead log has free space. */
     record JournalSpace(boolean hasSpace) implements RingInput {}
 
-    /** Whether the disk hangs. */
+    /** Reports whether the disk is stalled. */
     record DiskStall(boolean isStalled) implements RingInput {}
 
     /** The node begins a graceful shutdown. */
     record Drain() implements RingInput {}
 
-    /** The journal has lost entries. The turn persists a record of that. */
+    /** The write-ahead log has lost entries. The machine persists a record of the loss. */
     record JournalHole() implements RingInput {}
 
-    /** The last input of each turn. Timers run, and the turn's edits go to the journal together. */
+    /**
+     * The last input of each event loop iteration. Timers run, and its edits go to the WAL
+     * together.
+     */
     record TurnEnds() implements RingInput {}
 }

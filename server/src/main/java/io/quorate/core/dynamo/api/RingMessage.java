@@ -13,18 +13,25 @@ import java.util.SortedMap;
 /** The peer messages of a ring. A response has the id of its request. */
 public sealed interface RingMessage {
 
-    /** Dropped if its sender knows an older ring, so that former replicas find no quorum. */
+    /**
+     * A message that is dropped if its sender has an older ring, so former replicas get no quorum.
+     */
     sealed interface Fenced extends RingMessage {}
 
-    /** Dropped unless both have synced the same ring, and so all writes of earlier ones. */
+    /**
+     * A message that is dropped unless both sides have the same ring version on disk, and with it
+     * their writes under earlier versions.
+     */
     sealed interface SameVersion extends RingMessage {}
 
     /**
-     * Give a write its dot. Never sent twice, and to a second replica only after a refusal.
+     * Asks a replica to coordinate a write. Never resent, and sent to a second replica only after a
+     * refusal.
      *
-     * @param observed its context, and the siblings of that context that are to stay
-     * @param w 0 for that of the keyspace, which may change while the write waits
-     * @param hasContext whether its client gave a context. That of a new keyspace has no dots
+     * @param observed the write's causal context, and the siblings in it that must survive
+     * @param w the write quorum; 0 for the keyspace's default, which may change while the write
+     *     waits
+     * @param hasContext whether the client gave a context, which in a new keyspace may have no dots
      */
     record Coordinate(
             long id,
@@ -39,7 +46,7 @@ public sealed interface RingMessage {
             boolean hasContext)
             implements RingMessage {
 
-        /** As members before cluster version 4 send it. */
+        /** Creates the message in the form that members before cluster version 4 send. */
         public Coordinate(
                 long id,
                 Bytes key,
@@ -62,12 +69,14 @@ public sealed interface RingMessage {
                     !context.isEmpty());
         }
 
-        /** Whether members before cluster version 7 can read it. */
+        /** Whether members before cluster version 7 can decode this message. */
         public boolean isPlain() {
             return mutation.isPlain() && observed.siblings().isEmpty() && w > 0;
         }
 
-        /** A plain one without what members before cluster version 4 cannot read. */
+        /**
+         * This plain write without the fields that members before cluster version 4 cannot decode.
+         */
         public Coordinate withoutOptions() {
             return new Coordinate(
                     id,
@@ -91,32 +100,35 @@ public sealed interface RingMessage {
 
     record Coordinated(long id, RingReply.WriteReply reply) implements RingMessage {}
 
-    /** Merge a whole filled row, of a write or of a repair. */
+    /** Asks a replica to merge a row with its full context, for a write or a read repair. */
     record Merge(long id, Bytes key, Row row) implements Fenced {}
 
-    /** A serving replica has synced the row. */
+    /** Acknowledges a merge: a serving replica has fsynced the row. */
     record Merged(long id) implements RingMessage {}
 
-    /** Send rows for a read whose session demands these dots. */
+    /** Requests rows for a read whose session must see the writes in {@code requiredDots}. */
     record Fetch(long id, ScanRange span, DotSet requiredDots) implements Fenced {}
 
-    /** The rows, and the writes that are known to be lost. */
+    /** The response to a fetch: the rows, and the writes that are known to be lost. */
     record Fetched(long id, RowPage page, DotSet lost) implements RingMessage {}
 
-    /** The sender does not serve reads. */
+    /** Rejects a fetch, because the sender does not serve reads. */
     record Declined(long id) implements RingMessage {}
 
     record Compare(ClockReport report) implements SameVersion {}
 
     record Compared(ClockReport report) implements SameVersion {}
 
-    /** Send the rows of the first of these dots. */
+    /** Requests the rows of these writes, as many as fit a page. */
     record Pull(DotSet wanted) implements Fenced {}
 
-    /** Some wanted dots with their keys, the rows of those keys, and the wanted closed dots. */
+    /**
+     * The response to a pull: a page of the wanted dots with their keys and rows, and the wanted
+     * dots that no replica had.
+     */
     record Missing(SortedMap<Dot, Bytes> changes, RowPage page, DotSet closed) implements Fenced {}
 
-    /** Send the rows from this key on, for a full sync. It begins with no bytes. */
+    /** Requests a page of a full sync, from this key on. The first request has an empty key. */
     record FullSyncRequest(long id, Bytes from) implements SameVersion {}
 
     record FullSyncResponse(long id, RowPage page, DotSet closed) implements Fenced {}
@@ -128,7 +140,9 @@ public sealed interface RingMessage {
     /** The sender has hints for the receiver. */
     record HintsWait() implements RingMessage {}
 
-    /** Drop these hints, which are synced here, and send the next. */
+    /**
+     * Acknowledges hints that the sender has fsynced, so they can be dropped, and asks for more.
+     */
     record TakeHints(List<Hint.Id> taken) implements RingMessage {}
 
     /** A page of hints; an empty one if none are left. */

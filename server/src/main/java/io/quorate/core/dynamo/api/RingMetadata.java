@@ -6,29 +6,29 @@ import io.quorate.core.causal.Ring;
 
 import java.util.OptionalInt;
 
-/** The metadata that a member stores about its rows. It changes in one batch with them. */
+/** The metadata that a member stores about its rows. It is updated atomically with them. */
 public record RingMetadata(
         Ring ring, DataState dataState, NodeClock clock, RowTotals totals, RepairBacklog backlog) {
 
     /** How far the rows can be trusted. */
     public sealed interface DataState {
 
-        /** They have every write that was acknowledged for this seat. */
+        /** The rows have every write that was acknowledged for this seat. */
         record Joined(int seat) implements DataState {}
 
-        /** They agree with the clock, but may lack acknowledged writes. */
+        /** The rows agree with the clock, but may lack acknowledged writes. */
         record Incomplete() implements DataState {}
 
-        /** Some of them are wrong or gone. */
+        /** Some rows are corrupt or missing. */
         record Corrupt() implements DataState {}
     }
 
-    /** The change list and the hints that the member stores for other replicas. */
+    /** The sizes of the change list and the hints that the member stores for other replicas. */
     public record RepairBacklog(long changesBytes, long hints, long hintBytes) {}
 
     /**
-     * The metadata of an empty store. An initial replica serves at once, so a new keyspace waits
-     * for nobody.
+     * The metadata of an empty store. An initial replica counts as joined, so a new keyspace serves
+     * at once.
      */
     public static RingMetadata initial(Ring ring, NodeId self) {
         int seat = ring.seatOf(self).orElse(Dot.SEATS_MAX);
@@ -46,22 +46,21 @@ public record RingMetadata(
         return hasJoined(self) ? ReplicaCondition.SERVING : ReplicaCondition.JOINING;
     }
 
-    /** Whether a holder has served in its seat, and has lost nothing since. */
+    /** Whether this member finished joining in its current seat, and has lost no data since. */
     public boolean hasJoined(NodeId self) {
         return dataState instanceof DataState.Joined(int seat)
                 && ring.seatOf(self).equals(OptionalInt.of(seat));
     }
 
-    /** The metadata of a store from a backup. Its rows are all that the restored ring has. */
+    /** The metadata after a restore from backup. The rows count as complete, unless corrupt. */
     public RingMetadata restored(Ring restored) {
         boolean isCorrupt = dataState instanceof DataState.Corrupt;
         return with(restored).with(isCorrupt ? dataState : new DataState.Joined(Dot.SEATS_MAX));
     }
 
     /**
-     * The metadata under a later ring. The first replicas after a restore all begin with the rows
-     * of the backup, so they serve at once, like initial replicas. Any later one may have missed
-     * writes.
+     * The metadata under a newer ring version. The first replicas after a restore all start with
+     * the backup's rows, so they serve at once. Any later replica may have missed writes.
      */
     public RingMetadata withNewRing(Ring next, NodeId self) {
         int seat = next.seatOf(self).orElse(Integer.MAX_VALUE);

@@ -36,7 +36,7 @@ public final class RingRefusals {
     public static final RingReply.Refused DISK_STALLED =
             new RingReply.Refused(RingReply.Reason.TOO_FEW_REPLICAS, "the replica's disk hangs");
 
-    /** No client gets it: the read begins again. */
+    /** Internal signal that a read must restart under new quorums. No client receives it. */
     public static final RingReply.Refused ALTERED =
             new RingReply.Refused(
                     RingReply.Reason.NOT_CONFIRMED, "the keyspace's quorums have changed");

@@ -17,13 +17,13 @@ public sealed interface RingReply {
     sealed interface WriteReply extends RingReply {}
 
     /**
-     * What became of a write that has a dot.
+     * The details of a write that was assigned a dot.
      *
      * @param context supersedes this write and what it superseded, but no other sibling
      * @param superseded how many values it superseded at its coordinator
      * @param siblings how many values the key then had there
-     * @param replicas those that have synced it, the coordinator first
-     * @param hints the other members that have synced a hint of it
+     * @param replicas the replicas that have fsynced it, the coordinator first
+     * @param hints the other members that have fsynced a hint of it
      */
     record Receipt(
             Dot dot,
@@ -34,30 +34,31 @@ public sealed interface RingReply {
             List<NodeId> hints) {}
 
     /**
-     * W copies of the write are synced.
+     * The write succeeded: W copies are on disk.
      *
-     * @param sum of a counter, as far as its coordinator knows
+     * @param sum a counter's new value, as far as the coordinator knows
      */
     record Done(Receipt receipt, RingSession session, OptionalLong sum) implements WriteReply {}
 
     /**
-     * The write may show now, later or never.
+     * The outcome is indeterminate: the write may be visible now, later or never.
      *
-     * @param receipt if its coordinator has synced it. A retry with that context replaces it
+     * @param receipt present if a replica has fsynced the write. A retry with its context replaces
+     *     that write
      */
     record Unknown(String why, Optional<Receipt> receipt) implements WriteReply {}
 
-    /** The request was not done, and never will be. */
+    /** A definite failure: the request had no effect, and never will. */
     record Refused(Reason reason, String why) implements WriteReply {}
 
     enum Reason {
         /** A bad R, W, limit, context or session. */
         INVALID,
         TOO_FEW_REPLICAS,
-        /** Too few replicas took the repair of what the read would show. */
+        /** Too few replicas acknowledged the read repair to confirm the result. */
         NOT_CONFIRMED,
         SIBLINGS_FULL,
-        /** The replicas within reach lack something that the session has seen. */
+        /** The reachable replicas lack a write that the session has seen. */
         BEHIND,
         /** The session depends on a write that was lost with a disk. */
         FUTURE_FLOOR,
@@ -73,11 +74,13 @@ public sealed interface RingReply {
     }
 
     /**
+     * One key in the result of a read.
+     *
      * @param values as clients see them: siblings ascending by dot, the last write, the sum of a
      *     counter, or the elements of a set in order
      * @param context supersedes all that the read found of this key
-     * @param row the siblings behind the values, also expired ones, and the dots of that context
-     * @param readMillis the time at which none of the values had expired
+     * @param row the underlying siblings, including expired ones, and the dots of that context
+     * @param readMillis the time at which expiry was checked
      */
     record Item(Bytes key, List<Sibling> values, Bytes context, Row row, long readMillis) {}
 
@@ -105,7 +108,8 @@ public sealed interface RingReply {
     /**
      * The result of a repair. The replicas agree if none is behind or silent.
      *
-     * @param behind those that lack writes that another had when it began, or have other rows
+     * @param behind the replicas that lack writes that another had when the repair began, or whose
+     *     rows differ
      */
     record Compared(List<NodeId> replicas, List<NodeId> behind, List<NodeId> silent)
             implements RingReply {}

@@ -15,7 +15,7 @@ public sealed interface RingRequest {
 
     Options options();
 
-    /** Whether it is a read that promises no more than any one replica has. */
+    /** Whether this is a read with R = 1. */
     default boolean readsOneReplica() {
         return (this instanceof Get || this instanceof Range)
                 && options().quorum().equals(OptionalInt.of(1));
@@ -30,7 +30,7 @@ public sealed interface RingRequest {
     record Options(
             OptionalInt quorum, long timeoutNanos, RingSession session, long sessionWaitNanos) {
 
-        /** With the longest wait for the session. */
+        /** Creates options with the longest allowed wait for the session's writes. */
         public Options(OptionalInt quorum, long timeoutNanos, RingSession session) {
             this(quorum, timeoutNanos, session, SESSION_WAIT_NANOS);
         }
@@ -38,25 +38,31 @@ public sealed interface RingRequest {
 
     /** Whether a read waits for its read repair. */
     enum RepairMode {
-        /** If R is a majority: once every later read of R replicas must find what it shows. */
+        /**
+         * If R is a majority, responds only once every later read of R replicas must see the
+         * result.
+         */
         CONFIRMED,
-        /** As soon as R replicas have answered. */
+        /** Responds as soon as R replicas have answered, and repairs in the background. */
         BACKGROUND,
-        /** As soon. The session gains only writes that those replicas have, and keeps the gaps. */
+        /**
+         * Like BACKGROUND, but the session records only writes that those replicas have, with any
+         * gaps.
+         */
         BACKGROUND_FOR_BACKUP
     }
 
     /** What counts toward W. */
     enum QuorumMode {
         REPLICAS,
-        /** Hints too: a sloppy quorum (Dynamo, section 4.6). */
+        /** Hints count toward W too: a sloppy quorum (Dynamo, section 4.6). */
         SLOPPY
     }
 
     /**
      * A write of one key.
      *
-     * @param context from an earlier reply for this key, or no bytes. Without one, a put adds a
+     * @param context from an earlier reply for this key, or empty. Without one, a put adds a
      *     sibling, and a delete removes what its {@link #read} finds. Increments and removals of
      *     elements take none, and always read first
      * @param r how many replicas that read asks; if empty, the lesser of R and W
@@ -70,7 +76,7 @@ public sealed interface RingRequest {
             OptionalInt r)
             implements RingRequest {
 
-        /** A put, or a delete if there is no value, that names no R. */
+        /** Creates a put, or a delete if there is no value, with the default R. */
         public Write(
                 Bytes key,
                 Optional<Bytes> value,
@@ -106,19 +112,18 @@ public sealed interface RingRequest {
         }
     }
 
-    /** Its reply has exactly one item, which has no values if the key is absent. */
+    /** Reads one key. The reply has exactly one item, which has no values if the key is absent. */
     record Get(Bytes key, RepairMode repair, Options options) implements RingRequest {}
 
     /**
-     * One page of keys, ascending. It may have fewer than the limit, even none, and not be the
-     * last.
+     * Reads one page of keys, ascending. A page that is short, or even empty, need not be the last.
      *
-     * @param to exclusive; no bytes for no end
+     * @param to exclusive; empty for no end
      * @param limit the most keys; 0 for as many as a page holds
      */
     record Range(Bytes from, Bytes to, int limit, RepairMode repair, Options options)
             implements RingRequest {}
 
-    /** Runs anti-entropy now. Its reply comes when the replicas agree, or its time is over. */
+    /** Runs anti-entropy now. The reply comes when the replicas agree, or at the timeout. */
     record Repair(Options options) implements RingRequest {}
 }

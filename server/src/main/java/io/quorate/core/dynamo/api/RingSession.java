@@ -6,13 +6,13 @@ import java.util.Collections;
 import java.util.Set;
 
 /**
- * What a session has seen of one keyspace, and what it asks for (Terry and others, "Session
- * Guarantees for Weakly Consistent Replicated Data", 1994, section 5). Two states of a session join
- * by the unions of their sets.
+ * The writes that a session has read and made in one keyspace, and the guarantees that it wants
+ * (Terry and others, "Session Guarantees for Weakly Consistent Replicated Data", 1994, section 5).
+ * Two states of a session are merged by taking the unions of their sets.
  */
 public record RingSession(DotSet read, DotSet written, Set<Guarantee> guarantees) {
 
-    /** That of a request outside of any session. */
+    /** The empty session, for requests that have none. */
     public static final RingSession NONE =
             new RingSession(DotSet.NONE, DotSet.NONE, Collections.emptySet());
 
@@ -23,13 +23,13 @@ public record RingSession(DotSet read, DotSet written, Set<Guarantee> guarantees
         WRITES_FOLLOW_READS
     }
 
-    /** What the replicas that answer a read must have between them. */
+    /** The writes that the replicas answering a read must have, taken together. */
     public DotSet requiredForRead() {
         return ifGuaranteed(Guarantee.READ_YOUR_WRITES, written)
                 .with(ifGuaranteed(Guarantee.MONOTONIC_READS, read));
     }
 
-    /** What the coordinator of a write must have. */
+    /** The writes that a coordinator must have before it accepts this session's write. */
     public DotSet requiredForWrite() {
         return ifGuaranteed(Guarantee.MONOTONIC_WRITES, written)
                 .with(ifGuaranteed(Guarantee.WRITES_FOLLOW_READS, read));

@@ -13,12 +13,12 @@ import java.util.Optional;
  * What one member knows of a ring. Immutable.
  *
  * @param keys the keys with a value on this member
- * @param conflicts those of them with more than one value, unless they are counters or sets
- * @param bytes of those keys and their values
- * @param changes the writes that it lists because a replica may lack them
- * @param changesBytes about the size of that list
- * @param peers the other holders, if this member is one
- * @param counts of every kind, since this process started
+ * @param conflicts the keys with more than one value; 0 for counters and sets
+ * @param bytes the size of the keys and their values
+ * @param changes the writes in the change list, kept because a replica may lack them
+ * @param changesBytes the approximate size of that list
+ * @param peers the other members that hold rows, if this member holds any
+ * @param counts event counters since this process started
  */
 public record RingStatus(
         Ring ring,
@@ -33,7 +33,7 @@ public record RingStatus(
         List<Peer> peers,
         Map<Count, Long> counts) {
 
-    /** The status of a member with this metadata. Kinds that were not counted are 0. */
+    /** Builds a member's status from its metadata. Missing counters are 0. */
     public static RingStatus of(
             RingMetadata metadata,
             ReplicaCondition condition,
@@ -58,8 +58,10 @@ public record RingStatus(
     }
 
     /**
-     * @param condition as it last reported; empty if it has not
-     * @param lacks how many of the listed writes it has not reported
+     * What this member knows of one peer.
+     *
+     * @param condition as the peer last reported it; empty if it has not reported
+     * @param lacks how many writes in the change list the peer has not reported
      * @param isAhead whether it has reported writes that this member has yet to fetch
      */
     public record Peer(
@@ -70,7 +72,7 @@ public record RingStatus(
         READ_REPAIRS,
         /** Rows that anti-entropy changed here. */
         ROWS_PULLED,
-        /** Completed full syncs over all rows of another holder. */
+        /** Completed full syncs with a peer. */
         WALKS,
         HINTS_KEPT,
         HINTS_DELIVERED,
@@ -78,7 +80,7 @@ public record RingStatus(
         HINTS_DROPPED,
         /** Completed checks of all rows. */
         SCRUBS,
-        /** Times that this member found that it had lost writes or rows. */
+        /** How often this member found that it had lost writes or rows. */
         LOSSES,
         /** Merges that were put off because the row would not fit into a message. */
         ROWS_TOO_LARGE

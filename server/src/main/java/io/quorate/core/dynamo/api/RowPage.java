@@ -12,24 +12,24 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Rows as a replica stores them.
+ * A page of rows as one replica stores them.
  *
- * @param next the first key of which the page says nothing, if it was cut short
- * @param seen that replica's clock. It tells what a missing row means
+ * @param next the first key that the page does not cover, if it was cut short
+ * @param seen that replica's clock, which tells a deleted key from one that it has not seen
  */
 public record RowPage(SortedMap<Bytes, Row> rows, Optional<Bytes> next, DotSet seen) {
 
-    /** A row as it is merged. */
+    /** A key's row with its full causal context, ready to be merged. */
     public Row filled(Bytes key) {
         return rows.getOrDefault(key, Row.NONE).fill(seen.base());
     }
 
-    /** Where the shortest of some pages of one span ends. */
+    /** The first key that some page of the same range does not cover; empty if all are complete. */
     public static Optional<Bytes> end(Collection<RowPage> pages) {
         return pages.stream().flatMap(page -> page.next.stream()).min(Comparator.naturalOrder());
     }
 
-    /** The keys that any of them has, as far as all of them reach. */
+    /** The keys in any of the pages, within the range that all pages cover. */
     public static SortedSet<Bytes> keys(Collection<RowPage> pages) {
         var keys = new TreeSet<Bytes>();
         for (RowPage page : pages) keys.addAll(page.rows.keySet());

@@ -41,13 +41,13 @@ public interface RowStore {
     Row row(Bytes key);
 
     /**
-     * The first rows of a span, as a page with this clock.
+     * The first page of rows in a range, carrying the given clock.
      *
-     * @throws CorruptRowException if one of them is corrupt
+     * @throws CorruptRowException if one of the rows is corrupt
      */
     RowPage page(ScanRange span, DotSet seen);
 
-    /** The keys of the first of some listed dots. */
+    /** Looks up the keys of these dots in the change list, up to one page. */
     SortedMap<Dot, Bytes> changes(DotSet listed);
 
     /**
@@ -61,7 +61,7 @@ public interface RowStore {
     /** Drops the rows that it has cached, so that {@link #row} shows what the disk has. */
     void clearCache();
 
-    /** The size of all rows read so far. Small requests can meet large rows. */
+    /** The total size of the rows read so far. Callers use it to bound the work of a step. */
     long bytesRead();
 
     /** Whether a disk that is full still has space for deletes. */
@@ -71,6 +71,6 @@ public interface RowStore {
 
     Optional<Hint> hint(Hint.Id id);
 
-    /** The first hints for a seat. */
+    /** The first page of hints for the replica in this seat. */
     List<Hint> hints(int seat, int countMax);
 }

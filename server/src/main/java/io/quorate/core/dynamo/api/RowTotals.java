@@ -7,14 +7,14 @@ import io.quorate.core.causal.Sibling;
 import java.util.List;
 
 /**
- * Sums over rows, which each change of a row keeps current.
+ * Running totals over a replica's rows, updated with each change.
  *
  * @param keys the rows with a value
- * @param conflicts the rows with several
- * @param bytes of those keys and values
- * @param tombstones the rows that a sweep has yet to clear
- * @param digest of the values' dots. Contexts and deletes do not count, because replicas drop them
- *     at different times
+ * @param conflicts the rows with several values
+ * @param bytes the size of those keys and values
+ * @param tombstones the rows with a tombstone that is not pruned yet
+ * @param digest a hash of the values' dots. Contexts and deletes do not count, because replicas
+ *     drop them at different times
  */
 public record RowTotals(long keys, long conflicts, long bytes, long tombstones, long digest) {
 

@@ -6,9 +6,9 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * The first keys between two bounds.
+ * A key range to scan, with a limit on rows.
  *
- * @param to exclusive; no bytes for no end
+ * @param to exclusive; empty for no end
  * @param rowsMax how many rows with a value are wanted
  */
 public record ScanRange(Bytes from, Bytes to, int rowsMax) {
@@ -25,7 +25,7 @@ public record ScanRange(Bytes from, Bytes to, int rowsMax) {
         return new ScanRange(from, to.orElse(Bytes.EMPTY), Integer.MAX_VALUE);
     }
 
-    /** The least key that is greater. */
+    /** The smallest key that is greater than the given one. */
     public static Bytes after(Bytes key) {
         return Bytes.wrap(Arrays.copyOf(key.toArray(), key.size() + 1));
     }

@@ -28,7 +28,7 @@ public sealed interface PaxosMessage extends PeerMessage {
         return bytes;
     }
 
-    /** Asks whether the receiver would promise the sender a ballot. It changes nothing. */
+    /** A pre-vote: asks whether the receiver would promise a ballot. It changes no state. */
     record Poll(long attempt) implements PaxosMessage {}
 
     /** The response to a {@link Poll}, with the round that a ballot has to exceed. */
@@ -45,7 +45,7 @@ public sealed interface PaxosMessage extends PeerMessage {
     record Prepare(long round, long from, long transferRound) implements PaxosMessage {}
 
     /**
-     * Phase 1b, or one chunk of it. It says nothing of learned slots, but that they are chosen.
+     * Phase 1b, or one chunk of it. It reports no votes for learned slots, which are chosen.
      *
      * @param runs the sender's votes from the slot {@code from} on, ascending
      * @param hasMore whether the sender has votes beyond the last run
@@ -104,7 +104,7 @@ public sealed interface PaxosMessage extends PeerMessage {
             long leaseNanos)
             implements PaxosMessage {
 
-        /** The most ranges in one response: one for each message that may be in flight. */
+        /** The most slot ranges that one response acknowledges. */
         public static final int RANGES_MAX = 64;
 
         @Override
@@ -118,7 +118,7 @@ public sealed interface PaxosMessage extends PeerMessage {
         }
     }
 
-    /** The sender takes no part in a round, because of the round that it has promised. */
+    /** Rejects a round, because the sender has promised a competing ballot. */
     record Refused(long round, long promised) implements PaxosMessage {}
 
     /** Asks for the values of slots. */

@@ -39,7 +39,7 @@ public final class PromiseAssembler {
         return true;
     }
 
-    /** Whether it names all the acceptor's votes above a slot. It names none for learned slots. */
+    /** Whether the promise reports all votes above a slot. It omits those of learned slots. */
     public boolean coversAllAbove(long slot) {
         return isComplete && learned <= slot;
     }

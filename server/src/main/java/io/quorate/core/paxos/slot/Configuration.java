@@ -7,9 +7,11 @@ import io.quorate.core.engine.Membership;
 import io.quorate.core.vote.Quorums;
 
 /**
- * A membership, which decides all slots above its own up to and including the next membership's.
+ * A membership, which decides the slots above its own, up to and including the slot of the next
+ * membership.
  *
- * @param slot its own, or a later one if the node knows it only from its state
+ * @param slot the slot of its entry, or a later one if the node knows it only from the state
+ *     machine
  */
 public record Configuration(long slot, Members members, Membership quorums) {
 
@@ -27,7 +29,8 @@ public record Configuration(long slot, Members members, Membership quorums) {
     }
 
     /**
-     * After a switch, a former voter may be the only node that knows of it. So it may still lead.
+     * Whether a node may lead. Right after the voters have switched, a former voter still may,
+     * because it can be the only node that knows of the switch.
      */
     public boolean allowsLeader(NodeId node) {
         return quorums.isVoter(node) || (quorums.isLearner(node) && isSwitched());

@@ -19,9 +19,7 @@ public final class SlotRangeSet {
         lastByFirst.put(from, to);
     }
 
-    /**
-     * The last slot up to which all from this one on are in the set; the one before if it is not.
-     */
+    /** The end of the contiguous run that starts at a slot; {@code slot - 1} if it is absent. */
     public long contiguousThrough(long slot) {
         Map.Entry<Long, Long> range = lastByFirst.floorEntry(slot);
         return range == null ? slot - 1 : Math.max(slot - 1, range.getValue());

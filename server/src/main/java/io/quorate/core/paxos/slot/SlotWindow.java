@@ -23,7 +23,7 @@ public final class SlotWindow {
         return Optional.ofNullable(slots.get(slot));
     }
 
-    /** What the slot of a value holds, if that is the same value. */
+    /** The stored value with this id; empty if its slot holds another value or none. */
     public Optional<StoredValue> find(LogId value) {
         return at(value.index()).filter(stored -> stored.value().term() == value.term());
     }
@@ -38,14 +38,15 @@ public final class SlotWindow {
         return slots.isEmpty() ? 0 : slots.lastKey();
     }
 
-    /** Counts the values and the gaps, if all values lie above a slot. */
+    /** Counts the values and the gaps above a slot. All values must lie above that slot. */
     public OpenSlots above(long slot) {
         return new OpenSlots(slots.size(), Math.max(0, last() - slot) - slots.size());
     }
 
     /**
-     * Where a log ends that continues with these values up to their first gap. Values of a lower
-     * origin than one before them do not count, because they would be applied as fillers.
+     * The last entry of a log that is extended by these values up to their first gap. A value first
+     * proposed in a lower round than an earlier slot's value does not count, because it would be
+     * applied as a no-op.
      */
     public LogId lastAfter(LogId before) {
         LogId last = before;
@@ -70,7 +71,10 @@ public final class SlotWindow {
         while (first() <= slot) remove(first());
     }
 
-    /** The values from a slot on, up to a gap, a last slot, or a size that one value may exceed. */
+    /**
+     * Consecutive values from a slot on, up to a gap, the last slot or the size limit. The first
+     * value may exceed that limit.
+     */
     public List<Entry> values(long first, long last, long bytesMax) {
         var values = new ArrayList<Entry>();
         long left = bytesMax;

@@ -6,11 +6,11 @@ import java.util.Optional;
 import java.util.SortedSet;
 
 /**
- * One attempt of one proposer to get values chosen. Only rounds are ordered. An acceptor gives each
- * round to one proposer, and phase 1 takes at least a majority, so a round and a slot name one
- * value.
+ * One attempt of one proposer to get values chosen. Ballots are ordered by round alone. An acceptor
+ * promises each round to one proposer, and phase 1 needs at least a majority, so a round and a slot
+ * identify one value.
  *
- * @param proposer empty for a round that an acceptor gives to nobody
+ * @param proposer empty for a round that an acceptor promises to nobody
  */
 public record Ballot(long round, Optional<NodeId> proposer) {
 

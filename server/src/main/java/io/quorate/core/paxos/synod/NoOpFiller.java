@@ -4,16 +4,16 @@ import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.LogId;
 
 /**
- * The no-op value, for slots that a new leader finds empty below others.
+ * The no-op that fills the gaps which a new leader finds in the log.
  *
- * <p>Paxos may so choose a leader's later command without its earlier one. But the writes of a
- * pipeline rely on those before them, and a timed command on the time stamp before it. So a command
- * that does not follow a value of its own leader is applied as a filler too, on every replica. That
- * also voids an old leader's commands above a later leader's opening.
+ * <p>Filling gaps may choose an old leader's later command without its earlier one. But pipelined
+ * writes rely on those before them, and a timed command on the timestamp before it. So every
+ * replica applies a command as a no-op unless it directly follows a value of the same leader. That
+ * also voids an old leader's commands above a later leader's opening no-op.
  */
 public final class NoOpFiller {
 
-    /** The origin of all fillers. No ballot has this round. */
+    /** The round in the id of every filler. No ballot has this round. */
     public static final long ORIGIN = 1;
 
     private NoOpFiller() {}
@@ -22,7 +22,10 @@ public final class NoOpFiller {
         return Entry.noOp(ORIGIN, slot);
     }
 
-    /** What is applied for a chosen value, after what was applied in the slot before. */
+    /**
+     * The entry to apply: a no-op for a command whose predecessor is of another round, else the
+     * chosen value.
+     */
     public static Entry unlessInOrder(LogId before, Entry chosen) {
         boolean isOrphan = chosen.kind() == Entry.Kind.COMMAND && chosen.term() != before.term();
         return isOrphan ? at(chosen.index()) : chosen;

@@ -20,8 +20,8 @@ public final class Synod {
     }
 
     /**
-     * Phase 2b: it accepts unless it has promised not to. It need not have seen the ballot's phase
-     * 1.
+     * Phase 2b: an acceptor accepts unless it has promised not to. It need not have seen the
+     * ballot's phase 1.
      */
     public static boolean mayAccept(Ballot promised, Ballot asked) {
         return mayPromise(promised, asked);

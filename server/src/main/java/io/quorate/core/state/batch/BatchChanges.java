@@ -27,7 +27,7 @@ public final class BatchChanges implements StateTable {
     private long committedRevision;
     private long revision;
 
-    /** Continues from a store at this revision, and keeps the caches of its rows up to date. */
+    /** Starts from a store at this revision. Commits keep the given caches up to date. */
     public BatchChanges(Store store, LatestCache cache, EmptyRanges empty, long revision) {
         this.store = store;
         this.cache = cache;
@@ -58,12 +58,12 @@ public final class BatchChanges implements StateTable {
         return revision;
     }
 
-    /** The next revision. */
+    /** Advances to the next revision, and returns it. */
     public long advance() {
         return ++revision;
     }
 
-    /** Gives none of so many next revisions to a change. */
+    /** Advances the revision by this many, without any change. */
     public void skip(long revisions) {
         revision += revisions;
     }

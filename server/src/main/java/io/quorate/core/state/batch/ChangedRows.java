@@ -17,10 +17,7 @@ import java.util.TreeMap;
  */
 final class ChangedRows {
 
-    /**
-     * A table that has grown beyond this is replaced, because the time to clear it depends on its
-     * size.
-     */
+    /** A map with more rows than this is replaced, not cleared, as clearing a large one is slow. */
     private static final int REUSED_ROWS_MAX = 1_024;
 
     private Map<Bytes, Optional<VersionRow>> rows = new LinkedHashMap<>();

@@ -21,7 +21,8 @@ import java.util.Set;
 
 /**
  * The changes of one entry before they join its batch. The entry's operations see them. If the
- * entry is refused, they are dropped. All of them get the same revision, and ordinals number them.
+ * entry is refused, they are dropped. All of them get the same revision, and are numbered within it
+ * by an ordinal.
  */
 public final class EntryChanges {
 
@@ -31,13 +32,13 @@ public final class EntryChanges {
         boolean visit(Bytes row, VersionRow live);
     }
 
-    /** Learns which changes joined the batch. */
+    /** Is notified of each change that is added to the batch. */
     public interface Listener {
 
-        /** A change. */
+        /** Called when a key is put or deleted. */
         void changed(Change change);
 
-        /** An invisible row was removed. This is no change, and has no revision. */
+        /** Called when a row that clients cannot see is removed, which takes no revision. */
         void dropped(Bytes row, VersionRow live);
     }
 
@@ -46,8 +47,8 @@ public final class EntryChanges {
      *
      * @param row the key's row in LATEST
      * @param live the live version before the change, if there was one
-     * @param left the version that the change makes; empty for a delete
-     * @param head the fields of the ended version beside its value
+     * @param left the new version; empty for a delete
+     * @param head the metadata of the superseded version
      * @param lease the lease of the new version; 0 for none
      */
     public record Change(
@@ -58,12 +59,12 @@ public final class EntryChanges {
             Optional<VersionRow.Head> head,
             long lease) {
 
-        /** The version that the change ends, in the form that the history keeps. */
+        /** The version that the change supersedes, in the form that the history keeps. */
         Optional<VersionRow> ended() {
             return left.isPresent() ? live : live.map(VersionRow::deleted);
         }
 
-        /** The lease of the version that the change ends; 0 for none. */
+        /** The lease of the superseded version; 0 for none. */
         public long leaseBefore() {
             return head.map(VersionRow.Head::lease).orElse(0L);
         }
@@ -133,7 +134,7 @@ public final class EntryChanges {
         return new Change(row, id, Optional.of(live), Optional.empty(), head, 0);
     }
 
-    /** Writes only what the history keeps of a delete. The key stays in LATEST. */
+    /** Writes only the history rows of a delete. The key stays in LATEST. */
     public static void writeHistoryOfDelete(
             StoreBatch batch, Bytes row, ChangeId id, VersionRow live) {
         supersede(batch, deletion(row, id, live), live.deleted(), new LinkedHashSet<>());
@@ -184,9 +185,9 @@ public final class EntryChanges {
     }
 
     /**
-     * Stores a version that a change ends, and an index row in HISTORY that points to it if one is
-     * due. If one entry changes a key several times, only the first such row leads to everything
-     * before.
+     * Stores a superseded version, and, if one is due, an index row in HISTORY that points to it.
+     * If an entry changes a key several times, only the first is indexed, as only it leads to all
+     * earlier versions.
      */
     private static void supersede(
             StoreBatch batch, Change change, VersionRow ended, Set<Bytes> indexed) {

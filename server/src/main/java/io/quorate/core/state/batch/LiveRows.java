@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The live rows of LATEST as one entry sees them, with layers of changes above the store. Each row
- * comes from the last layer that changed it.
+ * The live rows as one entry sees them: the store, overlaid by the changes of the batch and then of
+ * the entry. Each row comes from the last layer that changed it.
  */
 final class LiveRows {
 
@@ -28,7 +28,7 @@ final class LiveRows {
     private Optional<StoredRowIterator<VersionRow>> stored = Optional.empty();
 
     /**
-     * @param empty where the store has no rows
+     * @param empty the ranges in which the store is known to have no rows
      * @param ofBatch the changes of the earlier entries in the batch
      * @param ofEntry the changes of this entry
      */
@@ -39,7 +39,7 @@ final class LiveRows {
         this.cost = cost;
     }
 
-    /** Begins another entry. A hidden row is sure to stay hidden only within one entry. */
+    /** Starts a new entry. Forgets the skipped ranges, which are valid only within one entry. */
     void begin() {
         skippedInStore.clear();
         skippedInBatch.clear();
@@ -62,7 +62,7 @@ final class LiveRows {
     }
 
     private List<ScanLayer> layers(StoreView view, Span range) {
-        // The entry's own layer still grows, so a scan keeps no notes on it.
+        // The entry's own layer can still gain rows, so its empty ranges are not remembered.
         var discarded = new EmptyRanges(ColumnFamily.LATEST);
         Predicate<Bytes> isChanged = row -> ofBatch.has(row) || ofEntry.has(row);
         return List.of(

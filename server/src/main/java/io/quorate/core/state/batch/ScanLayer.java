@@ -14,12 +14,11 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * The rows of one layer of {@link LiveRows} that no later layer has changed, during one scan.
+ * Iterates over the rows of one layer of {@link LiveRows} that no later layer has changed.
  *
  * <p>A scan also reads rows that it never returns, and that the entry's {@code EntryBudget}
- * therefore does not count: those that a later layer hides, and the one after the place where it
- * stops. So it notes where it has read them, and later scans of the same entry do not read them
- * again.
+ * therefore does not count: those that a later layer hides, and one row of lookahead. So it records
+ * those ranges, and later scans of the same entry skip them.
  */
 final class ScanLayer {
 
@@ -56,7 +55,7 @@ final class ScanLayer {
         return spans.isEmpty();
     }
 
-    /** No further row of this layer is lower than this. */
+    /** A lower bound on the keys of this layer's remaining rows. */
     Bytes lowest() {
         return lookahead.isPresent() ? lookahead.get().getKey() : from;
     }

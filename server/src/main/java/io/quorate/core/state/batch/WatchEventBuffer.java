@@ -39,12 +39,14 @@ public final class WatchEventBuffer {
         events.add(KeyEvent.copyOf(change.id(), change.row(), change.ended(), change.left()));
     }
 
-    /** Records that the batch has too many changes for the buffer, all of them in a span. */
+    /** Records that the batch's changes, all within this key range, are too many to buffer. */
     public void addUnbuffered(KeySpan span) {
         if (isEnabled) unbuffered = Optional.of(span);
     }
 
-    /** Where the last batch made changes that only the store has. */
+    /**
+     * The key range of the last batch's unbuffered changes, which watches must read from the store.
+     */
     public Optional<KeySpan> unbuffered() {
         return unbuffered;
     }

@@ -12,12 +12,12 @@ import io.quorate.core.store.StoreView;
 import java.util.Arrays;
 
 /**
- * Defines which rows the digest covers. It covers all of LATEST. In META it covers the rows that
- * entries alone determine and that later outcomes depend on: members, epoch, time of the log,
- * clients with their cached outcomes, leases with their attached keys, keyspaces, the directory,
- * users and roles, transactions across groups, and the cluster's version. It does not cover
- * history, because each node removes old history at its own pace. Nor does it cover the applied
- * index, which a report names beside the digest.
+ * Defines which rows the digest (state hash) covers. It covers all of LATEST. In META it covers the
+ * rows that log entries alone determine and that later outcomes depend on: members, epoch, log
+ * time, clients with their cached outcomes, leases with their attached keys, keyspaces, the
+ * directory, users and roles, transactions across groups, and the cluster version. It does not
+ * cover history, because each node removes old history at its own pace. Nor does it cover the
+ * applied index, which is reported separately.
  */
 public final class DigestCoverage {
 
@@ -41,7 +41,7 @@ public final class DigestCoverage {
         return !metaKey.isEmpty() && META_LETTERS.indexOf(metaKey.at(0)) >= 0;
     }
 
-    /** All rows of a family, covered or not. */
+    /** A cursor over all rows of a column family, whether or not the digest covers them. */
     public static StoreCursor rows(StoreView view, ColumnFamily family) {
         return view.cursor(family, Bytes.EMPTY, AFTER_ALL);
     }
@@ -50,7 +50,7 @@ public final class DigestCoverage {
      * Computes the digest of a store that an older release wrote without one, from all its rows.
      * Nothing else may write to the store at the same time.
      *
-     * @return false if the store cannot take the digest now
+     * @return false if the store cannot accept the write now
      */
     public static boolean computeIfMissing(Store store) {
         boolean isNew = store.get(ColumnFamily.META, RowLayout.APPLIED_KEY).isEmpty();

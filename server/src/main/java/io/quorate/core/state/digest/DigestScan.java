@@ -10,8 +10,8 @@ import java.util.ArrayDeque;
 import java.util.List;
 
 /**
- * Computes the digest of a store's content from its rows, step by step, to detect corruption. One
- * thread at a time may use it, and any thread may.
+ * Computes the digest of a store's content from its rows, step by step, to detect corruption. Any
+ * thread may use it, but only one at a time.
  */
 public final class DigestScan implements AutoCloseable {
 
@@ -23,7 +23,7 @@ public final class DigestScan implements AutoCloseable {
     private Digest digest = Digest.NOTHING;
     private long bytes;
 
-    /** Creates a scan of a view, which it closes with itself. */
+    /** Creates a scan of a view. Closing the scan closes the view. */
     public DigestScan(StoreView view) {
         this.view = view;
         this.rows = DigestCoverage.rows(view, left.peek());

@@ -21,7 +21,7 @@ import java.util.Optional;
  */
 public final class IncrementalDigest implements StateTable {
 
-    /** How many rows are cached: enough for the time, and for the busy keyspaces. */
+    /** The most cached META rows: enough for the log time and the busy keyspaces. */
     private static final int CACHED_ROWS_MAX = 256;
 
     private final RowHash hash = new RowHash();
@@ -30,7 +30,8 @@ public final class IncrementalDigest implements StateTable {
     private final Store store;
 
     /**
-     * Rows as earlier batches have {@link #set} them, so that each batch need not read them again.
+     * Caches the rows that earlier batches have {@link #set}, so each batch need not read them
+     * again.
      */
     private final Map<Bytes, Optional<Bytes>> cachedRows = new LinkedHashMap<>();
 
@@ -62,18 +63,18 @@ public final class IncrementalDigest implements StateTable {
         setInBatch.clear();
     }
 
-    /** Counts a new or removed live version of a key. */
+    /** Updates the digest for a key whose live version was created, replaced or removed. */
     public void changed(Bytes row, Optional<VersionRow> before, Optional<VersionRow> after) {
         if (before.isPresent()) pending = pending.minus(of(row, before.get()));
         if (after.isPresent()) pending = pending.plus(of(row, after.get()));
     }
 
-    /** Counts new rows, given as the sum of their digests. */
+    /** Adds new rows to the digest, given the sum of their hashes. */
     public void added(Digest rows) {
         pending = pending.plus(rows);
     }
 
-    /** Counts removed rows, given as the sum of their digests. */
+    /** Subtracts removed rows from the digest, given the sum of their hashes. */
     public void removed(Digest rows) {
         pending = pending.minus(rows);
     }
@@ -83,7 +84,7 @@ public final class IncrementalDigest implements StateTable {
         return hash.of(ColumnFamily.LATEST, row, version.head(), version.tail());
     }
 
-    /** Counts a new, changed or removed row of META. */
+    /** Updates the digest for a new, changed or removed row of META. */
     public void replaced(Bytes key, Optional<Bytes> before, Optional<Bytes> after) {
         if (before.isPresent()) pending = pending.minus(of(key, before.get()));
         if (after.isPresent()) pending = pending.plus(of(key, after.get()));
@@ -94,17 +95,19 @@ public final class IncrementalDigest implements StateTable {
         return hash.of(ColumnFamily.META, key, value, Bytes.EMPTY);
     }
 
-    /** Writes and counts a row of META. */
+    /** Writes a row of META, and updates the digest. */
     public void put(StoreBatch batch, Bytes key, Bytes value) {
         set(batch, key, Optional.of(value));
     }
 
-    /** Removes such a row. */
+    /** Removes a row of META, and updates the digest. */
     public void delete(StoreBatch batch, Bytes key) {
         set(batch, key, Optional.empty());
     }
 
-    /** Writes or removes a row, at most once in a batch. Nothing else may change it. */
+    /**
+     * Writes or removes a row of META, at most once per batch. No other code may write that row.
+     */
     public void set(StoreBatch batch, Bytes key, Optional<Bytes> value) {
         replaced(
                 key,

@@ -11,9 +11,9 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * A row as 128 bits: MurmurHash3_x64_128 (Austin Appleby, 2011, in the public domain) of {@code
- * length of the key (4), key, value}, seeded by the family. SMHasher has its test value. It mixes
- * two words of eight bytes at a time, which plain Java does at the speed of memory. For one thread.
+ * Hashes a row to 128 bits: MurmurHash3_x64_128 (Austin Appleby, 2011, in the public domain) of
+ * {@code length of the key (4), key, value}, seeded by the column family. SMHasher has its test
+ * value. It mixes 16 bytes at a time, which plain Java does at memory speed. Not thread-safe.
  */
 final class RowHash {
 
@@ -25,7 +25,7 @@ final class RowHash {
     private static final int BLOCK_BYTES = 2 * Long.BYTES;
     private static final int USUAL_BYTES = 1 << 10;
 
-    /** A larger buffer is not kept, because each group has its own. */
+    /** The largest scratch buffer kept between calls. It is small because each group has one. */
     private static final int RETAINED_BYTES_MAX = 128 << 10;
 
     private byte[] scratch = new byte[USUAL_BYTES];
@@ -50,7 +50,7 @@ final class RowHash {
         System.arraycopy(from.array(), from.arrayOffset(), scratch, at, from.size());
     }
 
-    /** The function itself. */
+    /** Plain MurmurHash3_x64_128 of the input. */
     Digest of(Bytes input, int seed) {
         int length = input.size();
         if (scratch.length < length + BLOCK_BYTES) scratch = new byte[length + BLOCK_BYTES];
@@ -58,7 +58,7 @@ final class RowHash {
         return murmur(length, seed);
     }
 
-    /** If the last block is incomplete, zeros take the place of its missing bytes. */
+    /** Hashes the scratch buffer, padding an incomplete last block with zeros. */
     private Digest murmur(int length, int seed) {
         Arrays.fill(scratch, length, length + BLOCK_BYTES, (byte) 0);
         long h1 = Integer.toUnsignedLong(seed);

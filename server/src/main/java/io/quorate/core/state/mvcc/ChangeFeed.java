@@ -15,15 +15,15 @@ import java.util.Optional;
 
 /**
  * Reads past changes for watches, in the order in which they were made. A row of CHANGES has the
- * key and the version that the change ended. {@link VersionChain#madeBy} finds the version that the
- * change made.
+ * key and the version that the change superseded. {@link VersionChain#madeBy} finds the new
+ * version.
  */
 final class ChangeFeed {
 
-    /** A page ends once it has read so many bytes of changes, wanted or not. */
+    /** A page ends once this many bytes of changes were read, whether or not they matched. */
     private static final int READ_BYTES_MAX = 4 << 20;
 
-    /** A page ends once its events for all readers have so many bytes. */
+    /** A page ends once the events of all its readers total this many bytes. */
     private static final int EVENT_BYTES_MAX = 1 << 20;
 
     /** A reader, and its events in this page. */
@@ -33,7 +33,7 @@ final class ChangeFeed {
         private final List<KeyEvent> events = new ArrayList<>();
         private long bytes;
 
-        /** The change that did not fit any more. */
+        /** The first change that did not fit this reader's page. */
         private Optional<ChangeId> cut = Optional.empty();
 
         Share(int number, FeedReader reader) {
@@ -51,13 +51,13 @@ final class ChangeFeed {
     private final int bytesMax;
     private final List<Share> shares = new ArrayList<>();
 
-    /** The readers that take more events. */
+    /** The readers whose pages still have room, indexed by key range. */
     private final IntervalTree<Share> open = new IntervalTree<>();
 
     private long eventBytes;
 
     /**
-     * @param bytesMax the limit on the bytes of one reader's events; it gets at least one
+     * @param bytesMax the byte limit for each reader's events. The first event may exceed it
      */
     ChangeFeed(StoreView view, List<FeedReader> readers, int bytesMax) {
         this.view = view;
@@ -80,7 +80,7 @@ final class ChangeFeed {
         return shares.stream().map(share -> share.page(end)).toList();
     }
 
-    /** Returns the first change that it has not looked at. */
+    /** Scans changes for all readers, and returns the first one that was not examined. */
     private ChangeId scan(ChangeId end, int rowsMax) {
         ChangeId from =
                 shares.stream()
@@ -130,7 +130,8 @@ final class ChangeFeed {
 
     private void add(Share share, KeyEvent event) {
         share.bytes += event.bytes();
-        // One change may be for all readers. Those that wait get it from the next page.
+        // One change may match every reader. Readers for whom it does not fit get it in the next
+        // page.
         if (isPageFull() || (share.bytes > bytesMax && !share.events.isEmpty())) {
             share.cut = Optional.of(event.change());
             open.remove(share.reader.filter().span(), share.number);

@@ -13,9 +13,9 @@ import io.quorate.core.store.StoreView;
 import java.util.Optional;
 
 /**
- * The keys of a range that were live at a past revision. It merges LATEST and HISTORY in the order
- * of keys. If the latest version of a key is old enough, it is the result. Otherwise the search
- * begins at the nearest row of HISTORY ({@link VersionChain}).
+ * Iterates over the keys of a range that were live at a past revision, by merging LATEST and
+ * HISTORY in key order. If the latest version of a key is old enough, it is the result. Otherwise
+ * the search begins at the nearest row of HISTORY ({@link VersionChain}).
  */
 final class HistoricalKeys implements RangeCursor.Keys {
 

@@ -5,10 +5,10 @@ import io.quorate.core.Bytes;
 import java.util.function.Consumer;
 
 /**
- * An interval tree that finds the key spans that contain a key. It is a treap that is sorted by the
- * beginnings of the spans, in which each node knows the furthest end below it (Cormen et al.,
- * chapter 17). Adding and removing a span takes logarithmic time, and so does a search that finds
- * none. The shape follows from numbers that the owner gives, so it is the same in every run.
+ * An interval tree that finds the key spans that contain a key. It is a treap sorted by span start,
+ * in which each node knows the highest end in its subtree (Cormen et al., chapter 17). Adding and
+ * removing a span takes logarithmic time, and so does a search that finds none. Priorities are
+ * hashed from the caller's numbers, so the tree's shape is deterministic.
  */
 public final class IntervalTree<T> {
 

@@ -17,13 +17,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.ObjIntConsumer;
 
 /**
- * Counts the keys of a range in one view. A scan leaves the counts of its segments in {@link
- * RangeCounts}. A later count brings them up to date from CHANGES, and scans only what they do not
- * cover. So writes do no work for the index.
+ * Counts the keys of a range in one view. A scan caches the counts of its segments in {@link
+ * RangeCounts}. A later count updates them from CHANGES, and scans only what they do not cover. So
+ * writes do no work for this index.
  *
- * @param revision that of the view
+ * @param revision the view's revision
  * @param compacted the first revision whose changes the view has
- * @param isWanted once it is false, the count ends early and means nothing
+ * @param isWanted false cancels the count, whose result is then meaningless
  */
 record KeyCounter(
         StoreView view,
@@ -34,7 +34,7 @@ record KeyCounter(
 
     static final int SEGMENT_KEYS = 1_024;
 
-    /** These two bound the index to half a megabyte. */
+    /** The segment count and the key size below together limit the index to half a megabyte. */
     private static final int SEGMENTS_MAX = 1_024;
 
     private static final int BOUND_BYTES_MAX = 256;
@@ -84,7 +84,7 @@ record KeyCounter(
         return segments;
     }
 
-    /** Counts without reading values, and adds segments. */
+    /** Counts the keys of a range without reading values, and caches the counts as segments. */
     private long scan(KeySpan gap, NavigableMap<Bytes, Segment> segments) {
         if (gap.from().equals(gap.to())) return 0;
         long keys = 0;
@@ -110,11 +110,11 @@ record KeyCounter(
     }
 
     /**
-     * Reports each key that was created (1) or deleted (-1) between a revision and the view's. From
-     * a later revision, the view cannot tell.
+     * Reports each key that was created (1) or deleted (-1) between a revision and the view's.
+     * Fails if that revision is newer than the view, or compacted.
      *
-     * @param rowsMax with more changes, a scan is quicker
-     * @return whether that was all
+     * @param rowsMax the most changes to replay; beyond that, a scan is quicker
+     * @return whether all changes were reported
      */
     private boolean replay(long since, long rowsMax, ObjIntConsumer<Bytes> grow) {
         if (since == revision) return true;

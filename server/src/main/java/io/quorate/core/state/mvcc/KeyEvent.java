@@ -14,8 +14,8 @@ import java.util.Optional;
  * @param change identifies the change
  * @param row the key's row in LATEST
  * @param version the version that a put made; empty for a delete
- * @param previous the version that the change ended; empty if the key did not exist, or if the
- *     watch does not want it
+ * @param previous the superseded version; empty if the key did not exist, or if the watch does not
+ *     want it
  */
 public record KeyEvent(
         ChangeId change, Bytes row, Optional<Version> version, Optional<Version> previous) {
@@ -27,8 +27,8 @@ public record KeyEvent(
      * Copies a change into an event that may be kept. A copy is needed because the rows share
      * arrays with the cache and with the entries' messages.
      *
-     * @param before the version that the change ended
-     * @param after the version that the change made; empty for a delete
+     * @param before the superseded version
+     * @param after the new version; empty for a delete
      */
     public static KeyEvent copyOf(
             ChangeId change, Bytes row, Optional<VersionRow> before, Optional<VersionRow> after) {
@@ -44,12 +44,12 @@ public record KeyEvent(
         return RowLayout.key(row);
     }
 
-    /** Whether it was a delete. */
+    /** Whether the change was a delete. */
     public boolean isDelete() {
         return version.isEmpty();
     }
 
-    /** The same event without the version that the change ended. */
+    /** This event without the previous version. */
     KeyEvent withoutPrevious() {
         return previous.isEmpty() ? this : new KeyEvent(change, row, version, Optional.empty());
     }

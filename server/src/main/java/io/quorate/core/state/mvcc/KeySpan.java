@@ -42,12 +42,12 @@ public record KeySpan(Bytes from, Bytes to) {
         };
     }
 
-    /** Whether it ends where it begins, or before. */
+    /** Whether the span can contain no key. */
     public boolean isEmpty() {
         return from.compareTo(to) >= 0;
     }
 
-    /** The keyspace that it is in. */
+    /** The keyspace that the span is in. */
     public int keyspace() {
         return RowLayout.keyspace(from);
     }

@@ -20,7 +20,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * A read-only MVCC snapshot: the key-value state at the moment when the view was taken, with all
- * earlier revisions. One thread at a time may use it, and any thread may.
+ * earlier revisions. Any thread may use it, but only one at a time.
  */
 public final class KeyValueView implements AutoCloseable {
 
@@ -57,8 +57,8 @@ public final class KeyValueView implements AutoCloseable {
     }
 
     /**
-     * The digest that the state maintained while it changed. The rows have the same digest unless
-     * they are corrupt.
+     * The incrementally maintained state hash. A scan of the rows gives the same, unless they are
+     * corrupt.
      */
     public Digest digest() {
         return digest;
@@ -69,7 +69,7 @@ public final class KeyValueView implements AutoCloseable {
         return new DigestScan(view);
     }
 
-    /** The rows between two keys that describe the state, such as those of leases; to be closed. */
+    /** A cursor over a range of metadata rows, such as those of leases. The caller closes it. */
     public StoreCursor metaRows(Bytes from, Bytes to) {
         return view.cursor(ColumnFamily.META, from, to);
     }
@@ -125,7 +125,7 @@ public final class KeyValueView implements AutoCloseable {
         return new RangeCursor(keysAt(keyspace, start, endOrEmpty, at));
     }
 
-    /** The same with a filter or another order. */
+    /** The keys of a range that were live at a revision, filtered and sorted as selected. */
     public RangeCursor rangeAt(
             int keyspace, Bytes start, Bytes endOrEmpty, long at, Selection selection) {
         RangeCursor.Keys keys = keysAt(keyspace, start, endOrEmpty, at);
@@ -147,7 +147,7 @@ public final class KeyValueView implements AutoCloseable {
     /**
      * How many keys of a span were live at a revision.
      *
-     * @param isWanted once it is false, the count ends early and means nothing
+     * @param isWanted false cancels the count, whose result is then meaningless
      */
     public long countAt(KeySpan span, long at, BooleanSupplier isWanted) {
         requireReadable(at);
@@ -174,9 +174,7 @@ public final class KeyValueView implements AutoCloseable {
         return changes(List.of(new FeedReader(filter, from)), bytesMax, rowsMax).getFirst();
     }
 
-    /**
-     * The same for several watches in one scan, which begins with the one that is furthest behind.
-     */
+    /** Reads a page of changes for each of several watches in one scan, starting at the oldest. */
     public List<FeedPage> changes(List<FeedReader> readers, int bytesMax, int rowsMax) {
         return new ChangeFeed(view, readers, bytesMax).pages(revision, rowsMax);
     }

@@ -8,8 +8,7 @@ import io.quorate.core.store.StoreBatch;
 import java.util.List;
 
 /**
- * Index rows of HISTORY that point to compacted changes. They have to be removed before these
- * changes.
+ * A page of HISTORY index rows that point to compacted changes, and so must be removed before them.
  *
  * @param next the change after the last one of the page
  * @param indexRows the rows of HISTORY that point to the changes of the page

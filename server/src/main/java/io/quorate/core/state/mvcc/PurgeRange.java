@@ -6,7 +6,7 @@ import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.StoreBatch;
 
 /**
- * A range of changes to which no row of HISTORY leads any more.
+ * A range of compacted changes that can be deleted, as no row of HISTORY points to them.
  *
  * @param from the first change
  * @param to the change after the last one

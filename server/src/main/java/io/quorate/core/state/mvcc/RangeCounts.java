@@ -6,15 +6,17 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * An index for {@link KeyCounter}: how many keys some disjoint segments of one store had at one
- * revision. It is only in memory. Safe to share between threads.
+ * An in-memory index for {@link KeyCounter}: the key counts of some disjoint segments of one store,
+ * at one revision. Thread-safe.
  */
 public final class RangeCounts {
 
     record Segment(KeySpan span, long keys) {}
 
     /**
-     * @param byStart nothing changes it
+     * The segment counts at one revision.
+     *
+     * @param byStart the segments by their first key; never modified
      */
     record Segments(long revision, NavigableMap<Bytes, Segment> byStart) {}
 

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A position in a range, which it reads page by page. Close it before its view. */
+/** A cursor that reads a range of keys page by page. Close it before its view. */
 public final class RangeCursor implements AutoCloseable {
 
     /** A sequence of keys. */
@@ -56,7 +56,7 @@ public final class RangeCursor implements AutoCloseable {
         for (long left = count; left > 0 && lookahead.isPresent(); left--) lookahead = keys.next();
     }
 
-    /** Whether the range was too large to sort. It then returns no keys. */
+    /** Whether the range was too large to sort. The cursor then returns no keys. */
     public boolean isTooLargeToSort() {
         return keys.isTooLargeToSort();
     }

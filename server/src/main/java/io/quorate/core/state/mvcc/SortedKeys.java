@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 
 /**
- * The keys of a range in another order than that of their bytes. It has to read all keys before it
- * knows the first. The limit and a size bound what it keeps meanwhile.
+ * The keys of a range in an order other than ascending by key. All keys are read before the first
+ * is returned. Memory is bounded by the request's limit and by a maximum size.
  */
 final class SortedKeys implements RangeCursor.Keys {
 
@@ -32,7 +32,7 @@ final class SortedKeys implements RangeCursor.Keys {
         this.isTooLargeToSort = isTooLargeToSort;
     }
 
-    /** Reads all keys. It keeps one more than the limit, to know whether there are more. */
+    /** Reads and sorts the keys. Keeps one more than the limit, to know whether there are more. */
     static SortedKeys of(RangeCursor.Keys source, Selection selection) {
         long keysMax = Math.max(selection.limit(), selection.limit() + 1);
         var comparator = selection.order().comparator();

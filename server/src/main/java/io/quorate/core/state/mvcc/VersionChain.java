@@ -15,13 +15,12 @@ import java.util.Optional;
 /**
  * Finds the version that a key had at a past revision (MVCC). A row of CHANGES has the version that
  * the change superseded, and each version names the change that made it. So there is a chain from a
- * key's latest version back to its creation. HISTORY leads into the chain at every {@link
- * #STRIDE}th version and at each delete, so no walk is longer than that.
+ * key's latest version back to its creation. HISTORY indexes the chain at every {@link #STRIDE}th
+ * version and at each delete, so no walk is longer than the stride.
  *
- * <p>The index has so few rows because they are the expensive ones. Rows of CHANGES are always
- * appended at the end. Rows of HISTORY come in the random order of keys, and each costs a search
- * through cold memory and takes part in many compactions. The result is a skip list with two
- * levels, after Pugh.
+ * <p>The index is sparse because its rows are expensive. Rows of CHANGES are always appended at the
+ * end. Rows of HISTORY arrive in random key order, and each costs a search through cold memory and
+ * takes part in many compactions. The result is a skip list with two levels, after Pugh.
  */
 public final class VersionChain {
 
@@ -71,7 +70,7 @@ public final class VersionChain {
                         () -> new InvariantViolation("no way into the history near " + change));
     }
 
-    /** The version that a change made, if it is in the chain near a later change. */
+    /** Finds the version that a change made, by walking the chain back from a later change. */
     private static Optional<Version> searchChain(
             StoreView view, Optional<ChangeId> later, ChangeId change) {
         Optional<ChangeId> at = later;
@@ -86,8 +85,8 @@ public final class VersionChain {
     }
 
     /**
-     * The version that a change made, if the same entry has superseded it. No index leads there, so
-     * this looks at all later changes of the entry.
+     * Finds the version that a change made, if the same entry superseded it. No index covers that
+     * case, so this scans the entry's later changes.
      */
     private static Optional<Version> supersededInSameEntry(
             StoreView view, Bytes row, ChangeId change) {
@@ -103,7 +102,7 @@ public final class VersionChain {
         return Optional.empty();
     }
 
-    /** The first row of HISTORY after a revision that points into the version chain of a key. */
+    /** The key's first change in a later revision that HISTORY indexes. */
     private static Optional<ChangeId> nextIndexedChange(
             StoreView view, Bytes row, ChangeId change) {
         Bytes from = RowLayout.historyKeyOf(row, change.revision() + 1);

@@ -7,7 +7,7 @@ import io.quorate.core.Bytes;
  *
  * @param span the keys
  * @param kinds puts, deletes or both
- * @param previous whether events contain the version that the change ended
+ * @param previous whether events contain the key's previous version
  */
 public record WatchSelector(KeySpan span, Kinds kinds, Previous previous) {
 
@@ -21,11 +21,11 @@ public record WatchSelector(KeySpan span, Kinds kinds, Previous previous) {
         DELETES
     }
 
-    /** Whether events contain the version that the change ended. */
+    /** Whether events contain the key's previous version. */
     public enum Previous {
-        /** They do. */
+        /** Events include the previous version. */
         SHOWN,
-        /** They do not. */
+        /** Events omit the previous version. */
         LEFT_OUT
     }
 

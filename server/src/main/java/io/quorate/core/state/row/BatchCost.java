@@ -10,9 +10,7 @@ import io.quorate.core.command.Limits;
  */
 public final class BatchCost {
 
-    /**
-     * The memory that a row takes beside its bytes: objects in the tables of a batch, and a step.
-     */
+    /** The fixed cost charged for each row, for its objects in the batch and its processing. */
     private static final int ROW_BYTES = 128;
 
     private static final int TOMBSTONE_BYTES = ROW_BYTES / 4;
@@ -28,7 +26,7 @@ public final class BatchCost {
         bytes += ROW_BYTES + size;
     }
 
-    /** Counts other work, as the bytes of rows that take as long. */
+    /** Counts other work, expressed as the row bytes that would take as long to process. */
     public void countWork(int asBytes) {
         bytes += asBytes;
     }
@@ -38,7 +36,7 @@ public final class BatchCost {
         bytes += removed * TOMBSTONE_BYTES;
     }
 
-    /** How many tombstones a scan skips at the cost of one row of this size. */
+    /** The cost of one row of this size, expressed as a number of skipped tombstones. */
     public static long asTombstones(int size) {
         return ((long) ROW_BYTES + size) / TOMBSTONE_BYTES;
     }
@@ -47,7 +45,7 @@ public final class BatchCost {
         return bytes;
     }
 
-    /** Whether the next entry belongs to the next batch. */
+    /** Whether the batch has reached its limit, and must end before the next entry. */
     public boolean isFull() {
         return bytes >= Limits.APPLY_WORK_BYTES_MAX;
     }

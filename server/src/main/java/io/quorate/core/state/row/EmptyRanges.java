@@ -12,14 +12,13 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Remembers ranges of a column family that hold only tombstones and were expensive to scan. A
- * database has to skip every removed row that it still keeps for an open view. With this cache a
- * replica skips them only once. The content of the state does not depend on it, so each replica may
- * remember other ranges.
+ * Caches ranges of a column family that hold only tombstones and were expensive to scan. The
+ * database must skip every deleted row that it still keeps for an open view; with this cache it
+ * does so only once. Results do not depend on the cache, so it may differ between replicas.
  */
 public final class EmptyRanges {
 
-    /** A range with fewer removed rows is not worth remembering. */
+    /** The fewest tombstones that make a range worth remembering. */
     static final int REMOVED_MIN = StoreCursor.SKIPS_PER_SEEK;
 
     /** How many ranges are remembered: those with the most removed rows. */
@@ -31,7 +30,7 @@ public final class EmptyRanges {
      */
     private record EmptyRange(Bytes end, long removed) {}
 
-    /** A range of rows, without its end. */
+    /** A range of row keys. The end is exclusive. */
     public record Span(Bytes from, Bytes to) {}
 
     private final ColumnFamily family;
@@ -49,7 +48,7 @@ public final class EmptyRanges {
         ranges.clear();
     }
 
-    /** Records that a range of the store has no rows. It joins other ranges that it touches. */
+    /** Records that a range of the store has no rows, merging it with ranges that it touches. */
     public void markEmpty(Bytes from, Bytes to, long removed) {
         if (removed < REMOVED_MIN || from.compareTo(to) >= 0) return;
         Bytes begin = from;
@@ -74,7 +73,7 @@ public final class EmptyRanges {
         ranges.entrySet().stream().min(least).ifPresent(of -> ranges.remove(of.getKey()));
     }
 
-    /** Records that the store has a row again. */
+    /** Records that a row was written, and splits the empty range that contains it. */
     public void markFilled(Bytes row) {
         var spansToScan = ranges.floorEntry(row);
         if (spansToScan == null || spansToScan.getValue().end().compareTo(row) <= 0) return;
@@ -93,7 +92,7 @@ public final class EmptyRanges {
         return ranges.isEmpty();
     }
 
-    /** The parts between two keys that may have rows. */
+    /** The parts of a range that are not known to be empty. */
     public List<Span> spansToScan(Bytes from, Bytes to) {
         List<Span> spans = new ArrayList<>();
         Bytes next = from;

@@ -6,10 +6,10 @@ import java.util.Optional;
 
 /**
  * Caches rows of LATEST that were recently written or read, so that a write need not read the
- * version that it supersedes. Writes go through it, so it always agrees with the store.
+ * version that it supersedes. It is write-through, so it always agrees with the store.
  *
- * <p>The caches of a node share their memory, and new rows evict the oldest of any group. One loop
- * owns them all, but any thread may make {@link #newSharedCache}.
+ * <p>The caches of a node share their memory, and new rows evict the oldest of any group. One event
+ * loop owns them all, but any thread may call {@link #newSharedCache}.
  */
 public final class LatestCache {
 
@@ -18,7 +18,7 @@ public final class LatestCache {
 
     private final RowRingBuffer rows;
 
-    /** Assigned at the first use, which is on the loop. */
+    /** This cache's id in the shared buffer. Assigned at first use, on the event loop. */
     private int owner;
 
     /** Creates a cache with new memory of about this size. */
@@ -30,19 +30,17 @@ public final class LatestCache {
         this.rows = rows;
     }
 
-    /** An empty cache in the same memory. */
+    /** Creates an empty cache that shares this one's memory. */
     public LatestCache newSharedCache() {
         return new LatestCache(rows);
     }
 
-    /**
-     * The row of a key. It lies in the shared memory, so copy what you need beyond the next put.
-     */
+    /** The cached row of a key. It points into shared memory, so copy it before the next put. */
     public Optional<Bytes> get(Bytes key) {
         return rows.get(owner(), key);
     }
 
-    /** Caches the row of a key, which comes in two parts. */
+    /** Caches a key's row, given as a head and a tail. */
     public void put(Bytes key, Bytes rowHead, Bytes rowTail) {
         rows.put(owner(), key, rowHead, rowTail);
     }
@@ -51,7 +49,7 @@ public final class LatestCache {
         rows.remove(owner(), key);
     }
 
-    /** Drops all rows. They stay in the shared memory, where nobody finds them any more. */
+    /** Drops all rows. They stay in the shared memory, unreachable, until they are evicted. */
     public void clear() {
         owner = 0;
     }

@@ -57,12 +57,12 @@ import io.quorate.core.store.Varints;
 public final class RowLayout {
 
     /**
-     * The format of the layout since {@link ClusterVersion} 8. A store of a higher one was written
-     * by a newer release.
+     * The newest store format, that of {@link ClusterVersion} 9. A store with a higher one was
+     * written by a newer release.
      */
     public static final int FORMAT = 11;
 
-    /** The format until the cluster's version is raised: older releases open it. */
+    /** The store format until the cluster version is raised. Older releases can open it. */
     public static final int FORMAT_OF_VERSION_1 = 3;
 
     /** The row of {@link ColumnFamily#META} that holds the format, as one number. */
@@ -112,12 +112,12 @@ public final class RowLayout {
         return new RowReader(value, "the format row").intVarint();
     }
 
-    /** A {@link ClusterVersion} as a row has it. */
+    /** Encodes a {@link ClusterVersion} as a row's value. */
     public static Bytes version(int version) {
         return format(version);
     }
 
-    /** Decodes the version in such a row. */
+    /** Decodes a cluster version from a row's value. */
     public static int version(Bytes value) {
         return new RowReader(value, "the version row").intVarint();
     }
@@ -187,29 +187,29 @@ public final class RowLayout {
         return BigEndian.getLong(value, 0);
     }
 
-    /** A value that is the index of an entry. */
+    /** Encodes a log index as a row's value. */
     public static Bytes index(long index) {
         return eightBytes(index);
     }
 
-    /** Decodes such a value. */
+    /** Decodes a log index from a row's value. */
     public static long index(Bytes value) {
         return BigEndian.getLong(value, 0);
     }
 
-    /** The row of a key in LATEST. */
+    /** Encodes a key as its row key in LATEST. */
     public static Bytes latest(int keyspace, Bytes key) {
         return Bytes.wrap(encodeKey(keyspace, key, 0));
     }
 
-    /** The row of a key in HISTORY; its beginning is the key's row in LATEST. */
+    /** Encodes a key's row key in HISTORY: its row key in LATEST, followed by the revision. */
     public static Bytes history(int keyspace, Bytes key, long supersedingRevision) {
         byte[] to = encodeKey(keyspace, key, Long.BYTES);
         BigEndian.putLong(to, to.length - Long.BYTES, supersedingRevision);
         return Bytes.wrap(to);
     }
 
-    /** The row in HISTORY of a key whose row in LATEST this is. */
+    /** Converts a row key of LATEST to one of HISTORY, by appending the revision. */
     public static Bytes historyKeyOf(Bytes latest, long supersedingRevision) {
         int size = latest.size();
         byte[] to = new byte[size + Long.BYTES];
@@ -218,7 +218,7 @@ public final class RowLayout {
         return Bytes.wrap(to);
     }
 
-    /** The row in LATEST of the key of a row in HISTORY. */
+    /** Converts a row key of HISTORY to that of LATEST, by dropping the revision. */
     public static Bytes latestOf(Bytes history) {
         return history.slice(0, history.size() - Long.BYTES);
     }
@@ -228,7 +228,7 @@ public final class RowLayout {
         return BigEndian.getLong(history, history.size() - Long.BYTES);
     }
 
-    /** The row of a change. */
+    /** Encodes a change's row key in CHANGES. */
     public static Bytes change(ChangeId change) {
         byte[] to = new byte[Long.BYTES + ORDINAL_BYTES];
         BigEndian.putLong(to, 0, change.revision());
@@ -236,19 +236,19 @@ public final class RowLayout {
         return Bytes.wrap(to);
     }
 
-    /** The change whose row has this key. */
+    /** Decodes a row key of CHANGES. */
     public static ChangeId changeId(Bytes key) {
         return new ChangeId(
                 BigEndian.getLong(key, 0),
                 BigEndian.getInt(key.array(), key.arrayOffset() + Long.BYTES));
     }
 
-    /** The key's row in LATEST that begins the value of a row in CHANGES. */
+    /** Extracts the changed key, as a row key of LATEST, from a value of CHANGES. */
     public static Bytes changedKey(Bytes change) {
         return change.slice(0, keyEnd(change));
     }
 
-    /** The superseded version's row that ends the value of a row in CHANGES; empty if none. */
+    /** Extracts the superseded version from a value of CHANGES; empty if there is none. */
     public static Bytes supersededVersion(Bytes change) {
         return change.slice(keyEnd(change), change.size());
     }
@@ -262,7 +262,7 @@ public final class RowLayout {
         throw new InvariantViolation("a change has a key without an end: " + change);
     }
 
-    /** The value of a row in HISTORY. */
+    /** Encodes a change's ordinal as the value of a row in HISTORY. */
     public static Bytes ordinal(int ordinal) {
         if (ordinal == 0) return Bytes.EMPTY;
         byte[] to = new byte[Varints.bytes(ordinal)];
@@ -277,7 +277,7 @@ public final class RowLayout {
         return new ChangeId(supersedingRevision(history), ordinal);
     }
 
-    /** Where the rows of a keyspace begin, in LATEST and HISTORY alike. */
+    /** The first row key of a range, in both LATEST and HISTORY. */
     public static Bytes begin(int keyspace, Bytes start) {
         return latest(keyspace, start);
     }
@@ -290,7 +290,7 @@ public final class RowLayout {
         return Bytes.wrap(to);
     }
 
-    /** The key of a row in LATEST. */
+    /** Decodes the client's key from a row key of LATEST. */
     public static Bytes key(Bytes latest) {
         int from = keyspaceEnd(latest);
         int to = latest.size() - END_BYTES;
@@ -301,7 +301,7 @@ public final class RowLayout {
         return zeros == 0 ? latest.slice(from, to) : unescape(latest.slice(from, to), zeros);
     }
 
-    /** How many bytes the key of a row in LATEST has. */
+    /** The length of the client's key within a row key of LATEST. */
     public static int keyBytes(Bytes latest) {
         int from = keyspaceEnd(latest);
         int to = latest.size() - END_BYTES;

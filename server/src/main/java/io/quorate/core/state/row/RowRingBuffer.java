@@ -30,19 +30,19 @@ final class RowRingBuffer {
     private static final int HEADER_BYTES = 16;
     private static final int ALIGNMENT = 8;
 
-    /** The numbers in a row grow with each write, and should not make it move. */
+    /** Spare bytes per row, so that it can be updated in place as its varints grow. */
     private static final int SPARE_BYTES = 6;
 
-    /** One slot for so many bytes of the buffer. */
+    /** The hash table has one slot for this many bytes of the buffer. */
     private static final int BYTES_PER_SLOT = 128;
 
     private static final int BUCKET = 8;
     private static final long FREE = 0;
 
-    /** A row larger than a segment is not cached, because it would evict too many others. */
+    /** The number of segments. A row larger than one is not cached: it would evict too much. */
     private static final int SEGMENTS = 16;
 
-    /** A row's position is its segment, and so many bits for its offset there. */
+    /** The low bits of a position that hold the offset. The higher bits are the segment. */
     private static final int OFFSET_BITS = 27;
 
     private final int segmentBytes;
@@ -73,14 +73,12 @@ final class RowRingBuffer {
         this.bucketMask = slots.length / BUCKET - 1;
     }
 
-    /** An owner without rows. */
+    /** Allocates a new owner id, which has no rows yet. */
     int newOwner() {
         return ++lastOwner;
     }
 
-    /**
-     * The row of a key. It shares a segment's array, so copy what you need beyond the next call.
-     */
+    /** The cached row of a key. It shares a segment's array, so copy it before the next call. */
     Optional<Bytes> get(int owner, Bytes key) {
         int slot = find(key, hash(owner, key));
         if (slot < 0) return Optional.empty();
@@ -89,7 +87,7 @@ final class RowRingBuffer {
         return Optional.of(Bytes.wrap(segment(at), offset(from), intAt(at + ROW_LENGTH)));
     }
 
-    /** Caches the row of a key, which comes in two parts. */
+    /** Caches a key's row, given as a head and a tail. */
     void put(int owner, Bytes key, Bytes rowHead, Bytes rowTail) {
         int hash = hash(owner, key);
         int slot = find(key, hash);
@@ -119,7 +117,7 @@ final class RowRingBuffer {
         if (slot >= 0) slots[slot] = FREE;
     }
 
-    /** How many rows it holds. Counts them: for tests. */
+    /** Counts the cached rows, for tests. */
     int size() {
         return (int) Arrays.stream(slots).filter(slot -> slot != FREE).count();
     }
@@ -155,7 +153,7 @@ final class RowRingBuffer {
         ends[segment] = 0;
     }
 
-    /** A free slot for a hash; if its bucket has none, the hash chooses which one is freed. */
+    /** Picks a slot in the hash's bucket: a free one, or else one to evict, chosen by the hash. */
     private int slotFor(int hash) {
         int bucket = bucket(hash);
         for (int slot = bucket; slot < bucket + BUCKET; slot++) {
@@ -205,8 +203,8 @@ final class RowRingBuffer {
     }
 
     /**
-     * Each step can be reversed, so the same key has another hash for each owner. Rows are compared
-     * by hash and key, and so need not name their owner.
+     * Hashes a key for an owner. The mixing is invertible, so one key never has the same hash for
+     * two owners, and rows need not store their owner.
      */
     private static int hash(int owner, Bytes key) {
         int h = (key.hashCode() + owner * 0x85EBCA6B) * 0x9E3779B9;

@@ -18,15 +18,15 @@ public record VersionRow(Bytes head, Bytes tail) {
 
     private static final int LEASE = 1;
 
-    /** The change that made the version is not the first of its revision. */
+    /** A flag: the row has an ordinal, because its change is not the first of its revision. */
     private static final int ORDINAL = 2;
 
-    /** A delete has ended the version. */
+    /** A flag: the version was superseded by a delete. */
     private static final int DELETED = 4;
 
     private static final int KNOWN_FLAGS = LEASE | ORDINAL | DELETED;
 
-    /** The fields of a row beside the value. */
+    /** A version's metadata: all fields except the value. */
     public record Head(
             ChangeId change, long createRevision, long version, long lease, boolean deleted) {
 
@@ -46,12 +46,12 @@ public record VersionRow(Bytes head, Bytes tail) {
                 head(change, before.createRevision(), before.version() + 1, lease), value);
     }
 
-    /** A row as the store holds it. */
+    /** Wraps a stored row without splitting it into head and tail. */
     public static VersionRow whole(Bytes row) {
         return new VersionRow(row, Bytes.EMPTY);
     }
 
-    /** The same version, ended by a delete. */
+    /** A copy of this version, marked as deleted. */
     public VersionRow deleted() {
         byte[] marked = head.toArray();
         marked[0] |= DELETED;
@@ -69,7 +69,7 @@ public record VersionRow(Bytes head, Bytes tail) {
         return reader.rest().size() + tail.size();
     }
 
-    /** Reads the fields beside the value. */
+    /** Decodes the metadata, without the value. */
     public Head readHead() {
         return head(reader(head));
     }
@@ -79,7 +79,7 @@ public record VersionRow(Bytes head, Bytes tail) {
         return readHead().with(Bytes.EMPTY);
     }
 
-    /** Reads the fields beside the value. */
+    /** Decodes the metadata, without the value. */
     public static Head headOf(Bytes row) {
         return head(reader(row));
     }

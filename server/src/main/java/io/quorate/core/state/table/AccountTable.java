@@ -23,17 +23,17 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * The users and roles in group 1, or another group's copy of them. They are one row of META, once
- * users were turned on.
+ * The users and roles in group 1, or another group's copy of them. They are stored in one row of
+ * META, once users are in use.
  */
 public final class AccountTable implements StateTable {
 
     public static final Bytes KEY = Bytes.utf8("u");
 
-    /** To look at a grant costs about as much as to read so many bytes of a row. */
+    /** The cost of checking one grant, in equivalent bytes of rows. */
     private static final int GRANT_COST_BYTES = 2;
 
-    /** The same for putting a grant into an index. */
+    /** The cost of indexing one grant, in equivalent bytes of rows. */
     private static final int INDEX_COST_BYTES = 64;
 
     private final IncrementalDigest digest;
@@ -83,19 +83,23 @@ public final class AccountTable implements StateTable {
     }
 
     /**
-     * Lets any copy replace this one, which judges until then. A sole survivor's group 1 may have
-     * lost the changes that the copy has, and gives their revisions again.
+     * Marks this copy as outdated, so that any new copy replaces it; it stays in use until then. A
+     * sole survivor's group 1 may have lost changes that the copy has, and will reuse their
+     * revisions.
      */
     public void expireCopy() {
         if (pending.version() > 0) set(pending.withoutVersion());
     }
 
-    /** A promotion may have lost new users, whose numbers must not be given again. */
+    /** Skips user ids after a promotion, which may have lost users whose ids must not be reused. */
     public void beginEpoch() {
         if (pending.version() > 0) set(pending.restored());
     }
 
-    /** What a caller may do by the accounts of {@link #now}. The batch pays for many grants. */
+    /**
+     * A caller's privileges under the accounts of {@link #now}. Their grants count toward the
+     * batch's cost.
+     */
     public Optional<Privileges> privileges(Caller caller) {
         boolean isKnown = lastUser.isPresent() && lastUser.get().user().caller().equals(caller);
         if (!isKnown) lastUser = pending.privileges(caller);
@@ -112,7 +116,9 @@ public final class AccountTable implements StateTable {
         return new Outcome.Nothing();
     }
 
-    /** So all events of a batch come before its change of rights, and watches can end between. */
+    /**
+     * Ends the batch at a permission change, so that watches can be canceled before later events.
+     */
     private void endBatch() {
         cost.countRow(Limits.APPLY_WORK_BYTES_MAX);
     }

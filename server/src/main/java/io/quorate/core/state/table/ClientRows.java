@@ -18,13 +18,14 @@ public final class ClientRows {
     private static final byte OUTCOME = 'o';
     private static final int UNORDERED = 1;
 
-    /** Stands before the user of a cached outcome. No outcome begins so. */
+    /** The marker byte before a cached outcome's user id. No encoded outcome starts with it. */
     private static final int OF_USER = 0;
 
     /**
      * The cached outcome of an applied change, with a fingerprint of the change.
      *
-     * @param user who has made it, if that is not the client's owner; else 0, which is not stored
+     * @param user the user who made the change, if not the client's owner; else 0, which is not
+     *     stored
      */
     record CachedOutcome(long fingerprint, long user, Bytes outcome) {}
 
@@ -40,12 +41,12 @@ public final class ClientRows {
         return Bytes.wrap(new byte[] {CLIENT + 1});
     }
 
-    /** Where the rows of their outcomes begin. */
+    /** Where the rows of cached outcomes begin. */
     public static Bytes outcomesBegin() {
         return Bytes.wrap(new byte[] {OUTCOME});
     }
 
-    /** The end of the rows of their outcomes. */
+    /** The end of the rows of cached outcomes. */
     public static Bytes outcomesEnd() {
         return Bytes.wrap(new byte[] {OUTCOME + 1});
     }
@@ -57,7 +58,7 @@ public final class ClientRows {
         return Bytes.wrap(to);
     }
 
-    /** The client of a row. */
+    /** Decodes the client id from a row key. */
     static long client(Bytes key) {
         return BigEndian.getLong(key, 1);
     }

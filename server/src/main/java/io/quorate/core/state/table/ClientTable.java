@@ -38,13 +38,13 @@ import java.util.zip.CRC32C;
 public final class ClientTable implements StateTable {
 
     /**
-     * How many outcomes of expired clients one entry removes, about. Later entries remove the rest.
+     * Roughly how many outcomes of expired clients one entry removes. Later entries do the rest.
      */
     private static final int EXPIRED_OUTCOMES_MAX = 4_096;
 
     /**
-     * From cluster version 2 on, an entry removes no further client once it has removed outcomes of
-     * this size. It has to read them, because the digest counts them.
+     * From cluster version 2 on, an entry stops expiring clients after this many bytes of outcomes.
+     * It must read each outcome to update the digest.
      */
     private static final int EXPIRED_BYTES_MAX = 4 << 20;
 
@@ -68,10 +68,10 @@ public final class ClientTable implements StateTable {
     private final long firstId;
     private final UserCounts counts = new UserCounts();
 
-    /** The size of the outcomes that were removed since an entry last began to expire clients. */
+    /** The bytes of cached outcomes removed since the current round of client expiry began. */
     private long removedBytes;
 
-    /** Creates the table of a store. The digest counts the rows that the table changes. */
+    /** Loads the table from a store. The table updates the digest as it changes rows. */
     public ClientTable(Store store, IncrementalDigest digest, BatchCost cost) {
         this.cost = cost;
         this.store = store;
@@ -168,7 +168,7 @@ public final class ClientTable implements StateTable {
                 : new Verdict.Execute();
     }
 
-    /** The outcome that this very change had before. The question changes nothing. */
+    /** The cached outcome of this exact change, if it ran before. Has no side effects. */
     public Optional<Outcome> earlierOutcome(Command.Once once, Owner owner) {
         return find(once.client(), owner)
                 .flatMap(_ -> cachedOutcome(once.client(), once.sequence()))
@@ -181,7 +181,10 @@ public final class ClientTable implements StateTable {
         return new Verdict.Respond(new Outcome.Refused(objection));
     }
 
-    /** A client from before users is everybody's, and a fingerprint can be forged. */
+    /**
+     * Responds to a duplicate. Also checks the user, because a client registered before
+     * authentication is shared by all users, and a fingerprint can be forged.
+     */
     private static Verdict cachedResponse(
             Command.Once once, ClientRows.CachedOutcome cachedOutcome, Owner owner) {
         if (!owner.sees(cachedOutcome.user()))
@@ -208,7 +211,7 @@ public final class ClientTable implements StateTable {
     }
 
     /**
-     * Gives a transaction across groups its final outcome, unless its client needs none any more.
+     * Caches the final outcome of a transaction across groups, unless its entry is already gone.
      */
     public void replaceOutcome(long client, long sequence, Outcome outcome) {
         Optional<ClientRows.CachedOutcome> begun = cachedOutcome(client, sequence);

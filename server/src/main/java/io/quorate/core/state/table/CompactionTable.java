@@ -62,7 +62,7 @@ public final class CompactionTable implements StateTable {
         return floor;
     }
 
-    /** Describes the marks. The parameter is the newest revision. */
+    /** Summarizes the time marks, given the newest revision. */
     public RevisionTimeMarks marks(long revision) {
         boolean hasUnmarkedRevision = revision > markedRevision(marks, floor);
         if (marks.isEmpty()) {
@@ -107,8 +107,7 @@ public final class CompactionTable implements StateTable {
     }
 
     /**
-     * Drops every second mark, but not the newest. A later mark still allows to compact what a
-     * dropped one did.
+     * Drops every second mark, but not the newest. That only delays compaction to the next mark.
      */
     private static void thinOut(NavigableMap<Long, Long> marks) {
         boolean isDropped = false;

@@ -24,10 +24,10 @@ public final class CorruptionCheckTable implements StateTable {
     /** The row with the last {@link Command.CompareDigests}. */
     private static final Bytes REPORTS_KEY = Bytes.utf8("dr");
 
-    /** The row with the index of that entry. */
+    /** The row with the log index of the last digest comparison. */
     private static final Bytes COMPARED_AT_KEY = Bytes.utf8("di");
 
-    /** The row with the index of the last such entry after which the states had diverged. */
+    /** The row with the index of the last digest comparison that found a divergence. */
     private static final Bytes DIVERGED_AT_KEY = Bytes.utf8("dd");
 
     /** The row with the last {@link Command.KeepState} of the current divergence. */
@@ -81,12 +81,12 @@ public final class CorruptionCheckTable implements StateTable {
         return committed.reports();
     }
 
-    /** The verdict on these reports and the earlier ones. */
+    /** The verdict from the latest digest reports and earlier ones. */
     public DigestVerdict verdict() {
         return committed.verdict();
     }
 
-    /** The index of the entry with these reports; 0 if there is none. */
+    /** The index of the entry with the latest digest reports; 0 if there is none. */
     public long at() {
         return committed.at();
     }
@@ -102,7 +102,7 @@ public final class CorruptionCheckTable implements StateTable {
         return new Outcome.Nothing();
     }
 
-    /** The member whose state the operator keeps in the current divergence. */
+    /** The member whose state the operator chose to keep in the current divergence. */
     public Optional<NodeId> chosen() {
         return committedChosen;
     }
@@ -121,7 +121,7 @@ public final class CorruptionCheckTable implements StateTable {
         batch.delete(ColumnFamily.META, CHOSEN_KEY);
     }
 
-    /** Removes the reports, because their members do not belong to the new group. */
+    /** Removes the reports after a restore, because their members are not in the new cluster. */
     public void clear(StoreBatch batch) {
         pending = Comparison.NOTHING;
         if (pendingChosen.isPresent()) removeChosen(batch);

@@ -32,14 +32,14 @@ public final class DeadlineQueue {
         return due.isEmpty() ? OptionalLong.empty() : OptionalLong.of(due.first().deadline());
     }
 
-    /** The first id that is due by then, if one is. */
+    /** The id with the earliest deadline, if it is due at {@code now}. */
     Optional<Due> first(long now) {
         return due.isEmpty() || due.first().deadline() > now
                 ? Optional.empty()
                 : Optional.of(due.first());
     }
 
-    /** The earlier of two deadlines; empty if both are. */
+    /** The earlier of two deadlines; empty if both are empty. */
     public static OptionalLong earlier(OptionalLong one, OptionalLong other) {
         if (one.isEmpty()) return other;
         return other.isEmpty() || one.getAsLong() <= other.getAsLong() ? one : other;

@@ -52,7 +52,7 @@ public final class DirectoryTable implements StateTable {
         return outcome;
     }
 
-    /** Rings learn their limits from the directory, so it has them too. */
+    /** Alters a quorum keyspace, and its directory entry, from which the ring learns its limits. */
     public Outcome alter(Command.AlterRing command, LongSupplier nextRevision) {
         Outcome outcome = keyspaces.alter(command.keyspace(), nextRevision);
         if (outcome instanceof Outcome.OfKeyspace altered)

@@ -16,7 +16,7 @@ public final class KeyspaceRows {
 
     private static final byte KEYSPACE = 's';
 
-    /** The row with the highest number that a keyspace has got. */
+    /** The row with the highest keyspace id ever assigned. */
     public static final Bytes LAST_KEY = Bytes.wrap(new byte[] {KEYSPACE});
 
     private KeyspaceRows() {}
@@ -38,7 +38,7 @@ public final class KeyspaceRows {
         return Bytes.wrap(to);
     }
 
-    /** The keyspace of a row. */
+    /** Decodes the keyspace id from a row key. */
     static int keyspace(Bytes key) {
         return BigEndian.getInt(key.array(), key.arrayOffset() + 1);
     }

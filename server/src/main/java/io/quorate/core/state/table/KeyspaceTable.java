@@ -34,9 +34,9 @@ import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
 /**
- * The keyspaces, and how much each holds. Every change updates the counts, in the same batch. No
- * number is given twice, so a late command for a deleted keyspace never reaches a new one with the
- * same name.
+ * The keyspaces, and how much each holds. Every change updates the counts, in the same batch. Ids
+ * are never reused, so a late command for a deleted keyspace never reaches a new one with the same
+ * name.
  */
 public final class KeyspaceTable implements StateTable {
 
@@ -46,7 +46,8 @@ public final class KeyspaceTable implements StateTable {
     private final TreeSet<Integer> deleted = new TreeSet<>();
 
     /**
-     * A group other than the first ends with its keyspace, so no entries need to remove the rows.
+     * Whether a deleted keyspace's rows stay. True outside group 1, where the whole group is
+     * dropped.
      */
     private final boolean keepsDeleted;
 
@@ -58,7 +59,7 @@ public final class KeyspaceTable implements StateTable {
 
     private List<Integer> lastDeleted = List.of();
 
-    /** Creates the table of a store. The digest counts the rows that the table changes. */
+    /** Loads the table from a store. The table updates the digest as it changes rows. */
     public KeyspaceTable(Store store, IncrementalDigest digest) {
         this.digest = digest;
         this.keepsDeleted = InitialState.idBase(store) != 0;
@@ -78,7 +79,7 @@ public final class KeyspaceTable implements StateTable {
         begin();
     }
 
-    /** Counts what a keyspace holds that has no row yet. */
+    /** Computes a keyspace's usage by scanning its keys. Needed until it has a metadata row. */
     private static Usage countUsage(StoreView view, int keyspace) {
         Usage usage = Usage.NONE;
         Bytes from = RowLayout.begin(keyspace, Bytes.EMPTY);
@@ -115,7 +116,7 @@ public final class KeyspaceTable implements StateTable {
         return Optional.ofNullable(names.get(name)).map(keyspaces::get);
     }
 
-    /** Gives none of so many next numbers to a keyspace. */
+    /** Skips this many keyspace ids, so that they are never assigned. */
     public void skipNumbers(int count) {
         pendingLast = Math.min(pendingLast, Integer.MAX_VALUE - count) + count;
     }
@@ -130,7 +131,7 @@ public final class KeyspaceTable implements StateTable {
         return live(id).isPresent();
     }
 
-    /** Whether a keyspace is deleted and still has its row. Not to be called during a batch. */
+    /** Whether a keyspace is deleted but not yet purged. Not to be called during a batch. */
     public boolean isDeleted(int id) {
         return deleted.contains(id);
     }
@@ -217,8 +218,7 @@ public final class KeyspaceTable implements StateTable {
     }
 
     /**
-     * Checks whether the changed keyspaces have the quota for a command's changes; empty if all
-     * have.
+     * The rejection if a command's changes would exceed a keyspace's quota; else empty.
      *
      * @param reserved how much prepared transactions will add to a keyspace
      */
@@ -240,17 +240,17 @@ public final class KeyspaceTable implements StateTable {
         return Optional.empty();
     }
 
-    /** Counts a change. */
+    /** Updates a keyspace's usage for a change. */
     public void changed(EntryChanges.Change change) {
         grow(RowLayout.keyspace(change.row()), growth(change));
     }
 
-    /** Counts a removed row of a deleted keyspace. */
+    /** Updates a deleted keyspace's usage for a removed row. */
     public void removed(Bytes row, VersionRow live) {
         removed(RowLayout.keyspace(row), size(row, live));
     }
 
-    /** Counts keys that were removed together. */
+    /** Subtracts keys that were removed together from a keyspace's usage. */
     public void removed(int keyspace, Usage keys) {
         grow(keyspace, Usage.NONE.minus(keys));
     }

@@ -8,16 +8,16 @@ import io.quorate.core.store.Store;
 import io.quorate.core.store.Varints;
 
 /**
- * What the last promotion of a standby site means for the leases and clients from before it. They
- * may be many, so the promotion rewrites none of their rows.
+ * How the last promotion of a standby site affects older leases and clients. There may be many, so
+ * the promotion records this instead of rewriting their rows.
  *
  * @param idsSkipped how many ids of leases and clients all promotions have skipped
- * @param firstId clients below this id are refused: they may have got responses that are lost
- * @param time the time of the log at which every lease got its full time again
+ * @param firstId clients below this id are refused, since they may have responses to lost writes
+ * @param time the log time at which every lease was renewed
  */
 public record LastPromotion(long idsSkipped, long firstId, long time) {
 
-    /** The row of {@link ColumnFamily#META}. */
+    /** The key of this record's row in {@link ColumnFamily#META}. */
     public static final Bytes KEY = Bytes.utf8("gp");
 
     private static final LastPromotion NONE = new LastPromotion(0, 0, 0);

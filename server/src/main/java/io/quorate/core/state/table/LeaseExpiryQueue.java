@@ -14,7 +14,7 @@ final class LeaseExpiryQueue {
     /** Leases that clients hold. They end first, because another client may wait for a lock. */
     private final DeadlineQueue held = new DeadlineQueue();
 
-    /** Leases of clients that have ended, but had more keys than one entry could remove. */
+    /** Leases that have ended, but still have keys to remove. */
     private final DeadlineQueue ending = new DeadlineQueue();
 
     /** Leases of a single key with a time to live. */
@@ -32,7 +32,7 @@ final class LeaseExpiryQueue {
     }
 
     /**
-     * When a lease is due. A promotion may have lost the last renewal of one that a client holds.
+     * When a lease expires. A promotion renews clients' leases, since it may have lost a renewal.
      */
     long deadline(long id, LeaseRecord lease) {
         boolean isRenewed = promotedNanos > 0 && id < LeaseTable.TTL_LEASE_ID_MIN && lease.isLive();
@@ -66,10 +66,7 @@ final class LeaseExpiryQueue {
                 .map(DeadlineQueue.Due::id);
     }
 
-    /**
-     * The due lease that should end next. A kind of lease never waits for the many of a less urgent
-     * kind.
-     */
+    /** The due lease to end next: held leases first, then ended ones with keys, then key TTLs. */
     Optional<Long> mostUrgent(long now) {
         for (DeadlineQueue kind : inOrder) {
             Optional<DeadlineQueue.Due> first = kind.first(now);

@@ -21,23 +21,23 @@ public final class LeaseKeyReader implements AutoCloseable {
     private Optional<StoreView> view = Optional.empty();
     private Optional<StoreCursor> ttlCursor = Optional.empty();
 
-    /** Where that cursor began. It cannot go back before this. */
+    /** The lower bound of {@code ttlCursor}, which cannot seek before it. */
     private Bytes first = Bytes.EMPTY;
 
     public LeaseKeyReader(Supplier<StoreView> views) {
         this.views = views;
     }
 
-    /** Most entries find their keys in the cache, and need no view. */
+    /** Opens the store view lazily, since most entries find their keys in the cache. */
     private StoreView view() {
         if (view.isEmpty()) view = Optional.of(views.get());
         return view.get();
     }
 
     /**
-     * The rows of one lease; to be closed.
+     * Iterates over the rows that attach keys to a lease. The caller closes it.
      *
-     * @param empty where rows of leases were removed
+     * @param empty the ranges known to hold only tombstones
      */
     StoredRowIterator<Bytes> of(long lease, EmptyRanges empty, BatchCost cost) {
         Bytes from = LeaseRows.attachedBegin(lease);
@@ -46,9 +46,9 @@ public final class LeaseKeyReader implements AutoCloseable {
     }
 
     /**
-     * The row of a lease with a single key; empty if a corrupt state has lost it, which other
-     * members will replace. The cursor stops there, because it would otherwise have to skip the
-     * tombstones of leases that have ended.
+     * The attachment row of a single-key lease; empty only if the state is corrupt, which a repair
+     * will fix. The cursor does not advance past it, to avoid skipping the tombstones of ended
+     * leases.
      */
     Optional<Bytes> singleKey(long lease) {
         Bytes from = LeaseRows.attachedBegin(lease);

@@ -9,11 +9,11 @@ import io.quorate.core.store.Varints;
 /**
  * A lease's time to live and deadline. When it ends, the attached keys are removed.
  *
- * @param ttlNanos the full time to live; 0 if it has ended, and its keys wait for a lock until the
- *     deadline
- * @param deadline the time of the log at which the lease ends; {@link #ENDED} if it has ended, but
- *     still has keys
- * @param user the number of its owner; 0, which is not stored, if it is everybody's
+ * @param ttlNanos the full time to live; 0 if the lease has ended but a key is locked, in which
+ *     case removal is retried at the deadline
+ * @param deadline the log time at which the lease ends; {@link #ENDED} if it has ended, but still
+ *     has keys
+ * @param user the owner's id; 0, which is not stored, if it has no owner
  */
 record LeaseRecord(long ttlNanos, long deadline, long user) {
 
@@ -24,12 +24,12 @@ record LeaseRecord(long ttlNanos, long deadline, long user) {
         return new LeaseRecord(ttlNanos, deadline(now, ttlNanos), owner.user());
     }
 
-    /** The renewed lease. A deadline never moves nearer. */
+    /** The renewed lease. Its deadline never moves earlier. */
     LeaseRecord renewed(long now) {
         return new LeaseRecord(ttlNanos, Math.max(deadline, deadline(now, ttlNanos)), user);
     }
 
-    /** The longest leases leave only seven years of the log's time within a long. */
+    /** Adds without overflow, which the longest TTL would cause after seven years of log time. */
     private static long deadline(long now, long ttlNanos) {
         return now + Math.min(ttlNanos, Long.MAX_VALUE - now);
     }

@@ -37,7 +37,7 @@ public final class LeaseRows {
         return head(LEASE, lease, 0);
     }
 
-    /** The lease of a row. */
+    /** Decodes the lease id from a row key. */
     static long lease(Bytes key) {
         return BigEndian.getLong(key, 1);
     }
@@ -47,7 +47,7 @@ public final class LeaseRows {
         return head(ATTACHED, lease, 0);
     }
 
-    /** The end of those rows. */
+    /** The end of the rows of the keys that are attached to a lease. */
     static Bytes attachedEnd(long lease) {
         return head(ATTACHED, lease + 1, 0);
     }
@@ -60,8 +60,8 @@ public final class LeaseRows {
     }
 
     /**
-     * The keys of one keyspace that are attached to a lease, ascending; empty if they take too
-     * much.
+     * The keys of one keyspace that are attached to a lease, ascending; empty if over {@code
+     * bytesMax}.
      */
     public static Optional<List<Bytes>> keys(
             KeyValueView view, long lease, int keyspace, int bytesMax) {
@@ -79,7 +79,7 @@ public final class LeaseRows {
         return Optional.of(keys);
     }
 
-    /** The key's row in LATEST. */
+    /** Extracts the row key in LATEST from the row that attaches a key to a lease. */
     static Bytes latest(Bytes attached) {
         return attached.slice(HEAD_BYTES, attached.size());
     }

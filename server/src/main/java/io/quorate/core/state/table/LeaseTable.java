@@ -39,25 +39,22 @@ public final class LeaseTable implements StateTable {
     private static final Optional<Bytes> ATTACHED = Optional.of(Bytes.EMPTY);
 
     /**
-     * Leases from this id on belong to a single key each, which was put with a time to live. The
-     * put creates the lease, and it ends with the key or with the key's next put. The id contains
-     * the entry's index, so no id comes twice.
+     * The lowest id of a TTL lease: the private lease of one key that was put with a time to live.
+     * It ends with the key or with the key's next put. Its id contains the entry's index, so it is
+     * unique.
      */
     public static final long TTL_LEASE_ID_MIN = Limits.LEASE_ID_MAX + 1;
 
-    /**
-     * The odd number nearest to 2^64 divided by the golden ratio. Multiples of it visit all
-     * numbers.
-     */
+    /** The increment of SplitMix64: 2^64 over the golden ratio. Being odd, it visits every long. */
     private static final long GOLDEN_GAMMA = 0x9E3779B97F4A7C15L;
 
     /**
-     * How long the keys of an ended lease stay if one is locked. Apply depends on it, so it must
-     * never change.
+     * The delay before retrying to remove an ended lease's keys, if one was locked. Changing it
+     * would make replicas diverge.
      */
     private static final long LOCKED_RETRY_NANOS = 250_000_000;
 
-    /** More than the puts that one entry can hold. */
+    /** The TTL lease ids reserved for each entry: more than the puts that one can hold. */
     private static final int TTL_LEASES_PER_ENTRY = 1 << 10;
 
     private final IncrementalDigest digest;
@@ -68,7 +65,7 @@ public final class LeaseTable implements StateTable {
     private final EmptyRanges empty = new EmptyRanges(ColumnFamily.META);
     private final BatchCost cost;
 
-    /** The key of each recent lease with a single key. To find it in the store costs a seek. */
+    /** Caches the key of each recent TTL lease, which saves a seek in the store. */
     private final LatestCache ttlKeyCache;
 
     private final UserCounts counts = new UserCounts();
@@ -78,7 +75,7 @@ public final class LeaseTable implements StateTable {
         ENDED
     }
 
-    /** Creates the table of a store. The digest counts the rows that the table changes. */
+    /** Loads the table from a store. The table updates the digest as it changes rows. */
     public LeaseTable(Store store, IncrementalDigest digest, BatchCost cost, LatestCache cache) {
         this.deadlines = new LeaseExpiryQueue(LastPromotion.of(store).time());
         this.ttlKeyCache = cache.newSharedCache();
@@ -245,7 +242,7 @@ public final class LeaseTable implements StateTable {
         change(id, find(id).map(LeaseRecord::ended));
     }
 
-    /** Ends a lease with a key that a transaction has locked. It is due again a moment later. */
+    /** Ends a lease, but postpones removing its keys because a transaction has locked one. */
     public void postponeRemoval(long id, long now) {
         change(id, find(id).map(lease -> lease.endedUntil(now + LOCKED_RETRY_NANOS)));
     }
@@ -269,7 +266,7 @@ public final class LeaseTable implements StateTable {
         return deadlines.mostUrgent(now);
     }
 
-    /** Attaches a key to another lease; 0 stands for none. */
+    /** Moves a key from one lease to another; 0 stands for none. */
     public void moved(Bytes latest, long before, long after) {
         if (before == after) return;
         if (before != 0) {
@@ -316,7 +313,7 @@ public final class LeaseTable implements StateTable {
         }
     }
 
-    /** Mixed, because consecutive ids have few different hashes. */
+    /** The cache key of a lease. The id is scrambled, because consecutive ids hash poorly. */
     private static Bytes cacheKey(long id) {
         return LeaseRows.key(mix(id));
     }

@@ -34,7 +34,7 @@ public final class LogTimeTable implements StateTable {
         return pending;
     }
 
-    /** An earlier time changes nothing. */
+    /** Advances the log time. An earlier time is ignored. */
     public void advanceTo(long nanos) {
         pending = Math.max(pending, nanos);
     }

@@ -7,10 +7,10 @@ import io.quorate.core.command.Command;
  * A registered client, whose changes take effect exactly once.
  *
  * @param ttlNanos how long the client stays registered after its last command
- * @param deadline the time of the log at which the client expires
+ * @param deadline the log time at which the client expires
  * @param last the client's highest sequence number that was applied or refused
  * @param lowest the lowest sequence number whose outcome is cached
- * @param user the number of its owner; 0 if it is everybody's
+ * @param user the owner's id; 0 if it has no owner
  */
 record RegisteredClient(
         Command.Order order, long ttlNanos, long deadline, long last, long lowest, long user) {

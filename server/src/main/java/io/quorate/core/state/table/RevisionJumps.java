@@ -10,10 +10,10 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * The revisions that this history skipped. The old cluster may have continued after its state was
- * saved, so a restored cluster begins far above the saved state's last revision ({@code
- * RestoreEpoch}). Only the old cluster can have used the revisions in between. They have no meaning
- * here. A promotion, a sole survivor and an import from etcd skip revisions for the same reason.
+ * The revisions that this history skipped. A cluster may have continued after a backup, so a
+ * restored cluster begins far above the backup's last revision ({@code RestoreEpoch}). Only the old
+ * cluster can have used the revisions in between. A promotion, a sole survivor and an import from
+ * etcd skip revisions for the same reason.
  */
 public final class RevisionJumps {
 
@@ -40,7 +40,7 @@ public final class RevisionJumps {
         return new RevisionJumps(jumps);
     }
 
-    /** The row with one more jump. */
+    /** Encodes these jumps plus a new one, from revision {@code last} to {@code first}. */
     public Bytes encodeWith(long last, long first) {
         NavigableMap<Long, Long> all = new TreeMap<>(jumps);
         all.put(last, first);
@@ -68,7 +68,7 @@ public final class RevisionJumps {
         return jumps.containsKey(revision - 1) ? revision : readableFrom(revision);
     }
 
-    /** The revision that lies this many before another, or 0 if there are fewer. */
+    /** The revision {@code count} steps before another, ignoring skipped ones; at least 0. */
     public long before(long revision, long count) {
         long at = revision;
         long left = count;

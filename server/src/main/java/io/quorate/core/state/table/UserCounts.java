@@ -13,8 +13,8 @@ public final class UserCounts {
     private int total;
 
     /**
-     * Whether a user may have more rows. Up to the limit, anybody may. Beyond it, a user may own no
-     * more rows than stay free in the reserve. So each user leaves at least half of what it finds.
+     * Whether a user may add rows. Up to the limit, anybody may. Beyond it, a user may own no more
+     * rows than remain free in the reserve, so no user takes more than half of what is left.
      */
     public static boolean admits(long total, long ofUser, long more, long limit, long reserve) {
         return total + more <= limit || ofUser + more <= limit + reserve - total - more;

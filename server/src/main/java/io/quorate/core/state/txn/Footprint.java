@@ -14,8 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The keys that a command may read or write, in any of its branches. Ranges count whole, whichever
- * keys they hold, so no phantom can appear in a locked one.
+ * The keys that a command may read or write, in any of its branches. A range counts as a whole,
+ * whichever keys exist in it, so locking it prevents phantoms.
  *
  * @param deletesKeyspace whether the command deletes the keyspace of its keys
  */
@@ -25,7 +25,9 @@ public record Footprint(List<KeySpan> reads, List<KeySpan> writes, boolean delet
         return new Footprint(List.of(keys), List.of(), false);
     }
 
-    /** That of a command in the group whose log has it. The keys of a lease are not known here. */
+    /**
+     * A command's footprint in the group that applies it. Keys attached to leases are not included.
+     */
     public static Footprint of(Command command) {
         var keys =
                 new Footprint(

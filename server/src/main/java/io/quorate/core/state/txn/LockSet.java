@@ -12,7 +12,9 @@ public final class LockSet {
     private final IntervalTree<Footprint> exclusive = new IntervalTree<>();
     private long lastNumber;
 
-    /** Takes the locks for some keys, whatever others are held. Returns what releases them. */
+    /**
+     * Takes the locks for some keys, without checking for conflicts. Returns the release action.
+     */
     public Runnable add(Footprint keys) {
         Runnable reads = add(shared, keys.reads(), keys);
         Runnable writes = add(exclusive, keys.writes(), keys);

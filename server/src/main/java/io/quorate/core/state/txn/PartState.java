@@ -8,15 +8,15 @@ import io.quorate.core.engine.GroupId;
 import java.util.List;
 import java.util.SortedMap;
 
-/** How far a group has come with its part of a transaction. */
+/** The two-phase commit state of one group's part of a transaction. */
 public sealed interface PartState {
 
     /**
      * The group has voted yes, and holds the part's locks.
      *
      * @param writers see {@link Command.MultiTxn#writersBeside}
-     * @param reserved by keyspace: how much the part will add
-     * @param resultBytes about how large its results are
+     * @param reserved how much the part will add to each keyspace
+     * @param resultBytes the approximate size of its results
      */
     record Prepared(
             TxnPart part,
@@ -32,10 +32,10 @@ public sealed interface PartState {
      */
     record Refused(Outcome response) implements PartState {}
 
-    /** The part is done. Only its row has the results, which may be large. */
+    /** The part was applied. Its results may be large, so they are kept only in its stored row. */
     record Finished(long revision) implements PartState {
 
-        /** In place of the revision of a part that a sole survivor has lost. */
+        /** The placeholder revision of a part that was lost in a sole-survivor recovery. */
         public static final long LOST = Long.MAX_VALUE;
     }
 }

@@ -19,8 +19,9 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
- * Rows of META, and what their owner keeps of them in memory. A change shows in memory at once, so
- * the next entry of the batch sees it, and is undone if the store refuses the batch.
+ * Stages changes to rows of META and to their in-memory copies, with undo. A change is visible in
+ * memory at once, so the next entry of the batch sees it, and is undone if the store refuses the
+ * batch.
  */
 final class StagedRows implements StateTable {
 
@@ -28,7 +29,7 @@ final class StagedRows implements StateTable {
     private final IncrementalDigest digest;
     private final BatchCost cost;
 
-    /** Of each row, so that a large one need not be read to be removed. */
+    /** The hash of each row, so that a large row can be removed without reading it. */
     private final Map<Bytes, Digest> digests = new LinkedHashMap<>();
 
     private final Map<Bytes, Optional<Bytes>> changed = new LinkedHashMap<>();
@@ -78,12 +79,12 @@ final class StagedRows implements StateTable {
         cost.countRow(0);
     }
 
-    /** Changes a map until the batch is refused. */
+    /** Changes a map, and undoes the change if the store refuses the batch. */
     <K, V> void put(Map<K, V> map, K key, V value) {
         restoreOnUndo(map, key, map.put(key, value));
     }
 
-    /** Changes a map until the batch is refused. */
+    /** Changes a map, and undoes the change if the store refuses the batch. */
     <K, V> void remove(Map<K, V> map, K key) {
         restoreOnUndo(map, key, map.remove(key));
     }

@@ -13,9 +13,9 @@ import java.util.Optional;
 /**
  * A transaction across groups, as its coordinator keeps it until it is closed.
  *
- * @param rightsVersion of the accounts that judged the coordinator's part. No part is judged by
- *     older ones
- * @param client the id of the client that has numbered it; 0 if none has
+ * @param rightsVersion the version of the accounts that authorized the coordinator's part. No part
+ *     is checked against an older one
+ * @param client the id of the exactly-once client that sent it; 0 if none
  * @param bytes the size of its row
  */
 public record Transaction(

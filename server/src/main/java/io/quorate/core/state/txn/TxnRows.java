@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * The rows of transactions across groups, in META. After {@code 'x'} their keys go on with:
+ * The rows of transactions across groups, in META. Each key is {@code 'x'} followed by:
  *
  * <ul>
  *   <li>{@code 'n'}: the last number that this group has given to a transaction
@@ -95,7 +95,9 @@ public final class TxnRows {
     }
 
     /**
-     * @param results those of a finished part
+     * Encodes the row of a part.
+     *
+     * @param results the part's results, stored only if it is finished
      */
     static Bytes part(PartState part, List<Outcome> results) {
         var to = new RowWriter(128);

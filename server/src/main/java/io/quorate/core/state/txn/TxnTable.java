@@ -33,12 +33,13 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * The transactions across groups that one group coordinates or has a part of. The locks and the
- * reservations follow from the prepared parts. Between two batches it shows the applied state.
+ * The transactions across groups that one group coordinates or takes part in. Locks and quota
+ * reservations are derived from the prepared parts. Between batches the table shows the applied
+ * state.
  */
 public final class TxnTable implements StateTable {
 
-    /** More transactions than a member can have missed before it became a sole survivor. */
+    /** How far transaction numbers jump after a failover: more than a member can have missed. */
     private static final long NUMBERS_JUMP = 1L << 32;
 
     /** The results of a part, and the size of their row. */
@@ -56,7 +57,7 @@ public final class TxnTable implements StateTable {
     private final boolean endsWithItsKeyspace;
     private long lastNumber;
 
-    /** Creates the table of a store. The digest counts the rows that the table changes. */
+    /** Loads the table from a store. The table updates the digest as it changes rows. */
     public TxnTable(Store store, IncrementalDigest digest, BatchCost cost) {
         this.endsWithItsKeyspace = InitialState.idBase(store) != 0;
         this.digest = digest;
@@ -85,7 +86,7 @@ public final class TxnTable implements StateTable {
         }
     }
 
-    /** Whether the group may ever have had a lock. */
+    /** Whether this group has ever taken part in a transaction across groups. */
     public boolean wasUsed() {
         return !rows.isEmpty();
     }
@@ -101,15 +102,15 @@ public final class TxnTable implements StateTable {
     }
 
     /**
-     * Whether a command has to wait. A group must not end while another may need its vote or its
-     * decision.
+     * Whether a command must wait: for a lock, or because it would delete this group while others
+     * may need its vote or decision.
      */
     public boolean blocks(Footprint keys) {
         return (keys.deletesKeyspace() && endsWithItsKeyspace && !isIdle())
                 || locks.conflictsWith(keys);
     }
 
-    /** The same, and almost free while there are no transactions. */
+    /** Whether a command must wait for a transaction. Almost free while there are none. */
     public boolean blocks(Command command) {
         return !isIdle() && blocks(Footprint.of(command));
     }
@@ -142,13 +143,15 @@ public final class TxnTable implements StateTable {
         return Optional.ofNullable(coordinated.get(id.number()));
     }
 
-    /** As coordinator: whether no participant needs to know a transaction any more. */
+    /**
+     * As coordinator: whether a transaction is closed or aborted, so participants may forget it.
+     */
     public boolean hasClosed(TxnId id) {
         return id.number() <= lastNumber
                 && coordinated(id).map(Transaction::isAborted).orElse(true);
     }
 
-    /** As coordinator: the transactions that a participant still needs to know. */
+    /** As coordinator: the transactions that a participant must still remember. */
     public OpenTxns openFor(GroupId participant) {
         var numbers = new TreeSet<Long>();
         for (Transaction txn : coordinated.values()) {
@@ -160,7 +163,7 @@ public final class TxnTable implements StateTable {
     /**
      * Begins to coordinate a transaction.
      *
-     * @param numbered the command by which a client has numbered it, if one has
+     * @param numbered the exactly-once command that wraps it, if any
      */
     public TxnId open(
             Command.MultiTxn txn,
@@ -182,17 +185,17 @@ public final class TxnTable implements StateTable {
     }
 
     /**
-     * Skips the numbers that a sole survivor may have lost with the end of its log. Participants
-     * then take those transactions for closed, and no new one is mistaken for one of them.
+     * Skips the transaction numbers that a sole survivor may have lost with the end of its log.
+     * Participants then treat those transactions as closed, and no new one reuses a number.
      */
     public void skipNumbers() {
         setLastNumber(lastNumber + NUMBERS_JUMP);
     }
 
     /**
-     * Begins the epoch of a promotion, which has cut each group's log at another moment. Undecided
-     * transactions are aborted, and committed ones go on. The checksums restart without them, so
-     * that a torn transaction spoils no later backup.
+     * Handles a promotion, which has cut each group's log at a different point. Undecided
+     * transactions are aborted, and committed ones continue. The checksums restart without them, so
+     * that a partly applied transaction does not invalidate later backups.
      */
     public void beginEpoch() {
         for (Transaction txn : List.copyOf(coordinated.values())) {
@@ -254,7 +257,7 @@ public final class TxnTable implements StateTable {
         return Optional.ofNullable(parts.get(id));
     }
 
-    /** As participant: whether it has learned that a transaction is closed. */
+    /** As participant: whether this group has learned that a transaction is closed. */
     public boolean hasReleased(TxnId id) {
         return open.getOrDefault(id.coordinator(), OpenTxns.UNKNOWN).isClosed(id.number());
     }
@@ -286,18 +289,18 @@ public final class TxnTable implements StateTable {
     }
 
     /**
-     * For each other group, the sum of the hashes of the finished transactions that write in both.
-     * Two states with equal sums for each other hold the same of these transactions.
+     * For each other group, the sum of the hashes of the finished transactions that wrote in both.
+     * If two groups have equal sums for each other, they have applied the same shared transactions.
      */
     public SortedMap<GroupId, Long> checksums() {
         return Collections.unmodifiableSortedMap(checksums);
     }
 
     /**
-     * The groups that have a transaction which another group lacks, or lack one.
+     * The groups that disagree with another group on which shared transactions were applied.
      *
      * @param checksums the {@link #checksums} of each group
-     * @param hasEnded whether a group that is not among them was deleted
+     * @param hasEnded whether a group that is missing from {@code checksums} was deleted
      */
     public static SortedSet<GroupId> torn(
             Map<GroupId, SortedMap<GroupId, Long>> checksums, Predicate<GroupId> hasEnded) {
@@ -340,7 +343,7 @@ public final class TxnTable implements StateTable {
                         });
     }
 
-    /** The part is decoded from its row, so that it keeps no batch of the log in memory. */
+    /** Stores a part. Keeps a copy decoded from its row, so that it pins no log batch in memory. */
     private void set(TxnId id, PartState part, List<Outcome> results) {
         drop(id);
         Bytes row = TxnRows.part(part, results);
