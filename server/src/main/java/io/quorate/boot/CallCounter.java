@@ -1,7 +1,7 @@
 package io.quorate.boot;
 
-import io.quorate.adapter.grpc.call.CallListener;
 import io.quorate.adapter.metrics.NodeMetrics;
+import io.quorate.call.CallListener;
 
 import java.util.EnumMap;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.quorate.boot;
 
-import io.quorate.adapter.grpc.GroupStorageStats;
+import io.quorate.api.grpc.GroupStorageStats;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.state.KeyValueMachine;

@@ -2,13 +2,13 @@ package io.quorate.boot;
 
 import io.quorate.adapter.file.StateThread;
 import io.quorate.adapter.file.StateThread.Flush;
-import io.quorate.adapter.grpc.ServedGroup;
 import io.quorate.adapter.loop.LoopValue;
 import io.quorate.adapter.loop.WatchReadPool;
 import io.quorate.adapter.metrics.DigestMetrics;
 import io.quorate.adapter.metrics.GroupSample;
 import io.quorate.adapter.rocks.RocksStats;
 import io.quorate.adapter.rocks.RocksStores;
+import io.quorate.api.grpc.ServedGroup;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.console.EventFormatter;
 import io.quorate.boot.log.CompositeObserver;

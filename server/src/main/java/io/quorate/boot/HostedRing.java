@@ -2,10 +2,10 @@ package io.quorate.boot;
 
 import io.quorate.adapter.file.StateThread;
 import io.quorate.adapter.file.StateThread.Flush;
-import io.quorate.adapter.grpc.dynamo.ServedRing;
 import io.quorate.adapter.metrics.RingSample;
 import io.quorate.adapter.rocks.RocksStats;
 import io.quorate.adapter.rocks.RocksStores;
+import io.quorate.api.ring.ServedRing;
 import io.quorate.boot.storage.GroupStorage;
 import io.quorate.core.causal.RingSettings;
 import io.quorate.core.directory.KeyspaceLocation;

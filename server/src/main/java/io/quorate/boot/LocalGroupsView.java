@@ -1,8 +1,8 @@
 package io.quorate.boot;
 
-import io.quorate.adapter.grpc.LocalGroups;
-import io.quorate.adapter.grpc.ServedGroup;
-import io.quorate.adapter.grpc.dynamo.ServedRing;
+import io.quorate.api.grpc.LocalGroups;
+import io.quorate.api.grpc.ServedGroup;
+import io.quorate.api.ring.ServedRing;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.Members;
 import io.quorate.core.placement.Zones;

@@ -1,17 +1,17 @@
 package io.quorate.boot;
 
-import io.quorate.adapter.grpc.GroupStorageStats;
-import io.quorate.adapter.grpc.audit.AuditFile;
-import io.quorate.adapter.grpc.auth.AccessControl;
-import io.quorate.adapter.grpc.memory.CallMemoryStats;
-import io.quorate.adapter.grpc.peer.PeerListener;
 import io.quorate.adapter.metrics.CallsSample;
 import io.quorate.adapter.metrics.DiskSample;
 import io.quorate.adapter.metrics.NodeMetrics;
 import io.quorate.adapter.metrics.StoreSample;
 import io.quorate.adapter.rocks.RocksStats;
 import io.quorate.adapter.rocks.StoreListener;
+import io.quorate.api.grpc.GroupStorageStats;
+import io.quorate.auth.AccessControl;
+import io.quorate.auth.audit.AuditFile;
+import io.quorate.call.memory.CallMemoryStats;
 import io.quorate.core.NodeId;
+import io.quorate.peer.PeerListener;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,11 +1,11 @@
 package io.quorate.boot;
 
 import io.netty.channel.EventLoopGroup;
-import io.quorate.adapter.grpc.auth.AccessControl;
-import io.quorate.adapter.grpc.auth.PageJudge;
-import io.quorate.adapter.grpc.client.InternalClient;
 import io.quorate.adapter.loop.LoopValue;
 import io.quorate.adapter.metrics.NodeStats;
+import io.quorate.api.console.InternalClient;
+import io.quorate.auth.AccessControl;
+import io.quorate.auth.PageJudge;
 import io.quorate.boot.console.ClusterConsole;
 import io.quorate.boot.console.ConsoleAuthority;
 import io.quorate.wire.Address;

@@ -1,12 +1,12 @@
 package io.quorate.boot;
 
-import io.quorate.adapter.grpc.GrpcServers;
-import io.quorate.adapter.grpc.peer.GrpcPeers;
 import io.quorate.adapter.loop.NodeLoop;
 import io.quorate.adapter.metrics.NodeMetrics;
+import io.quorate.api.grpc.GrpcServers;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.console.RecentEvents;
 import io.quorate.boot.storage.ResourceBudgets;
+import io.quorate.peer.GrpcPeers;
 import io.quorate.replica.node.GroupReconciler;
 
 import java.util.function.Consumer;

@@ -1,7 +1,6 @@
 package io.quorate.boot;
 
-import io.quorate.adapter.grpc.GrpcServers;
-import io.quorate.adapter.grpc.peer.GrpcPeers;
+import io.quorate.api.grpc.GrpcServers;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.console.RecentEvents;
 import io.quorate.boot.storage.NodeStorage;
@@ -11,6 +10,7 @@ import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.PeerMessage;
+import io.quorate.peer.GrpcPeers;
 import io.quorate.replica.api.Outbox;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.node.GroupReconciler;

@@ -1,7 +1,7 @@
 package io.quorate.boot;
 
 import io.quorate.adapter.file.StateThread;
-import io.quorate.adapter.grpc.SnapshotSource;
+import io.quorate.api.grpc.SnapshotSource;
 import io.quorate.core.Bytes;
 
 import java.util.Optional;

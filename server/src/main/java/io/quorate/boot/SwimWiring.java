@@ -1,6 +1,5 @@
 package io.quorate.boot;
 
-import io.quorate.adapter.grpc.peer.ProbeLinks;
 import io.quorate.adapter.udp.DatagramCipher;
 import io.quorate.adapter.udp.FailureDetector;
 import io.quorate.adapter.udp.SwimCodec;
@@ -13,6 +12,7 @@ import io.quorate.core.swim.Swim;
 import io.quorate.core.swim.SwimEffect;
 import io.quorate.core.swim.SwimInput;
 import io.quorate.core.swim.SwimStatus;
+import io.quorate.peer.ProbeLinks;
 import io.quorate.replica.api.ReplicaInput;
 
 import org.slf4j.Logger;

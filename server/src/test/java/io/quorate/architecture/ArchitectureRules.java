@@ -9,11 +9,11 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.CompositeArchRule;
 
-import io.quorate.adapter.grpc.peer.offender.SeesTheServers;
 import io.quorate.adapter.offender.NamesPaxos;
 import io.quorate.adapter.offender.NamesRaft;
 import io.quorate.adapter.offender.SeesAnotherAdapter;
 import io.quorate.adapter.offender.SeesBoot;
+import io.quorate.adapter.offender.SeesTheApi;
 import io.quorate.adapter.offender.SeesTheWire;
 import io.quorate.core.command.offender.SeesTheState;
 import io.quorate.core.offender.Indeterminate;
@@ -25,6 +25,8 @@ import io.quorate.core.paxos.offender.SeesAnotherProtocol;
 import io.quorate.core.store.offender.SeesCommands;
 import io.quorate.replica.offender.NamesAnEngine;
 import io.quorate.replica.offender.SeesBootFromReplica;
+import io.quorate.transport.offender.SeesAnAdapter;
+import io.quorate.transport.offender.SeesTheServers;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -42,37 +44,40 @@ final class ArchitectureRules {
     private static final String RAFT = "io.quorate.core.raft..";
     private static final String[] WIRE = {
         "io.quorate.v1..",
-        "io.quorate.peer..",
+        "io.quorate.peer.v1..",
         "io.quorate.etcd..",
         "com.google.protobuf..",
         "io.grpc.."
     };
 
-    /** The packages of adapter.grpc, lowest first. The last is that package itself. */
-    private static final String[] GRPC = {
-        ".transport..",
-        ".client..",
-        ".peer..",
-        ".raft..",
-        ".paxos..",
-        ".snapshot..",
-        ".digest..",
-        ".call..",
-        ".memory..",
-        ".audit..",
-        ".limit..",
-        ".auth..",
-        ".relay..",
-        ".access..",
-        ".kv..",
-        ".lock..",
-        ".watch..",
-        ".dynamo..",
-        ".users..",
-        ".etcd..",
-        ".gateway..",
-        ""
+    /** The packages that speak to clients and peers, lowest first. */
+    private static final String[] NETWORK = {
+        "transport..",
+        "peer",
+        "peer.raft..",
+        "peer.paxos..",
+        "peer.codec..",
+        "call",
+        "api.console..",
+        "call.memory..",
+        "auth.audit..",
+        "auth.limit..",
+        "auth",
+        "api.forward..",
+        "api",
+        "api.group..",
+        "api.kv..",
+        "api.lock..",
+        "api.watch..",
+        "api.ring..",
+        "api.users..",
+        "api.etcd..",
+        "api.http..",
+        "api.grpc.."
     };
+
+    private static final String[] NETWORK_PACKAGES =
+            Stream.of(NETWORK).map("io.quorate."::concat).toArray(String[]::new);
 
     private ArchitectureRules() {}
 
@@ -151,24 +156,44 @@ final class ArchitectureRules {
                         SeesCommands.class,
                         SeesTheState.class),
                 ArchitectureRule.of(
-                        "only adapter.grpc sees the wire",
+                        "only the network packages see the wire",
                         noClasses()
                                 .that()
-                                .resideOutsideOfPackages("io.quorate.adapter.grpc..")
+                                .resideOutsideOfPackages(NETWORK_PACKAGES)
                                 .should()
                                 .dependOnClassesThat()
                                 .resideInAnyPackage(WIRE),
                         SeesTheWire.class),
                 ArchitectureRule.of(
-                        "the packages of adapter.grpc each know only those before",
-                        inOrder("io.quorate.adapter.grpc", GRPC),
+                        "the network packages each know only those before",
+                        inOrder("io.quorate.", NETWORK),
                         SeesTheServers.class),
+                ArchitectureRule.of(
+                        "core, replica and adapters know no network package",
+                        noClasses()
+                                .that()
+                                .resideInAnyPackage(CORE, REPLICA, ADAPTER)
+                                .should()
+                                .dependOnClassesThat()
+                                .resideInAnyPackage(NETWORK_PACKAGES),
+                        SeesTheApi.class),
+                ArchitectureRule.of(
+                        "the network packages know neither boot nor an adapter but TLS",
+                        noClasses()
+                                .that()
+                                .resideInAnyPackage(NETWORK_PACKAGES)
+                                .should()
+                                .dependOnClassesThat(
+                                        JavaClass.Predicates.resideInAnyPackage(ADAPTER, BOOT)
+                                                .and(
+                                                        JavaClass.Predicates.resideOutsideOfPackage(
+                                                                "io.quorate.adapter.tls"))),
+                        SeesAnAdapter.class),
                 ArchitectureRule.of(
                         "only core.raft, its translation and boot name core.raft",
                         noClasses()
                                 .that()
-                                .resideOutsideOfPackages(
-                                        RAFT, "io.quorate.adapter.grpc.raft..", BOOT)
+                                .resideOutsideOfPackages(RAFT, "io.quorate.peer.raft..", BOOT)
                                 .should()
                                 .dependOnClassesThat()
                                 .resideInAPackage(RAFT),
@@ -178,8 +203,7 @@ final class ArchitectureRules {
                         "only core.paxos, its translation and boot name core.paxos",
                         noClasses()
                                 .that()
-                                .resideOutsideOfPackages(
-                                        PAXOS, "io.quorate.adapter.grpc.paxos..", BOOT)
+                                .resideOutsideOfPackages(PAXOS, "io.quorate.peer.paxos..", BOOT)
                                 .should()
                                 .dependOnClassesThat()
                                 .resideInAPackage(PAXOS),

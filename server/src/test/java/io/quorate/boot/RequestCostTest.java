@@ -13,7 +13,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.StatusException;
 import io.grpc.stub.ClientCalls;
-import io.quorate.adapter.grpc.GrpcServers;
+import io.quorate.api.grpc.GrpcServers;
 import io.quorate.core.command.Limits;
 import io.quorate.v1.AccountsResponse;
 import io.quorate.v1.PipelineResponse;

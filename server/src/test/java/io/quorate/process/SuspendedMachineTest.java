@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorate.adapter.grpc.transport.TestEventLoop;
 import io.quorate.adapter.loop.NodeLoop;
+import io.quorate.transport.TestEventLoop;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

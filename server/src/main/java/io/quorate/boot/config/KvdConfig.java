@@ -1,8 +1,8 @@
 package io.quorate.boot.config;
 
-import io.quorate.adapter.grpc.limit.UserLimits;
 import io.quorate.adapter.tls.NodeTls;
 import io.quorate.adapter.tls.TlsSettings;
+import io.quorate.auth.limit.UserLimits;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.GroupId;

@@ -1,10 +1,10 @@
 package io.quorate.boot.config;
 
-import io.quorate.adapter.grpc.limit.UserLimits;
 import io.quorate.adapter.tls.TlsMode;
 import io.quorate.adapter.tls.TlsSettings;
 import io.quorate.adapter.tls.TlsSettings.CertNames;
 import io.quorate.adapter.tls.TlsSettings.ClientCerts;
+import io.quorate.auth.limit.UserLimits;
 import io.quorate.core.NodeId;
 import io.quorate.wire.Address;
 

@@ -1,10 +1,5 @@
 package io.quorate.boot.console;
 
-import io.quorate.adapter.grpc.client.InternalClient;
-import io.quorate.adapter.grpc.client.InternalClient.Member;
-import io.quorate.adapter.grpc.client.InternalClient.Peer;
-import io.quorate.adapter.grpc.client.InternalKeyReader;
-import io.quorate.adapter.grpc.client.InternalKeyWriter;
 import io.quorate.adapter.http.Console;
 import io.quorate.adapter.http.JsonText;
 import io.quorate.adapter.http.Visitor;
@@ -13,6 +8,11 @@ import io.quorate.adapter.metrics.NodeMetrics;
 import io.quorate.adapter.metrics.NodeStats;
 import io.quorate.adapter.metrics.PeerMetrics;
 import io.quorate.adapter.tls.Port;
+import io.quorate.api.console.InternalClient;
+import io.quorate.api.console.InternalClient.Member;
+import io.quorate.api.console.InternalClient.Peer;
+import io.quorate.api.console.InternalKeyReader;
+import io.quorate.api.console.InternalKeyWriter;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.config.KvdVersion;
 import io.quorate.boot.config.PlainTextPorts;

@@ -1,11 +1,11 @@
 package io.quorate.boot.console;
 
-import io.quorate.adapter.grpc.auth.PageJudge;
-import io.quorate.adapter.grpc.client.CallFailedException;
-import io.quorate.adapter.grpc.client.InternalClient;
 import io.quorate.adapter.http.AccessRefusal;
 import io.quorate.adapter.http.Authority;
 import io.quorate.adapter.http.Visitor;
+import io.quorate.api.console.InternalClient;
+import io.quorate.auth.PageJudge;
+import io.quorate.call.CallFailedException;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

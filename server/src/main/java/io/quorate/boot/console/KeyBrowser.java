@@ -1,13 +1,13 @@
 package io.quorate.boot.console;
 
-import io.quorate.adapter.grpc.client.InternalKeyReader;
-import io.quorate.adapter.grpc.client.InternalKeyReader.AllKeyspaces;
-import io.quorate.adapter.grpc.client.InternalKeyReader.Found;
-import io.quorate.adapter.grpc.client.InternalKeyReader.Key;
-import io.quorate.adapter.grpc.client.InternalKeyReader.Keyspace;
 import io.quorate.adapter.http.Console.Freshness;
 import io.quorate.adapter.http.Console.Query;
 import io.quorate.adapter.http.JsonText;
+import io.quorate.api.console.InternalKeyReader;
+import io.quorate.api.console.InternalKeyReader.AllKeyspaces;
+import io.quorate.api.console.InternalKeyReader.Found;
+import io.quorate.api.console.InternalKeyReader.Key;
+import io.quorate.api.console.InternalKeyReader.Keyspace;
 import io.quorate.core.Bytes;
 import io.quorate.replica.api.ReplicaInput;
 

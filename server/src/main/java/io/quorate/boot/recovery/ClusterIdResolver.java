@@ -1,6 +1,5 @@
 package io.quorate.boot.recovery;
 
-import io.quorate.adapter.grpc.client.ClusterIdFetcher;
 import io.quorate.adapter.tls.NodeTls;
 import io.quorate.boot.config.KvdConfig;
 import io.quorate.boot.exit.StartupException;
@@ -8,6 +7,7 @@ import io.quorate.boot.storage.DataDirectory;
 import io.quorate.boot.storage.DataDirectoryException;
 import io.quorate.core.Bytes;
 import io.quorate.core.engine.EngineKind;
+import io.quorate.peer.ClusterIdFetcher;
 import io.quorate.wire.Address;
 
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.quorate.boot.recovery;
 
-import io.quorate.adapter.grpc.auth.Secrets;
-import io.quorate.adapter.grpc.users.RootAccount;
+import io.quorate.api.users.RootAccount;
+import io.quorate.auth.Secrets;
 import io.quorate.boot.exit.StartupException;
 import io.quorate.boot.storage.RootResetFile;
 import io.quorate.wire.SecretFile;

@@ -1,11 +1,11 @@
 package io.quorate.boot.storage;
 
-import io.quorate.adapter.grpc.GrpcServers;
-import io.quorate.adapter.grpc.memory.CallMemory;
-import io.quorate.adapter.grpc.peer.GrpcPeers;
+import io.quorate.api.grpc.GrpcServers;
+import io.quorate.call.memory.CallMemory;
 import io.quorate.core.BudgetShare;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.state.row.LatestCache;
+import io.quorate.peer.GrpcPeers;
 import io.quorate.replica.snapshot.SnapshotLimits;
 import io.quorate.replica.watch.WatchLimits;
 

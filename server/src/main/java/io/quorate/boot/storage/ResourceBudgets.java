@@ -1,6 +1,5 @@
 package io.quorate.boot.storage;
 
-import io.quorate.adapter.grpc.peer.StoreCapacity;
 import io.quorate.adapter.rocks.RocksBudget;
 import io.quorate.adapter.rocks.RocksLimits;
 import io.quorate.boot.config.KvdConfig;
@@ -9,6 +8,7 @@ import io.quorate.core.PeerBudgetShares;
 import io.quorate.core.dynamo.api.RingMemory;
 import io.quorate.core.engine.LogMemory;
 import io.quorate.core.state.row.LatestCache;
+import io.quorate.peer.StoreCapacity;
 import io.quorate.replica.NodeQuotas;
 import io.quorate.replica.ReplicaLimits;
 import io.quorate.replica.digest.DigestLimits;

@@ -18,13 +18,13 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ServerChannel;
-import io.quorate.adapter.grpc.transport.ConnectionTracker;
-import io.quorate.adapter.grpc.transport.Sockets;
-import io.quorate.adapter.grpc.transport.TestEventLoop;
 import io.quorate.adapter.tls.TestCertificate.Request;
 import io.quorate.adapter.tls.TlsSettings.CertNames;
 import io.quorate.adapter.tls.TlsSettings.ClientCerts;
 import io.quorate.core.NodeId;
+import io.quorate.transport.ConnectionTracker;
+import io.quorate.transport.Sockets;
+import io.quorate.transport.TestEventLoop;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;

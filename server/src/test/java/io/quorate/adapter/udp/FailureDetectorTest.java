@@ -3,7 +3,6 @@ package io.quorate.adapter.udp;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorate.adapter.grpc.transport.TestEventLoop;
 import io.quorate.adapter.tls.TlsMode;
 import io.quorate.core.NodeId;
 import io.quorate.core.swim.Probe;
@@ -11,6 +10,7 @@ import io.quorate.core.swim.Swim;
 import io.quorate.core.swim.SwimEffect;
 import io.quorate.core.swim.SwimMessage;
 import io.quorate.testkit.process.FreePorts;
+import io.quorate.transport.TestEventLoop;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorate.adapter.grpc.limit.UserLimits;
+import io.quorate.auth.limit.UserLimits;
 import io.quorate.boot.NodeFlags;
 
 import org.junit.jupiter.api.Test;

@@ -82,8 +82,8 @@ class LogAppenderTest {
     void eachKindOfLineThatOutsidersCanCauseHasARateOfItsOwn() {
         for (int i = 0; i < 50; i++) {
             log("io.netty.Pipeline", Level.WARN, "connection " + i + " failed");
-            log("io.quorate.adapter.grpc.peer.PeerService", Level.WARN, "hello {} refused", i);
-            log("io.quorate.adapter.grpc.peer.PeerService", Level.WARN, "malformed {}", i);
+            log("io.quorate.peer.PeerService", Level.WARN, "hello {} refused", i);
+            log("io.quorate.peer.PeerService", Level.WARN, "malformed {}", i);
             log(BOOT, Level.WARN, "group={} is damaged", i);
         }
         assertEquals(50 + 3 * LogRateLimiter.LINES_MAX, lines().size());
@@ -101,7 +101,7 @@ class LogAppenderTest {
 
     @Test
     void anOutsiderDoesNotChooseTheLengthOfALine() {
-        log("io.quorate.adapter.grpc.peer.PeerService", Level.WARN, "{}", "x".repeat(1 << 20));
+        log("io.quorate.peer.PeerService", Level.WARN, "{}", "x".repeat(1 << 20));
         assertTrue(lines().getFirst().length() < 10_000);
     }
 

@@ -3,10 +3,10 @@ package io.quorate.boot.storage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorate.adapter.grpc.peer.StoreCapacity;
 import io.quorate.adapter.rocks.RocksLimits;
 import io.quorate.core.command.Limits;
 import io.quorate.core.directory.Directory;
+import io.quorate.peer.StoreCapacity;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,11 +1,11 @@
 package io.quorate.simulation.check;
 
-import io.quorate.adapter.grpc.PeerCodecs;
-import io.quorate.adapter.grpc.peer.MalformedMessage;
-import io.quorate.adapter.grpc.peer.PeerCodec;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.PeerMessage;
+import io.quorate.peer.MalformedMessage;
+import io.quorate.peer.PeerCodec;
+import io.quorate.peer.codec.PeerCodecs;
 import io.quorate.simulation.world.GroupMessage;
 
 import java.util.List;

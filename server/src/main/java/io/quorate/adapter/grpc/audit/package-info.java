@@ -1,7 +1,0 @@
-/**
- * The audit log: a line of JSON for each call, and for each operation of a pipeline. This package
- * must not know how callers are authorized, and never writes a value or a secret.
- *
- * <p>Start reading at {@link io.quorate.adapter.grpc.audit.AuditedCall}, then {@code AuditFile}.
- */
-package io.quorate.adapter.grpc.audit;

@@ -1,7 +1,0 @@
-/**
- * What all calls of clients have in common: headers, session tokens, failures as statuses, and
- * tracing. It must not know any service.
- *
- * <p>Start reading at {@link io.quorate.adapter.grpc.call.GrpcErrors}.
- */
-package io.quorate.adapter.grpc.call;

@@ -1,7 +1,0 @@
-/**
- * This node as a client of the public API: for the console, and to learn which cluster it joins. It
- * must not know how calls are served.
- *
- * <p>Start reading at {@link io.quorate.adapter.grpc.client.InternalClient}.
- */
-package io.quorate.adapter.grpc.client;

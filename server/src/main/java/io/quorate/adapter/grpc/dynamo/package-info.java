@@ -1,7 +1,0 @@
-/**
- * The services of a quorum keyspace, and the wire form of its messages. It must not know how the
- * replicas agree, nor what a context contains.
- *
- * <p>Start reading at {@link io.quorate.adapter.grpc.dynamo.RingKvService}.
- */
-package io.quorate.adapter.grpc.dynamo;

@@ -1,7 +1,0 @@
-/**
- * The per-user rate and resource limits at one member. This package must not know how callers are
- * authorized, or any service.
- *
- * <p>Start reading at {@link io.quorate.adapter.grpc.limit.UserLimiter}, then {@code UserUsage}.
- */
-package io.quorate.adapter.grpc.limit;

@@ -1,6 +1,0 @@
-/**
- * The services for locks and elections, which are queues of keys. It must not know other services.
- *
- * <p>Start reading at {@link io.quorate.adapter.grpc.lock.LockQueue}.
- */
-package io.quorate.adapter.grpc.lock;

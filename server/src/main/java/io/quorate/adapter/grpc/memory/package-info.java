@@ -1,7 +1,0 @@
-/**
- * Overload protection: the limits on the memory that requests and responses take. It must not know
- * how a call is served.
- *
- * <p>Start reading at {@link io.quorate.adapter.grpc.memory.CallMemory}.
- */
-package io.quorate.adapter.grpc.memory;

@@ -1,6 +1,0 @@
-/**
- * Translates the messages of {@code core.raft} to {@code quorate.peer.v1} and back, and rejects
- * malformed messages. This package must not know connections, threads or how a message is handled.
- * Start reading at {@link io.quorate.adapter.grpc.raft.RaftCodec}.
- */
-package io.quorate.adapter.grpc.raft;

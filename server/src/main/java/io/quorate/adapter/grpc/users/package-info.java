@@ -1,6 +1,0 @@
-/**
- * The services that sign users in, and administer users and roles. It must not know other services.
- *
- * <p>Start reading at {@link io.quorate.adapter.grpc.users.AuthService}.
- */
-package io.quorate.adapter.grpc.users;

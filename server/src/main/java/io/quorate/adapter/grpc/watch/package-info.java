@@ -1,6 +1,0 @@
-/**
- * The service for watches. It must not know other services, nor how changes are found.
- *
- * <p>Start reading at {@link io.quorate.adapter.grpc.watch.WatchService}.
- */
-package io.quorate.adapter.grpc.watch;

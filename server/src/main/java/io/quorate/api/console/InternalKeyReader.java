@@ -1,0 +1,237 @@
+package io.quorate.api.console;
+
+import com.google.protobuf.ByteString;
+
+import io.grpc.stub.StreamObserver;
+import io.quorate.call.CallFailedException;
+import io.quorate.core.Bytes;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.v1.ConsistencyLevel;
+import io.quorate.v1.GetRequest;
+import io.quorate.v1.GetResponse;
+import io.quorate.v1.KeyValue;
+import io.quorate.v1.KeyspacesGrpc;
+import io.quorate.v1.KvGrpc;
+import io.quorate.v1.ListKeyspacesRequest;
+import io.quorate.v1.ListKeyspacesResponse;
+import io.quorate.v1.RangeContent;
+import io.quorate.v1.RangeRequest;
+import io.quorate.v1.RangeResponse;
+import io.quorate.v1.RequestContext;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/** Reads keys at this node through the public API. Any thread may use it. */
+public final class InternalKeyReader {
+
+    /** The timeout of a read: about how long a console user waits before trying again. */
+    private static final long READ_MILLIS_MAX = 3_000;
+
+    /** The most keys on one page of the console. */
+    private static final int KEYS_MAX = 200;
+
+    /** The most keyspaces that the console lists. */
+    private static final int KEYSPACES_MAX = 200;
+
+    /** How many bytes of a value the console shows, so that reading a history stays cheap. */
+    private static final int VALUE_BYTES_MAX = 4 << 10;
+
+    private final InternalClient client;
+
+    public InternalKeyReader(InternalClient client) {
+        this.client = client;
+    }
+
+    /**
+     * A key, an earlier version of it, or a sibling. Quorum keyspaces have 0 for revisions and
+     * versions.
+     *
+     * @param value its first bytes; none if the request was for keys only
+     * @param valueBytes the size of the whole value
+     */
+    public record Key(
+            Bytes key,
+            Bytes value,
+            int valueBytes,
+            long createRevision,
+            long modRevision,
+            long version) {}
+
+    /** The keys that were found, and the revision that they show. */
+    public record Found(List<Key> keys, boolean hasMore, long revision, String node) {}
+
+    /** A keyspace, what it holds, and its limits; 0 for no limit. */
+    public record Keyspace(
+            String name,
+            long keys,
+            long bytes,
+            long keysMax,
+            long bytesMax,
+            long valueBytesMax,
+            long createdRevision) {}
+
+    /** All keyspaces, and the revision that they show. */
+    public record AllKeyspaces(
+            List<Keyspace> keyspaces, boolean hasMore, long revision, String node) {}
+
+    /** Lists all keyspaces. */
+    public CompletionStage<AllKeyspaces> keyspaces(ReplicaInput.ReadLevel level) {
+        var result = new UnaryResponseObserver<>(InternalKeyReader::allKeyspaces);
+        KeyspacesGrpc.newStub(client.channel())
+                .withDeadlineAfter(READ_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                .list(ListKeyspacesRequest.newBuilder().setContext(now("", level)).build(), result);
+        return result.stage();
+    }
+
+    private static AllKeyspaces allKeyspaces(ListKeyspacesResponse response) {
+        return new AllKeyspaces(
+                response.getKeyspacesList().stream()
+                        .limit(KEYSPACES_MAX)
+                        .map(InternalKeyReader::keyspace)
+                        .toList(),
+                response.getKeyspacesCount() > KEYSPACES_MAX,
+                response.getHeader().getRevision(),
+                response.getHeader().getNode());
+    }
+
+    private static Keyspace keyspace(io.quorate.v1.Keyspace of) {
+        return new Keyspace(
+                of.getName(),
+                of.getKeys(),
+                of.getBytes(),
+                of.getLimits().getKeysMax(),
+                of.getLimits().getBytesMax(),
+                of.getLimits().getValueBytesMax(),
+                of.getCreatedRevision());
+    }
+
+    /** The first keys of a keyspace with this prefix, without their values. */
+    public CompletionStage<Found> keys(
+            String keyspace, Bytes prefix, ReplicaInput.ReadLevel level) {
+        var request =
+                RangeRequest.newBuilder()
+                        .setContext(now(keyspace, level))
+                        .setStart(string(prefix))
+                        .setEnd(string(end(prefix)))
+                        .setLimit(KEYS_MAX)
+                        .setContent(RangeContent.RANGE_CONTENT_KEYS)
+                        .build();
+        var pages = new PageCollector();
+        kv(keyspace).range(request, pages);
+        return pages.result;
+    }
+
+    private KvGrpc.KvStub kv(String keyspace) {
+        return KvGrpc.newStub(client.forKeyspace(keyspace, client.channel()))
+                .withDeadlineAfter(READ_MILLIS_MAX, TimeUnit.MILLISECONDS);
+    }
+
+    /** The smallest key after all keys with this prefix; empty if there is none. */
+    private static Bytes end(Bytes prefix) {
+        byte[] end = prefix.toArray();
+        for (int i = end.length - 1; i >= 0; i--) {
+            if (end[i] == (byte) 0xff) continue;
+            end[i]++;
+            return Bytes.wrap(end, 0, i + 1);
+        }
+        return Bytes.EMPTY;
+    }
+
+    /** The current version of a key. */
+    public CompletionStage<Found> get(String keyspace, Bytes key, ReplicaInput.ReadLevel level) {
+        return get(key, now(keyspace, level));
+    }
+
+    /** The version of a key at a revision. */
+    public CompletionStage<Found> get(String keyspace, Bytes key, long revision) {
+        return get(
+                key,
+                RequestContext.newBuilder()
+                        .setKeyspace(keyspace)
+                        .setLevel(ConsistencyLevel.AT_REVISION)
+                        .setAtRevision(revision)
+                        .build());
+    }
+
+    private CompletionStage<Found> get(Bytes key, RequestContext context) {
+        var result = new UnaryResponseObserver<>(InternalKeyReader::found);
+        kv(context.getKeyspace())
+                .get(
+                        GetRequest.newBuilder().setContext(context).setKey(string(key)).build(),
+                        result);
+        return result.stage();
+    }
+
+    private static Found found(GetResponse response) {
+        List<Key> keys =
+                response.hasKv()
+                        ? List.of(key(response.getKv()))
+                        : response.getSiblingsList().stream()
+                                .map(value -> key(KeyValue.newBuilder().setValue(value).build()))
+                                .toList();
+        var header = response.getHeader();
+        return new Found(keys, false, header.getRevision(), header.getNode());
+    }
+
+    private static Key key(KeyValue kv) {
+        ByteString value = kv.getValue();
+        return new Key(
+                bytes(kv.getKey()),
+                bytes(value.substring(0, Math.min(value.size(), VALUE_BYTES_MAX))),
+                value.size(),
+                kv.getCreateRevision(),
+                kv.getModRevision(),
+                kv.getVersion());
+    }
+
+    private static RequestContext now(String keyspace, ReplicaInput.ReadLevel level) {
+        return RequestContext.newBuilder()
+                .setKeyspace(keyspace)
+                .setLevel(
+                        switch (level) {
+                            // Unspecified means the strongest level that the keyspace has.
+                            case LINEARIZABLE -> ConsistencyLevel.CONSISTENCY_LEVEL_UNSPECIFIED;
+                            case EVENTUAL -> ConsistencyLevel.EVENTUAL;
+                        })
+                .build();
+    }
+
+    private static Bytes bytes(ByteString string) {
+        return Bytes.wrap(string.toByteArray());
+    }
+
+    static ByteString string(Bytes bytes) {
+        return ByteString.copyFrom(bytes.array(), bytes.arrayOffset(), bytes.size());
+    }
+
+    /** Collects the pages of a range. A key with siblings comes several times, and counts once. */
+    private static final class PageCollector implements StreamObserver<RangeResponse> {
+
+        private final CompletableFuture<Found> result = new CompletableFuture<>();
+        private final List<Key> keys = new ArrayList<>();
+        private Optional<RangeResponse> last = Optional.empty();
+
+        @Override
+        public void onNext(RangeResponse page) {
+            page.getKvsList().stream().map(InternalKeyReader::key).distinct().forEach(keys::add);
+            last = Optional.of(page);
+        }
+
+        @Override
+        public void onError(Throwable cause) {
+            result.completeExceptionally(new CallFailedException(cause));
+        }
+
+        @Override
+        public void onCompleted() {
+            var header = last.orElseGet(RangeResponse::getDefaultInstance).getHeader();
+            boolean hasMore = last.isPresent() && last.get().getMore();
+            result.complete(new Found(keys, hasMore, header.getRevision(), header.getNode()));
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package io.quorate.api.console;
+
+import io.grpc.ClientInterceptor;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
+import io.netty.channel.EventLoopGroup;
+import io.quorate.adapter.tls.TlsDialler;
+import io.quorate.transport.Sockets;
+import io.quorate.wire.Address;
+import io.quorate.wire.ClusterHeader;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** The channels to the members' client ports. Any thread may use it. */
+final class MemberChannels {
+
+    /** The limit on open channels, which is more than a cluster has members. */
+    private static final int CHANNELS_MAX = 32;
+
+    /** The largest response, well above a range page or a value of about 1 MiB. */
+    private static final int MESSAGE_BYTES_MAX = 8 << 20;
+
+    private final EventLoopGroup loop;
+    private final TlsDialler tls;
+    private final ClientInterceptor clusterIdHeader;
+    private final Map<String, ManagedChannel> channels = new HashMap<>();
+    private boolean isClosed;
+
+    MemberChannels(EventLoopGroup loop, TlsDialler tls, long clusterId) {
+        this.loop = loop;
+        this.tls = tls;
+        var headers = new Metadata();
+        headers.put(ClusterHeader.KEY, ClusterHeader.text(clusterId));
+        this.clusterIdHeader = MetadataUtils.newAttachHeadersInterceptor(headers);
+    }
+
+    synchronized ManagedChannel to(String address) {
+        if (isClosed) throw new IllegalStateException("the node is stopping");
+        if (channels.size() >= CHANNELS_MAX && !channels.containsKey(address)) closeAll();
+        return channels.computeIfAbsent(address, this::open);
+    }
+
+    private ManagedChannel open(String address) {
+        return Sockets.channelTo(loop, Address.parse(address), tls, Optional.empty())
+                .intercept(clusterIdHeader)
+                .maxInboundMessageSize(MESSAGE_BYTES_MAX)
+                .build();
+    }
+
+    private void closeAll() {
+        channels.values().forEach(ManagedChannel::shutdownNow);
+        channels.clear();
+    }
+
+    synchronized void close() {
+        isClosed = true;
+        closeAll();
+    }
+}

@@ -1,0 +1,144 @@
+package io.quorate.api.etcd;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.grpc.Status;
+import io.quorate.core.access.AccountEditor;
+import io.quorate.core.access.Accounts;
+import io.quorate.core.access.User;
+import io.quorate.etcd.Etcd;
+import io.quorate.v1.AuthGrpc;
+import io.quorate.v1.AuthStatusRequest;
+import io.quorate.v1.DisableAuthRequest;
+import io.quorate.v1.EnableAuthRequest;
+import io.quorate.v1.ErrorReason;
+import io.quorate.v1.SignInRequest;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+
+/**
+ * etcd's calls to enable, disable and use authentication. In etcd, anybody can set up users while
+ * authentication is off, but Quorate has users only while it is on. So the first such call turns it
+ * on in open mode: anonymous has the role root, and etcd's clients still see "off". Runs on the
+ * event loop.
+ */
+final class AuthSwitch {
+
+    private static final Status NOT_FIRST_USER =
+            Status.PERMISSION_DENIED.withDescription(
+                    "users are off: begin to add them from loopback, or with the certificate of"
+                            + " root");
+
+    private AuthSwitch() {}
+
+    static Accounts accounts(EtcdCall call) {
+        return call.node().first().state().accounts();
+    }
+
+    static boolean isOpen(EtcdCall call) {
+        return accounts(call).isOpen();
+    }
+
+    /**
+     * Turns users on in open mode if they are off, unless the change would fail anyway. Completes
+     * when the change can be attempted.
+     */
+    static CompletableFuture<Void> prepare(EtcdCall call, Predicate<Accounts> canSucceed) {
+        return call.caughtUp()
+                .thenCompose(
+                        _ ->
+                                accounts(call).isEnabled() || !canSucceed.test(accounts(call))
+                                        ? completedFuture(null)
+                                        : open(call));
+    }
+
+    private static CompletableFuture<Void> open(EtcdCall call) {
+        var request = EnableAuthRequest.newBuilder().setOpen(true).build();
+        var opened =
+                EtcdErrors.replace(
+                        call.ask(AuthGrpc.getEnableMethod(), request),
+                        ErrorReason.PERMISSION_DENIED,
+                        NOT_FIRST_USER);
+        return EtcdErrors.recover(opened, ErrorReason.ACCOUNT_EXISTS, () -> null)
+                .thenCompose(_ -> call.caughtUp());
+    }
+
+    static CompletableFuture<Etcd.AuthenticateResponse> authenticate(
+            EtcdCall call, Etcd.AuthenticateRequest request) {
+        var signIn =
+                SignInRequest.newBuilder()
+                        .setUser(request.getName())
+                        .setPassword(request.getPassword())
+                        .setSliding(true)
+                        .build();
+        CompletableFuture<Void> current = isOpen(call) ? call.caughtUp() : completedFuture(null);
+        return current.thenCompose(
+                        _ -> {
+                            if (isOpen(call)) throw EtcdError.AUTH_OFF.exception();
+                            return call.ask(AuthGrpc.getSignInMethod(), signIn);
+                        })
+                .thenApply(
+                        signedIn ->
+                                Etcd.AuthenticateResponse.newBuilder()
+                                        .setHeader(call.node().header())
+                                        .setToken(signedIn.getToken())
+                                        .build());
+    }
+
+    static CompletableFuture<Etcd.AuthStatusResponse> status(EtcdCall call) {
+        return call.ask(AuthGrpc.getStatusMethod(), AuthStatusRequest.getDefaultInstance())
+                .thenApply(
+                        status ->
+                                Etcd.AuthStatusResponse.newBuilder()
+                                        .setHeader(call.node().header())
+                                        .setEnabled(status.getEnabled() && !isOpen(call))
+                                        .build());
+    }
+
+    /** Enables authentication by revoking all of anonymous's roles. */
+    static CompletableFuture<Etcd.HeaderResponse> enable(EtcdCall call) {
+        return call.caughtUp()
+                .thenCompose(
+                        _ -> {
+                            boolean isOff = isOpen(call) || !accounts(call).isEnabled();
+                            if (isOff && !canRootSignIn(call)) throw EtcdError.NO_ROOT.exception();
+                            if (isOpen(call) && !accounts(call).hasRoleRoot(User.ROOT))
+                                throw EtcdError.ROOT_LACKS_ROLE.exception();
+                            return prepare(call, _ -> true);
+                        })
+                .thenCompose(_ -> EtcdAuth.user(call, User.ANONYMOUS))
+                .thenCompose(anonymous -> revokeAll(call, anonymous.getRolesList()));
+    }
+
+    /** Whether root has a password, or the caller has a certificate and so can get one for root. */
+    private static boolean canRootSignIn(EtcdCall call) {
+        return accounts(call)
+                .named(User.ROOT)
+                .filter(root -> !root.passwordHash().isEmpty() || call.hasCertificate())
+                .isPresent();
+    }
+
+    /** Revokes anonymous's roles. Root goes last, because the caller may be anonymous. */
+    private static CompletableFuture<Etcd.HeaderResponse> revokeAll(
+            EtcdCall call, List<String> roles) {
+        var revoked = completedFuture(EtcdApi.response(call.node().header()));
+        var rootLast = Comparator.<String, Boolean>comparing(AccountEditor.ROOT_ROLE::equals);
+        for (String role : roles.stream().sorted(rootLast).toList())
+            revoked = revoked.thenCompose(_ -> EtcdAuth.revokeRole(call, User.ANONYMOUS, role));
+        return revoked;
+    }
+
+    static CompletableFuture<Etcd.HeaderResponse> disable(EtcdCall call) {
+        return EtcdErrors.recover(
+                        call.ask(
+                                        AuthGrpc.getDisableMethod(),
+                                        DisableAuthRequest.getDefaultInstance())
+                                .thenCompose(done -> call.applied(done.getHeader())),
+                        ErrorReason.USERS_OFF,
+                        call.node()::header)
+                .thenApply(EtcdApi::response);
+    }
+}

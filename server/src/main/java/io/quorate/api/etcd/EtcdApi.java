@@ -1,0 +1,427 @@
+package io.quorate.api.etcd;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.ServiceDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
+import io.netty.channel.EventLoop;
+import io.quorate.api.group.ViewReads;
+import io.quorate.auth.RightsSync;
+import io.quorate.call.memory.ResponseBudget;
+import io.quorate.core.access.Accounts;
+import io.quorate.core.engine.EngineView;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.etcd.AuthGrpc;
+import io.quorate.etcd.ClusterGrpc;
+import io.quorate.etcd.ElectionGrpc;
+import io.quorate.etcd.Etcd;
+import io.quorate.etcd.KVGrpc;
+import io.quorate.etcd.LeaseGrpc;
+import io.quorate.etcd.LockGrpc;
+import io.quorate.etcd.MaintenanceGrpc;
+import io.quorate.etcd.WatchGrpc;
+import io.quorate.peer.LocalNodeInfo;
+import io.quorate.replica.api.ReplicaMailbox;
+import io.quorate.transport.Responses;
+import io.quorate.v1.Member;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** The services of etcd's v3 API. Runs on the event loop. */
+public final class EtcdApi {
+
+    private static final Logger LOG = LoggerFactory.getLogger(EtcdApi.class);
+
+    /** The methods for inspecting one member, which it serves even while turning clients away. */
+    private static final Set<String> OF_OPERATORS = Set.of("Status", "Alarm", "MemberList");
+
+    private static final List<ServiceDescriptor> SERVICES =
+            List.of(
+                    KVGrpc.getServiceDescriptor(),
+                    WatchGrpc.getServiceDescriptor(),
+                    LeaseGrpc.getServiceDescriptor(),
+                    ClusterGrpc.getServiceDescriptor(),
+                    MaintenanceGrpc.getServiceDescriptor(),
+                    AuthGrpc.getServiceDescriptor(),
+                    LockGrpc.getServiceDescriptor(),
+                    ElectionGrpc.getServiceDescriptor());
+
+    /** The alternative to suggest for each etcd method that is not supported. */
+    private static final Map<String, String> INSTEAD =
+            Map.of(
+                    "MemberAdd",
+                    "kvctl member add",
+                    "MemberUpdate",
+                    "kvctl member update",
+                    "Snapshot",
+                    "kvctl snapshot save",
+                    "Downgrade",
+                    "a restart with the older kvd");
+
+    /**
+     * The parts of group 1 that etcd's API reads directly.
+     *
+     * @param isFenced whether the node's site has stopped, so that no election will help
+     * @param isRemoved whether the node was removed from the cluster
+     */
+    public record FirstGroup(
+            KeyValueMachine state,
+            EngineView engine,
+            ReplicaMailbox mailbox,
+            ViewReads reads,
+            Supplier<List<Member>> members,
+            BooleanSupplier isFenced,
+            BooleanSupplier isRemoved) {
+
+        boolean mayGetLeader() {
+            return !isFenced.getAsBoolean() && !isRemoved.getAsBoolean();
+        }
+
+        boolean hasLeader() {
+            return engine.leader().isPresent() && !isFenced.getAsBoolean();
+        }
+    }
+
+    private final Function<FirstGroup, EtcdNode> newNode;
+    private final Map<String, ServerCallHandler<?, ?>> handlers = new HashMap<>();
+    private volatile Optional<EtcdNode> node = Optional.empty();
+
+    /**
+     * @param own the services of Quorate's API, wrapped in authorization
+     * @param version the version of etcd that members report
+     */
+    public EtcdApi(
+            EventLoop loop,
+            LocalNodeInfo self,
+            List<ServerServiceDefinition> own,
+            RightsSync sync,
+            ResponseBudget responses,
+            String version) {
+        Map<String, ServerCallHandler<?, ?>> byName = new HashMap<>();
+        for (ServerServiceDefinition service : own) {
+            for (var method : service.getMethods())
+                byName.put(
+                        method.getMethodDescriptor().getFullMethodName(),
+                        method.getServerCallHandler());
+        }
+        newNode =
+                first ->
+                        new EtcdNode(
+                                loop,
+                                byName,
+                                first,
+                                sync,
+                                new EtcdAvailability(loop, first, sync),
+                                responses,
+                                self.clusterId(),
+                                EtcdNode.memberId(self.node().name()),
+                                version);
+        addKeys(new PartialRevisions(loop, responses.bytesMax() / 6));
+        addLeasesAndLocks();
+        addCluster();
+        addUsers();
+    }
+
+    private void addKeys(PartialRevisions partial) {
+        var kv = new EtcdKv();
+        ofData(KVGrpc.getRangeMethod(), kv::range);
+        ofData(KVGrpc.getPutMethod(), kv::put);
+        ofData(KVGrpc.getDeleteRangeMethod(), kv::delete);
+        ofData(KVGrpc.getTxnMethod(), kv::txn);
+        ofData(KVGrpc.getCompactMethod(), kv::compact);
+
+        add(
+                WatchGrpc.getWatchMethod(),
+                (call, headers) ->
+                        ServerCalls.asyncBidiStreamingCall(
+                                responses ->
+                                        new EtcdWatchStream(
+                                                call, stream(responses), headers, partial)));
+    }
+
+    private void addLeasesAndLocks() {
+        ofData(LeaseGrpc.getLeaseGrantMethod(), EtcdLeases::grant);
+        ofData(LeaseGrpc.getLeaseRevokeMethod(), EtcdLeases::revoke);
+        ofData(LeaseGrpc.getLeaseTimeToLiveMethod(), EtcdLeases::timeToLive);
+        ofData(LeaseGrpc.getLeaseLeasesMethod(), (call, _) -> EtcdLeases.list(call));
+        add(
+                LeaseGrpc.getLeaseKeepAliveMethod(),
+                (call, _) ->
+                        ServerCalls.asyncBidiStreamingCall(
+                                responses -> new KeepAliveStream(call, stream(responses))));
+        ofData(LockGrpc.getLockMethod(), EtcdLocks::lock);
+        ofData(LockGrpc.getUnlockMethod(), EtcdLocks::unlock);
+        ofData(ElectionGrpc.getCampaignMethod(), EtcdLocks::campaign);
+        ofData(ElectionGrpc.getProclaimMethod(), EtcdLocks::proclaim);
+        ofData(ElectionGrpc.getLeaderMethod(), EtcdLocks::leader);
+        ofData(ElectionGrpc.getResignMethod(), EtcdLocks::resign);
+        add(
+                ElectionGrpc.getObserveMethod(),
+                (call, _) ->
+                        ServerCalls.asyncServerStreamingCall(
+                                (request, responses) ->
+                                        EtcdLocks.observe(call, request, stream(responses))));
+    }
+
+    private void addCluster() {
+        unary(ClusterGrpc.getMemberListMethod(), (call, _) -> EtcdCluster.members(call));
+        unary(ClusterGrpc.getMemberRemoveMethod(), EtcdCluster::remove);
+        unary(ClusterGrpc.getMemberPromoteMethod(), EtcdCluster::promote);
+        unary(MaintenanceGrpc.getStatusMethod(), (call, _) -> EtcdCluster.ofMember(call));
+        unary(MaintenanceGrpc.getAlarmMethod(), EtcdCluster::alarm);
+        unary(MaintenanceGrpc.getDefragmentMethod(), (call, _) -> EtcdCluster.defragment(call));
+        unary(MaintenanceGrpc.getMoveLeaderMethod(), EtcdCluster::moveLeader);
+        ofData(MaintenanceGrpc.getHashMethod(), (call, _) -> EtcdCluster.hash(call, 0));
+        ofData(
+                MaintenanceGrpc.getHashKVMethod(),
+                (call, request) -> EtcdCluster.hash(call, request.getRevision()));
+    }
+
+    private void addUsers() {
+        unary(AuthGrpc.getAuthenticateMethod(), AuthSwitch::authenticate);
+        unary(AuthGrpc.getAuthStatusMethod(), (call, _) -> AuthSwitch.status(call));
+        unary(AuthGrpc.getAuthEnableMethod(), (call, _) -> AuthSwitch.enable(call));
+        unary(AuthGrpc.getAuthDisableMethod(), (call, _) -> AuthSwitch.disable(call));
+        ofAccounts(AuthGrpc.getUserAddMethod(), (_, _) -> true, EtcdAuth::addUser);
+        unary(AuthGrpc.getUserGetMethod(), EtcdAuth::getUser);
+        unary(AuthGrpc.getUserListMethod(), (call, _) -> EtcdAuth.listUsers(call));
+        ofAccounts(
+                AuthGrpc.getUserDeleteMethod(),
+                (all, its) -> all.named(its.getName()).isPresent(),
+                EtcdAuth::deleteUser);
+        ofAccounts(
+                AuthGrpc.getUserChangePasswordMethod(),
+                (all, its) -> all.named(its.getName()).isPresent(),
+                EtcdAuth::setPassword);
+        ofAccounts(
+                AuthGrpc.getUserGrantRoleMethod(),
+                (all, its) -> all.named(its.getUser()).isPresent(),
+                EtcdAuth::grantRole);
+        ofAccounts(
+                AuthGrpc.getUserRevokeRoleMethod(),
+                (all, its) -> all.named(its.getName()).isPresent(),
+                (call, its) -> EtcdAuth.revokeRole(call, its.getName(), its.getRole()));
+        ofAccounts(AuthGrpc.getRoleAddMethod(), (_, _) -> true, EtcdAuth::addRole);
+        unary(AuthGrpc.getRoleGetMethod(), EtcdAuth::getRole);
+        unary(AuthGrpc.getRoleListMethod(), (call, _) -> EtcdAuth.listRoles(call));
+        ofAccounts(
+                AuthGrpc.getRoleDeleteMethod(),
+                (all, its) -> all.roles().containsKey(its.getRole()),
+                EtcdAuth::deleteRole);
+        ofAccounts(
+                AuthGrpc.getRoleGrantPermissionMethod(),
+                (all, its) -> all.roles().containsKey(its.getName()),
+                EtcdAuth::grant);
+        ofAccounts(
+                AuthGrpc.getRoleRevokePermissionMethod(),
+                (all, its) -> all.roles().containsKey(its.getRole()),
+                EtcdAuth::revoke);
+    }
+
+    /** A call's credential, in the form of an authorization header value. */
+    public static Optional<String> authorization(Metadata headers) {
+        return EtcdCall.authorization(headers);
+    }
+
+    /** Whether this member turns etcd's clients away until it has caught up. Any thread may ask. */
+    public boolean isCatchingUp() {
+        return node.filter(its -> its.availability().wasBehind()).isPresent();
+    }
+
+    /** Starts serving calls, once group 1 is open. */
+    public void serve(FirstGroup first) {
+        node = Optional.of(newNode.apply(first));
+        node.get().loop().execute(node.get().availability()::check);
+    }
+
+    /**
+     * Whether a call that asks for a leader waits for an election instead of failing at once. Go's
+     * client ends a stream for good after "no leader", also if only its sign-in gets that error.
+     */
+    private static boolean waitsForElection(MethodDescriptor<?, ?> method, FirstGroup first) {
+        return first.mayGetLeader()
+                && (!method.getType().serverSendsOneMessage()
+                        || method.equals(AuthGrpc.getAuthenticateMethod()));
+    }
+
+    /**
+     * @param before the interceptors, in the order in which they see each call
+     */
+    public List<ServerServiceDefinition> services(List<ServerInterceptor> before) {
+        List<ServerServiceDefinition> services = new ArrayList<>();
+        for (ServiceDescriptor descriptor : SERVICES) {
+            var service = ServerServiceDefinition.builder(descriptor);
+            for (MethodDescriptor<?, ?> method : descriptor.getMethods()) bind(service, method);
+            services.add(
+                    ServerInterceptors.intercept(
+                            ServerInterceptors.interceptForward(service.build(), before),
+                            new EtcdErrors()));
+        }
+        return services;
+    }
+
+    @SuppressWarnings("unchecked") // Methods with the same name have the same types.
+    private <Q, A> void bind(
+            ServerServiceDefinition.Builder service, MethodDescriptor<Q, A> method) {
+        String instead = INSTEAD.get(method.getBareMethodName());
+        ServerCallHandler<Q, A> refusal =
+                (call, _) -> refuse(call, unimplemented("use " + instead).getStatus());
+        service.addMethod(
+                method,
+                (ServerCallHandler<Q, A>)
+                        handlers.getOrDefault(method.getFullMethodName(), refusal));
+    }
+
+    private static <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, Status why) {
+        call.close(why, new Metadata());
+        return new ServerCall.Listener<>() {};
+    }
+
+    static StatusRuntimeException unimplemented(String advice) {
+        return Status.UNIMPLEMENTED
+                .withDescription("Quorate does not serve this call of etcd: " + advice)
+                .asRuntimeException();
+    }
+
+    private <Q, A> void ofData(
+            MethodDescriptor<Q, A> method, BiFunction<EtcdCall, Q, CompletableFuture<A>> serve) {
+        unary(
+                method,
+                (call, request) -> call.isAdmitted().thenCompose(_ -> serve.apply(call, request)));
+    }
+
+    /** Registers a method that changes users or roles, and may first have to turn users on. */
+    private <Q, A> void ofAccounts(
+            MethodDescriptor<Q, A> method,
+            BiPredicate<Accounts, Q> canSucceed,
+            BiFunction<EtcdCall, Q, CompletableFuture<A>> serve) {
+        unary(
+                method,
+                (call, request) ->
+                        AuthSwitch.prepare(call, accounts -> canSucceed.test(accounts, request))
+                                .thenCompose(_ -> serve.apply(call, request)));
+    }
+
+    /**
+     * @param serve may throw a gRPC error, which fails the call
+     */
+    private <Q, A> void unary(
+            MethodDescriptor<Q, A> method, BiFunction<EtcdCall, Q, CompletableFuture<A>> serve) {
+        add(
+                method,
+                (call, _) ->
+                        ServerCalls.asyncUnaryCall(
+                                (request, responses) ->
+                                        whenDone(
+                                                call,
+                                                completedFuture(request)
+                                                        .thenCompose(its -> serve.apply(call, its)),
+                                                responses,
+                                                response -> Responses.send(responses, response))));
+    }
+
+    private <Q, A> void add(
+            MethodDescriptor<Q, A> method,
+            BiFunction<EtcdCall, Metadata, ServerCallHandler<Q, A>> handler) {
+        ServerCallHandler<Q, A> start =
+                (client, headers) -> {
+                    if (node.isEmpty()
+                            || (node.get().availability().turnsAway()
+                                    && !OF_OPERATORS.contains(method.getBareMethodName())))
+                        return refuse(client, EtcdAvailability.TURNED_AWAY);
+                    FirstGroup first = node.get().first();
+                    if (EtcdCall.needsLeader(headers)
+                            && !first.hasLeader()
+                            && !waitsForElection(method, first))
+                        return refuse(client, EtcdError.NO_LEADER.status());
+                    var call = new EtcdCall(node.get(), client, headers);
+                    return new SimpleForwardingServerCallListener<>(
+                            handler.apply(call, headers).startCall(client, headers)) {
+                        @Override
+                        public void onCancel() {
+                            call.end();
+                            super.onCancel();
+                        }
+
+                        @Override
+                        public void onComplete() {
+                            call.end();
+                            super.onComplete();
+                        }
+                    };
+                };
+        handlers.put(method.getFullMethodName(), start);
+    }
+
+    /** Sets an empty cancel handler, so that gRPC drops a late response instead of throwing. */
+    private static <A> ServerCallStreamObserver<A> stream(StreamObserver<A> responses) {
+        var stream = (ServerCallStreamObserver<A>) responses;
+        stream.setOnCancelHandler(() -> {});
+        return stream;
+    }
+
+    /** Passes a successful result to {@code then}, or ends the call with the failure. */
+    static <T> void whenDone(
+            EtcdCall call,
+            CompletableFuture<T> result,
+            StreamObserver<?> responses,
+            Consumer<T> then) {
+        var _ =
+                result.thenAccept(
+                                its -> {
+                                    if (!call.hasEnded()) then.accept(its);
+                                })
+                        .exceptionally(
+                                why -> {
+                                    fail(call, responses, status(why));
+                                    return null;
+                                });
+    }
+
+    private static StatusRuntimeException status(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        if (cause instanceof StatusRuntimeException status) return status;
+        LOG.error("a call of etcd's API has failed", cause);
+        return Status.INTERNAL
+                .withDescription("the call has failed; see the member's log")
+                .asRuntimeException();
+    }
+
+    static void fail(EtcdCall call, StreamObserver<?> responses, StatusRuntimeException why) {
+        if (call.hasEnded()) return;
+        call.end();
+        Responses.fail(responses, why);
+    }
+
+    static Etcd.HeaderResponse response(Etcd.ResponseHeader header) {
+        return Etcd.HeaderResponse.newBuilder().setHeader(header).build();
+    }
+}

@@ -1,0 +1,315 @@
+package io.quorate.api.etcd;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.function.Predicate.not;
+
+import com.google.protobuf.Message;
+
+import io.grpc.MethodDescriptor;
+import io.quorate.api.users.RolesService;
+import io.quorate.api.users.UsersService;
+import io.quorate.core.access.AccountEditor;
+import io.quorate.core.access.User;
+import io.quorate.etcd.Etcd;
+import io.quorate.v1.AccountsResponse;
+import io.quorate.v1.AddUserRequest;
+import io.quorate.v1.ErrorReason;
+import io.quorate.v1.ListRolesRequest;
+import io.quorate.v1.ListRolesResponse;
+import io.quorate.v1.ListUsersRequest;
+import io.quorate.v1.ListUsersResponse;
+import io.quorate.v1.Right;
+import io.quorate.v1.RoleDescription;
+import io.quorate.v1.RoleGrant;
+import io.quorate.v1.RoleGrantRequest;
+import io.quorate.v1.RoleRequest;
+import io.quorate.v1.RolesGrpc;
+import io.quorate.v1.SetPasswordRequest;
+import io.quorate.v1.UserDescription;
+import io.quorate.v1.UserRequest;
+import io.quorate.v1.UserRoleRequest;
+import io.quorate.v1.UsersGrpc;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * etcd's calls for users and roles, built on Quorate's. Lists leave out the user anonymous and its
+ * role. Runs on the event loop.
+ */
+final class EtcdAuth {
+
+    private EtcdAuth() {}
+
+    /**
+     * Adds a user. Quorate creates root itself, so during setup adding root only sets its password.
+     */
+    static CompletableFuture<Etcd.HeaderResponse> addUser(
+            EtcdCall call, Etcd.UserPasswordRequest request) {
+        boolean isNewRoot =
+                request.getName().equals(User.ROOT)
+                        && AuthSwitch.accounts(call)
+                                .named(User.ROOT)
+                                .filter(its -> its.passwordHash().isEmpty())
+                                .isPresent();
+        if (isNewRoot && AuthSwitch.isOpen(call))
+            return request.getPassword().isEmpty() ? unchanged(call) : setPassword(call, request);
+        var add =
+                AddUserRequest.newBuilder()
+                        .setName(request.getName())
+                        .setPassword(request.getPassword());
+        return change(call, UsersGrpc.getAddMethod(), add.build(), EtcdError.USER_EXISTS);
+    }
+
+    static CompletableFuture<Etcd.HeaderResponse> deleteUser(
+            EtcdCall call, Etcd.NameRequest request) {
+        return change(
+                call,
+                UsersGrpc.getDeleteMethod(),
+                UserRequest.newBuilder().setName(request.getName()).build(),
+                EtcdError.USER_NOT_FOUND);
+    }
+
+    static CompletableFuture<Etcd.HeaderResponse> setPassword(
+            EtcdCall call, Etcd.UserPasswordRequest request) {
+        var set =
+                SetPasswordRequest.newBuilder()
+                        .setName(request.getName())
+                        .setPassword(request.getPassword());
+        return change(
+                call, UsersGrpc.getSetPasswordMethod(), set.build(), EtcdError.USER_NOT_FOUND);
+    }
+
+    static CompletableFuture<Etcd.HeaderResponse> grantRole(
+            EtcdCall call, Etcd.UserGrantRoleRequest request) {
+        var grant =
+                UserRoleRequest.newBuilder().setName(request.getUser()).setRole(request.getRole());
+        return user(call, request.getUser())
+                .thenCompose(
+                        _ ->
+                                change(
+                                        call,
+                                        UsersGrpc.getGrantRoleMethod(),
+                                        grant.build(),
+                                        EtcdError.ROLE_NOT_FOUND));
+    }
+
+    static CompletableFuture<Etcd.HeaderResponse> revokeRole(
+            EtcdCall call, String user, String role) {
+        var revoke = UserRoleRequest.newBuilder().setName(user).setRole(role);
+        return user(call, user)
+                .thenCompose(
+                        found -> {
+                            if (!found.getRolesList().contains(role))
+                                throw EtcdError.ROLE_NOT_GRANTED.exception();
+                            return change(
+                                    call,
+                                    UsersGrpc.getRevokeRoleMethod(),
+                                    revoke.build(),
+                                    EtcdError.ROLE_NOT_GRANTED);
+                        });
+    }
+
+    static CompletableFuture<Etcd.RolesResponse> getUser(EtcdCall call, Etcd.NameRequest request) {
+        return user(call, request.getName())
+                .thenApply(
+                        user ->
+                                Etcd.RolesResponse.newBuilder()
+                                        .setHeader(call.node().header())
+                                        .addAllRoles(user.getRolesList())
+                                        .build());
+    }
+
+    static CompletableFuture<Etcd.UsersResponse> listUsers(EtcdCall call) {
+        return users(call)
+                .thenApply(users -> users.stream().map(UserDescription::getName))
+                .thenApply(names -> names.filter(not(User.ANONYMOUS::equals)))
+                .thenApply(
+                        names ->
+                                Etcd.UsersResponse.newBuilder()
+                                        .setHeader(call.node().header())
+                                        .addAllUsers(names.toList())
+                                        .build());
+    }
+
+    static CompletableFuture<Etcd.RolesResponse> listRoles(EtcdCall call) {
+        return roles(call)
+                .thenApply(roles -> roles.stream().map(RoleDescription::getName))
+                .thenApply(names -> names.filter(not(AccountEditor.UNRESTRICTED_ROLE::equals)))
+                .thenApply(
+                        names ->
+                                Etcd.RolesResponse.newBuilder()
+                                        .setHeader(call.node().header())
+                                        .addAllRoles(names.toList())
+                                        .build());
+    }
+
+    static CompletableFuture<Etcd.HeaderResponse> addRole(EtcdCall call, Etcd.NameRequest request) {
+        if (request.getName().equals(AccountEditor.ROOT_ROLE) && AuthSwitch.isOpen(call))
+            return unchanged(call);
+        return change(
+                call,
+                RolesGrpc.getAddMethod(),
+                RoleRequest.newBuilder().setName(request.getName()).build(),
+                EtcdError.ROLE_EXISTS);
+    }
+
+    /** Deletes a role. During setup, the role root is only revoked from all users but anonymous. */
+    static CompletableFuture<Etcd.HeaderResponse> deleteRole(
+            EtcdCall call, Etcd.RoleRequest request) {
+        if (request.getRole().equals(AccountEditor.ROOT_ROLE) && AuthSwitch.isOpen(call)) {
+            CompletableFuture<Etcd.HeaderResponse> revoked = unchanged(call);
+            for (User user : AuthSwitch.accounts(call).users().values()) {
+                if (!user.caller().isAnonymous() && user.roles().contains(request.getRole()))
+                    revoked =
+                            revoked.thenCompose(
+                                    _ -> revokeRole(call, user.name(), request.getRole()));
+            }
+            return revoked;
+        }
+        return change(
+                call,
+                RolesGrpc.getDeleteMethod(),
+                RoleRequest.newBuilder().setName(request.getRole()).build(),
+                EtcdError.ROLE_NOT_FOUND);
+    }
+
+    static CompletableFuture<Etcd.PermissionsResponse> getRole(
+            EtcdCall call, Etcd.RoleRequest request) {
+        return grants(call, request.getRole())
+                .thenApply(
+                        grants ->
+                                Etcd.PermissionsResponse.newBuilder()
+                                        .setHeader(call.node().header())
+                                        .addAllPerm(Permissions.toEtcd(grants))
+                                        .build());
+    }
+
+    /** Ignores a permission change to the role root, which may do everything, as in etcd. */
+    private static CompletableFuture<Etcd.HeaderResponse> ofRoleRoot(EtcdCall call) {
+        return grants(call, AccountEditor.ROOT_ROLE).thenCompose(_ -> unchanged(call));
+    }
+
+    /** Grants a permission, replacing the one that the role has for the same keys. */
+    static CompletableFuture<Etcd.HeaderResponse> grant(
+            EtcdCall call, Etcd.RoleGrantPermissionRequest request) {
+        Etcd.Permission permission = request.getPerm();
+        List<RoleGrant> wanted = Permissions.toGrants(permission);
+        if (request.getName().equals(AccountEditor.ROOT_ROLE)) return ofRoleRoot(call);
+        List<Right> rights = wanted.stream().map(RoleGrant::getRight).toList();
+        return grants(call, request.getName())
+                .thenCompose(
+                        held -> {
+                            List<RoleGrant> surplus =
+                                    Permissions.onKeys(
+                                                    held,
+                                                    permission.getKey(),
+                                                    permission.getRangeEnd())
+                                            .stream()
+                                            .filter(grant -> !rights.contains(grant.getRight()))
+                                            .toList();
+                            var granted =
+                                    change(
+                                            call,
+                                            RolesGrpc.getGrantMethod(),
+                                            request.getName(),
+                                            wanted);
+                            return surplus.isEmpty()
+                                    ? granted
+                                    : granted.thenCompose(
+                                            _ ->
+                                                    change(
+                                                            call,
+                                                            RolesGrpc.getRevokeMethod(),
+                                                            request.getName(),
+                                                            surplus));
+                        });
+    }
+
+    static CompletableFuture<Etcd.HeaderResponse> revoke(
+            EtcdCall call, Etcd.RoleRevokePermissionRequest request) {
+        if (request.getRole().equals(AccountEditor.ROOT_ROLE)) return ofRoleRoot(call);
+        return grants(call, request.getRole())
+                .thenCompose(
+                        held -> {
+                            List<RoleGrant> named =
+                                    Permissions.onKeys(
+                                            held, request.getKey(), request.getRangeEnd());
+                            if (named.isEmpty()) throw EtcdError.PERMISSION_NOT_GRANTED.exception();
+                            return change(
+                                    call, RolesGrpc.getRevokeMethod(), request.getRole(), named);
+                        });
+    }
+
+    /** Lists the users. As in etcd, anybody may see users and roles while authentication is off. */
+    private static CompletableFuture<List<UserDescription>> users(EtcdCall call) {
+        return EtcdErrors.recover(
+                        call.ask(UsersGrpc.getListMethod(), ListUsersRequest.getDefaultInstance()),
+                        ErrorReason.USERS_OFF,
+                        () -> UsersService.describe(AuthSwitch.accounts(call)).build())
+                .thenApply(ListUsersResponse::getUsersList);
+    }
+
+    private static CompletableFuture<List<RoleDescription>> roles(EtcdCall call) {
+        return EtcdErrors.recover(
+                        call.ask(RolesGrpc.getListMethod(), ListRolesRequest.getDefaultInstance()),
+                        ErrorReason.USERS_OFF,
+                        () -> RolesService.describe(call.node().first().state()).build())
+                .thenApply(ListRolesResponse::getRolesList);
+    }
+
+    private static CompletableFuture<Etcd.HeaderResponse> unchanged(EtcdCall call) {
+        return completedFuture(EtcdApi.response(call.node().header()));
+    }
+
+    static CompletableFuture<UserDescription> user(EtcdCall call, String name) {
+        return users(call)
+                .thenApply(
+                        users ->
+                                users.stream()
+                                        .filter(its -> its.getName().equals(name))
+                                        .findAny()
+                                        .orElseThrow(EtcdError.USER_NOT_FOUND::exception));
+    }
+
+    private static CompletableFuture<List<RoleGrant>> grants(EtcdCall call, String role) {
+        return roles(call)
+                .thenApply(
+                        roles ->
+                                roles.stream()
+                                        .filter(its -> its.getName().equals(role))
+                                        .findAny()
+                                        .orElseThrow(EtcdError.ROLE_NOT_FOUND::exception)
+                                        .getGrantsList());
+    }
+
+    private static CompletableFuture<Etcd.HeaderResponse> change(
+            EtcdCall call,
+            MethodDescriptor<RoleGrantRequest, AccountsResponse> method,
+            String role,
+            List<RoleGrant> grants) {
+        return change(
+                call,
+                method,
+                RoleGrantRequest.newBuilder().setName(role).addAllGrants(grants).build(),
+                EtcdError.ROLE_NOT_FOUND);
+    }
+
+    /**
+     * @param ofName the error to return if the name is already taken, or unknown
+     */
+    private static <Q extends Message> CompletableFuture<Etcd.HeaderResponse> change(
+            EtcdCall call,
+            MethodDescriptor<Q, AccountsResponse> method,
+            Q request,
+            EtcdError ofName) {
+        var done = call.ask(method, request);
+        for (ErrorReason reason :
+                List.of(
+                        ErrorReason.ACCOUNT_EXISTS,
+                        ErrorReason.ACCOUNT_NOT_FOUND,
+                        ErrorReason.USERS_OFF))
+            done = EtcdErrors.replace(done, reason, ofName.status());
+        return done.thenCompose(its -> call.applied(its.getHeader())).thenApply(EtcdApi::response);
+    }
+}

@@ -1,0 +1,104 @@
+package io.quorate.api.etcd;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.grpc.Status;
+import io.netty.channel.EventLoop;
+import io.quorate.auth.RightsSync;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Decides whether this member accepts etcd's clients. They spread their calls over all members that
+ * respond, and expect none from a member that is catching up after its start, or was removed. Runs
+ * on the event loop.
+ */
+final class EtcdAvailability {
+
+    /** The only error after which etcd's Go client retries a write, at its next endpoint. */
+    static final Status TURNED_AWAY =
+            Status.UNAVAILABLE.withDescription("there is no connection available");
+
+    /** How long after its start a member without a leader lets calls wait for one. */
+    private static final long STARTING_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** A member counts as far behind if it has had a leader this long and has not caught up. */
+    private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private static final long CHECK_MILLIS = 50;
+
+    private final EventLoop loop;
+    private final EtcdApi.FirstGroup first;
+    private final RightsSync sync;
+    private final long startNanos = System.nanoTime();
+
+    /** Completes when calls stop waiting for this member to catch up. */
+    private final CompletableFuture<Void> settled = new CompletableFuture<>();
+
+    private long leaderlessNanos = startNanos;
+    private boolean hasCaughtUp;
+    private boolean isReading;
+    private volatile boolean wasBehind;
+
+    EtcdAvailability(EventLoop loop, EtcdApi.FirstGroup first, RightsSync sync) {
+        this.loop = loop;
+        this.first = first;
+        this.sync = sync;
+    }
+
+    /** Checks whether this member has caught up, and reschedules itself until it has. */
+    void check() {
+        if (!first.hasLeader()) leaderlessNanos = System.nanoTime();
+        else if (!isReading && !hasCaughtUp) read();
+        if (isBehind() || !first.mayGetLeader() || (!isStarting() && !first.hasLeader()))
+            settled.complete(null);
+        wasBehind = isBehind();
+        if (hasCaughtUp || loop.isShuttingDown()) return;
+        var _ = loop.schedule(this::check, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void read() {
+        isReading = true;
+        sync.catchUp(
+                isCurrent -> {
+                    isReading = false;
+                    hasCaughtUp = isCurrent;
+                    if (!isCurrent) return;
+                    wasBehind = false;
+                    settled.complete(null);
+                });
+    }
+
+    private boolean isStarting() {
+        return System.nanoTime() - startNanos < STARTING_NANOS;
+    }
+
+    /**
+     * Whether this member is far behind. One without a leader is not: it cannot catch up, so it
+     * serves what needs no leader.
+     */
+    private boolean isBehind() {
+        return !hasCaughtUp
+                && first.hasLeader()
+                && System.nanoTime() - leaderlessNanos >= CATCH_UP_NANOS;
+    }
+
+    /** Whether the last check found this member far behind. Any thread may call this. */
+    boolean wasBehind() {
+        return wasBehind;
+    }
+
+    boolean turnsAway() {
+        return first.isRemoved().getAsBoolean() || isBehind();
+    }
+
+    /** Completes when a call may read or write keys, or fails as {@link #TURNED_AWAY}. */
+    CompletableFuture<Void> admit() {
+        if (hasCaughtUp && !turnsAway()) return completedFuture(null);
+        return settled.thenRun(
+                () -> {
+                    if (turnsAway()) throw TURNED_AWAY.asRuntimeException();
+                });
+    }
+}

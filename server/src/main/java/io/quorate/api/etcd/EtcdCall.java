@@ -1,0 +1,439 @@
+package io.quorate.api.etcd;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.google.protobuf.Message;
+
+import io.grpc.Attributes;
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.quorate.call.GrpcErrors;
+import io.quorate.call.memory.CallMeter;
+import io.quorate.core.command.Keyspaces;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.etcd.Etcd;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReadCallback;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaPosition;
+import io.quorate.transport.RemoteEnd;
+import io.quorate.v1.AddUserRequest;
+import io.quorate.v1.AlterKeyspaceRequest;
+import io.quorate.v1.CampaignRequest;
+import io.quorate.v1.ErrorDetail;
+import io.quorate.v1.ErrorReason;
+import io.quorate.v1.GetRequest;
+import io.quorate.v1.KeepLeaseRequest;
+import io.quorate.v1.KeyspacesGrpc;
+import io.quorate.v1.LockRequest;
+import io.quorate.v1.OperationOutcome;
+import io.quorate.v1.RangeRequest;
+import io.quorate.v1.ResponseHeader;
+import io.quorate.v1.SetPasswordRequest;
+import io.quorate.v1.SignInRequest;
+import io.quorate.v1.TimeToLiveRequest;
+import io.quorate.wire.AuthorizationHeader;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/**
+ * One call of an etcd client. It makes calls of Quorate's API on that client's behalf, and cancels
+ * them when the client leaves. Runs on the event loop, where all its futures complete too.
+ */
+final class EtcdCall {
+
+    /**
+     * How long to retry, as long as etcd itself waits. This covers an election, because etcd's
+     * clients do not retry writes.
+     */
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(7);
+
+    private static final long RETRY_MILLIS = 25;
+
+    /** The timeout of one idempotent attempt, in case the leader is frozen. */
+    private static final long ATTEMPT_MILLIS = 2_000;
+
+    /** The timeout of a call with a password, whose hash may queue for seconds on a busy member. */
+    private static final long PASSWORD_MILLIS = 30_000;
+
+    private static final Metadata.Key<String> TOKEN =
+            Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+
+    private static final Metadata.Key<String> NEEDS_LEADER =
+            Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
+
+    private final EtcdNode node;
+    private final Attributes connection;
+    private final Optional<String> authorization;
+    private final Context context;
+    private final Set<Exchange<?, ?>> open = new LinkedHashSet<>();
+    private Runnable onEnd = () -> {};
+    private boolean hasEnded;
+
+    EtcdCall(EtcdNode node, ServerCall<?, ?> call, Metadata headers) {
+        this(node, call.getAttributes(), authorization(headers), Context.current());
+    }
+
+    EtcdCall(
+            EtcdNode node, Attributes connection, Optional<String> authorization, Context context) {
+        this.node = node;
+        this.connection = connection;
+        this.authorization = authorization;
+        this.context = context;
+    }
+
+    static Optional<String> authorization(Metadata headers) {
+        return Optional.ofNullable(headers.get(TOKEN))
+                .or(() -> Optional.ofNullable(headers.get(AuthorizationHeader.KEY)))
+                .filter(secret -> !secret.isEmpty())
+                .map(secret -> secret.contains(" ") ? secret : AuthorizationHeader.text(secret));
+    }
+
+    /** A call for the same client that is not canceled when the client leaves. */
+    EtcdCall detached() {
+        return new EtcdCall(node, connection, authorization, context.fork());
+    }
+
+    EtcdNode node() {
+        return node;
+    }
+
+    boolean isEncrypted() {
+        return RemoteEnd.of(connection).isEncrypted();
+    }
+
+    boolean hasCertificate() {
+        return !RemoteEnd.of(connection).fingerprints().isEmpty();
+    }
+
+    /** Ends this call and cancels its inner calls, once the client has left or has its response. */
+    void end() {
+        hasEnded = true;
+        onEnd.run();
+        for (Exchange<?, ?> exchange : List.copyOf(open)) {
+            exchange.cancel();
+            exchange.caller.ended(Optional.of(Status.CANCELLED.asRuntimeException()));
+        }
+    }
+
+    /** Sets what {@link #end} does first. */
+    void onEnd(Runnable action) {
+        onEnd = action;
+    }
+
+    boolean hasEnded() {
+        return hasEnded;
+    }
+
+    /** An open call of Quorate's API. */
+    final class Exchange<Q, A> implements LocalCall.Caller<A> {
+
+        private final LocalCall.Caller<A> caller;
+        private final LocalCall<Q, A> call;
+
+        private Exchange(MethodDescriptor<Q, A> method, Context its, LocalCall.Caller<A> caller) {
+            this.caller = caller;
+            this.call = new LocalCall<>(node.loop(), its, connection, method, this);
+        }
+
+        /** Starts the call. The caller may be notified of its end before this returns. */
+        void start(Q request) {
+            if (hasEnded()) {
+                caller.ended(Optional.of(Status.CANCELLED.asRuntimeException()));
+                return;
+            }
+            var headers = new Metadata();
+            authorization.ifPresent(secret -> headers.put(AuthorizationHeader.KEY, secret));
+            open.add(this);
+            call.start(node.handler(call.getMethodDescriptor()), headers, request);
+        }
+
+        void cancel() {
+            if (open.remove(this)) call.cancel();
+        }
+
+        void ready() {
+            if (open.contains(this)) call.ready();
+        }
+
+        @Override
+        public void received(A response) {
+            caller.received(response);
+        }
+
+        @Override
+        public void ended(Optional<StatusRuntimeException> failure) {
+            open.remove(this);
+            caller.ended(failure);
+        }
+
+        @Override
+        public boolean isReady() {
+            return caller.isReady();
+        }
+    }
+
+    <Q, A> Exchange<Q, A> exchange(
+            MethodDescriptor<Q, A> method,
+            UnaryOperator<Context> more,
+            LocalCall.Caller<A> caller) {
+        return new Exchange<>(method, more.apply(context), caller);
+    }
+
+    /** Makes a unary call, and retries after a transient failure where that is safe. */
+    <Q extends Message, A> CompletableFuture<A> ask(MethodDescriptor<Q, A> method, Q request) {
+        List<A> responses = new ArrayList<>(1);
+        return read(method, request, responses::add).thenApply(_ -> responses.getFirst());
+    }
+
+    /**
+     * Makes a call with any number of responses. It is retried only until the first response.
+     *
+     * @param goesOn takes a response, and returns whether it wants more; may throw a gRPC error
+     */
+    <Q extends Message, A> CompletableFuture<Void> read(
+            MethodDescriptor<Q, A> method, Q request, Predicate<A> goesOn) {
+        var attempts = new Attempts<>(method, request, goesOn);
+        attempts.next();
+        return attempts.result;
+    }
+
+    private final class Attempts<Q extends Message, A> implements LocalCall.Caller<A> {
+
+        private final MethodDescriptor<Q, A> method;
+        private final Q request;
+        private final Predicate<A> goesOn;
+        private final CompletableFuture<Void> result = new CompletableFuture<>();
+        private final long startNanos = System.nanoTime();
+        private Optional<Exchange<Q, A>> current = Optional.empty();
+        private Optional<Future<?>> timer = Optional.empty();
+        private boolean hasResponded;
+
+        Attempts(MethodDescriptor<Q, A> method, Q request, Predicate<A> goesOn) {
+            this.method = method;
+            this.request = request;
+            this.goesOn = goesOn;
+        }
+
+        void next() {
+            current = Optional.of(exchange(method, UnaryOperator.identity(), this));
+            timer =
+                    timeoutMillis()
+                            .map(
+                                    millis ->
+                                            node.loop()
+                                                    .schedule(
+                                                            this::timeOut,
+                                                            millis,
+                                                            TimeUnit.MILLISECONDS));
+            current.get().start(request);
+        }
+
+        /** The attempt's timeout. Reads need none: they are not forwarded, and time out locally. */
+        private Optional<Long> timeoutMillis() {
+            return switch (request) {
+                case GetRequest _, RangeRequest _ -> Optional.empty();
+                case AddUserRequest _, SetPasswordRequest _, SignInRequest _ ->
+                        Optional.of(PASSWORD_MILLIS);
+                case LockRequest lock -> Optional.of(lock.getWaitMs() + ATTEMPT_MILLIS);
+                case CampaignRequest campaign -> Optional.of(campaign.getWaitMs() + ATTEMPT_MILLIS);
+                default ->
+                        Optional.of(
+                                isIdempotent()
+                                        ? ATTEMPT_MILLIS
+                                        : TimeUnit.NANOSECONDS.toMillis(PATIENCE_NANOS));
+            };
+        }
+
+        /** Whether the request waits in a lock's queue. As in etcd, that outlasts any election. */
+        private boolean waitsInItsPlace() {
+            return (request instanceof LockRequest lock && lock.getCreateRevision() != 0)
+                    || (request instanceof CampaignRequest campaign
+                            && campaign.getCreateRevision() != 0);
+        }
+
+        private boolean isIdempotent() {
+            return request instanceof KeepLeaseRequest
+                    || request instanceof TimeToLiveRequest
+                    || request instanceof LockRequest
+                    || request instanceof CampaignRequest;
+        }
+
+        private void timeOut() {
+            current.orElseThrow().cancel();
+            var unknown =
+                    ErrorDetail.newBuilder()
+                            .setReason(ErrorReason.OUTCOME_UNKNOWN)
+                            .setOutcome(OperationOutcome.UNKNOWN);
+            ended(
+                    Optional.of(
+                            GrpcErrors.status(
+                                    Status.Code.UNAVAILABLE, "no answer in time", unknown)));
+        }
+
+        @Override
+        public void received(A response) {
+            hasResponded = true;
+            try {
+                if (goesOn.test(response)) return;
+                current.orElseThrow().cancel();
+                result.complete(null);
+            } catch (StatusRuntimeException refusal) {
+                current.orElseThrow().cancel();
+                result.completeExceptionally(refusal);
+            }
+        }
+
+        @Override
+        public void ended(Optional<StatusRuntimeException> failure) {
+            timer.ifPresent(running -> running.cancel(false));
+            if (failure.isEmpty()) {
+                result.complete(null);
+                return;
+            }
+            ErrorDetail detail = EtcdErrors.detail(failure.get());
+            boolean hasTime = isPatient(waitsInItsPlace() ? System.nanoTime() : startNanos);
+            if (!hasResponded && mayPass(detail) && node.first().isRemoved().getAsBoolean()) {
+                result.completeExceptionally(EtcdAvailability.TURNED_AWAY.asRuntimeException());
+                return;
+            }
+            if (hasResponded || !hasTime || !mayPass(detail)) {
+                result.completeExceptionally(failure.get());
+                return;
+            }
+            context.run(() -> CallMeter.ofCall().holdAtLeast(request.getSerializedSize()));
+            var _ = pause(Math.max(RETRY_MILLIS, detail.getRetryAfterMs())).thenRun(this::next);
+        }
+
+        /**
+         * Whether to retry after this failure. A write refused as overload is not retried, because
+         * its client may have given up.
+         */
+        private boolean mayPass(ErrorDetail detail) {
+            if (detail.getOutcome() == OperationOutcome.UNKNOWN) return isIdempotent();
+            return detail.getOutcome() == OperationOutcome.NOT_DONE
+                    && switch (detail.getReason()) {
+                        case NOT_LEADER, NO_LEADER, NOT_CONFIRMED -> true;
+                        case OVERLOADED -> request instanceof RangeRequest || detail.getKeyLocked();
+                        default -> false;
+                    };
+        }
+    }
+
+    /** Whether a client wants its call to fail while this member has no leader. */
+    static boolean needsLeader(Metadata headers) {
+        return "true".equals(headers.get(NEEDS_LEADER));
+    }
+
+    /** Whether an operation that started at this time may still be retried. */
+    boolean isPatient(long startNanos) {
+        return !hasEnded()
+                && !node.first().isFenced().getAsBoolean()
+                && System.nanoTime() - startNanos < PATIENCE_NANOS;
+    }
+
+    CompletableFuture<Void> pause(long millis) {
+        var over = new CompletableFuture<Void>();
+        var _ = node.loop().schedule(() -> over.complete(null), millis, TimeUnit.MILLISECONDS);
+        return over;
+    }
+
+    /** Completes when this node has applied all that was acknowledged before. */
+    CompletableFuture<Void> caughtUp() {
+        return await(this::catchUp, EtcdError.NO_LEADER, System.nanoTime());
+    }
+
+    private CompletableFuture<Boolean> catchUp() {
+        var isCurrent = new CompletableFuture<Boolean>();
+        node.sync().catchUp(isCurrent::complete);
+        return isCurrent;
+    }
+
+    /** Repeats a wait until it succeeds, or the call has ended or timed out. */
+    private CompletableFuture<Void> await(
+            Supplier<CompletableFuture<Boolean>> wait, EtcdError tooLate, long startNanos) {
+        return wait.get()
+                .thenCompose(
+                        hasSucceeded -> {
+                            if (hasSucceeded) return completedFuture(null);
+                            if (!isPatient(startNanos)) throw tooLate.exception();
+                            return pause(RETRY_MILLIS)
+                                    .thenCompose(_ -> await(wait, tooLate, startNanos));
+                        });
+    }
+
+    /**
+     * Waits until this member has applied a write, and returns its header. etcd does the same, and
+     * its clients rely on that when they watch or read at the same member next.
+     */
+    CompletableFuture<Etcd.ResponseHeader> applied(ResponseHeader ofWrite) {
+        long revision = ofWrite.getRevision();
+        return await(() -> hasApplied(revision), EtcdError.TIMED_OUT, System.nanoTime())
+                .thenApply(_ -> node.header(revision));
+    }
+
+    /**
+     * Waits until this node has applied a revision. Gives false during an election or if this node
+     * lags, although the write is done.
+     */
+    private CompletableFuture<Boolean> hasApplied(long revision) {
+        if (node.revision() >= revision) return completedFuture(true);
+        var isApplied = new CompletableFuture<Boolean>();
+        var callback =
+                new ReadCallback() {
+                    @Override
+                    public void serve(KeyValueMachine state, ReplicaPosition position) {
+                        node.loop().execute(() -> isApplied.complete(true));
+                    }
+
+                    @Override
+                    public void failed(Failure why) {
+                        isApplied.complete(false);
+                    }
+                };
+        node.first().mailbox().post(new ReplicaInput.ReadAtLeast(revision, callback));
+        return isApplied;
+    }
+
+    /** Completes when this member may serve keys to the client. */
+    CompletableFuture<Void> isAdmitted() {
+        return node.availability().admit().thenCompose(_ -> hasRevision());
+    }
+
+    /**
+     * Completes when the revision is at least 1, because clients take 0 for "none". The first call
+     * that finds 0 makes a no-op change to the default keyspace, which creates revision 1.
+     */
+    private CompletableFuture<Void> hasRevision() {
+        if (node.revision() > 0) return completedFuture(null);
+        // This changes nothing, because at revision 0 the default keyspace has no key limit.
+        var noChange =
+                AlterKeyspaceRequest.newBuilder()
+                        .setName(Keyspaces.DEFAULT_NAME)
+                        .setKeysMax(0)
+                        .build();
+        return caughtUp()
+                .thenCompose(
+                        _ ->
+                                node.revision() > 0
+                                        ? completedFuture(null)
+                                        : ask(KeyspacesGrpc.getAlterMethod(), noChange)
+                                                .thenCompose(
+                                                        altered -> applied(altered.getHeader()))
+                                                .thenAccept(_ -> {}));
+    }
+}

@@ -1,0 +1,203 @@
+package io.quorate.api.etcd;
+
+import io.quorate.etcd.Etcd;
+import io.quorate.v1.ClusterGrpc;
+import io.quorate.v1.ErrorReason;
+import io.quorate.v1.GroupsGrpc;
+import io.quorate.v1.KvGrpc;
+import io.quorate.v1.ListGroupsRequest;
+import io.quorate.v1.Member;
+import io.quorate.v1.PromoteMembersRequest;
+import io.quorate.v1.RangeRequest;
+import io.quorate.v1.RangeResponse;
+import io.quorate.v1.RemoveMembersRequest;
+import io.quorate.v1.Role;
+import io.quorate.v1.StatusRequest;
+import io.quorate.v1.StatusResponse;
+import io.quorate.v1.TransferLeadershipRequest;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.zip.CRC32C;
+
+/** The calls of etcd's Cluster and Maintenance services. Runs on the event loop. */
+final class EtcdCluster {
+
+    private EtcdCluster() {}
+
+    /** Fetches this member's status, which also checks that the caller is signed in. */
+    static CompletableFuture<StatusResponse> status(EtcdCall call) {
+        return call.ask(ClusterGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
+    }
+
+    /**
+     * Lists the members, even for an unauthenticated caller, because Patroni asks before it signs
+     * in. Such a caller gets no peer addresses.
+     */
+    static CompletableFuture<Etcd.MembersResponse> members(EtcdCall call) {
+        return EtcdErrors.recover(
+                        status(call).thenApply(StatusResponse::getMembersList),
+                        ErrorReason.UNAUTHENTICATED,
+                        call.node().first().members())
+                .thenApply(members -> members(call, members));
+    }
+
+    /** Builds the member list. Clients adopt these URLs, so they have this connection's scheme. */
+    private static Etcd.MembersResponse members(EtcdCall call, List<Member> members) {
+        String scheme = call.isEncrypted() ? "https://" : "http://";
+        var response = Etcd.MembersResponse.newBuilder().setHeader(call.node().header());
+        for (Member member : members) {
+            var its =
+                    response.addMembersBuilder()
+                            .setID(EtcdNode.memberId(member.getId()))
+                            .setName(member.getId())
+                            .setIsLearner(member.getLearner());
+            if (!member.getPeerAddress().isEmpty())
+                its.addPeerURLs(scheme + member.getPeerAddress());
+            if (!member.getClientAddress().isEmpty())
+                its.addClientURLs(scheme + member.getClientAddress());
+        }
+        return response.build();
+    }
+
+    private static String name(StatusResponse status, long id, EtcdError ifUnknown) {
+        return status.getMembersList().stream()
+                .map(Member::getId)
+                .filter(name -> EtcdNode.memberId(name) == id)
+                .findAny()
+                .orElseThrow(ifUnknown::exception);
+    }
+
+    static CompletableFuture<Etcd.MembersResponse> remove(
+            EtcdCall call, Etcd.MemberRequest request) {
+        return status(call)
+                .thenCompose(
+                        status -> {
+                            String name = name(status, request.getID(), EtcdError.MEMBER_NOT_FOUND);
+                            List<Member> others =
+                                    status.getMembersList().stream()
+                                            .filter(its -> !its.getId().equals(name))
+                                            .toList();
+                            return call.ask(
+                                            ClusterGrpc.getRemoveMembersMethod(),
+                                            RemoveMembersRequest.newBuilder().addIds(name).build())
+                                    .thenApply(_ -> members(call, others));
+                        });
+    }
+
+    static CompletableFuture<Etcd.MembersResponse> promote(
+            EtcdCall call, Etcd.MemberRequest request) {
+        return status(call)
+                .thenApply(status -> learner(status, request.getID()))
+                .thenCompose(
+                        name ->
+                                call.ask(
+                                        ClusterGrpc.getPromoteMembersMethod(),
+                                        PromoteMembersRequest.newBuilder().addIds(name).build()))
+                .thenCompose(_ -> members(call));
+    }
+
+    private static String learner(StatusResponse status, long id) {
+        String name = name(status, id, EtcdError.MEMBER_NOT_FOUND);
+        if (status.getMembersList().stream()
+                .noneMatch(its -> its.getId().equals(name) && its.getLearner()))
+            throw EtcdError.NOT_LEARNER.exception();
+        return name;
+    }
+
+    static CompletableFuture<Etcd.HeaderResponse> moveLeader(
+            EtcdCall call, Etcd.MoveLeaderRequest request) {
+        var moved =
+                status(call)
+                        .thenCompose(
+                                status -> {
+                                    if (status.getRole() != Role.LEADER)
+                                        throw EtcdError.NOT_LEADER.exception();
+                                    String name =
+                                            name(
+                                                    status,
+                                                    request.getTargetID(),
+                                                    EtcdError.BAD_TRANSFEREE);
+                                    return call.ask(
+                                            ClusterGrpc.getTransferLeadershipMethod(),
+                                            TransferLeadershipRequest.newBuilder()
+                                                    .setTo(name)
+                                                    .build());
+                                });
+        return EtcdErrors.replace(
+                        moved, ErrorReason.UNFIT_CHANGE, EtcdError.BAD_TRANSFEREE.status())
+                .thenApply(_ -> EtcdApi.response(call.node().header()));
+    }
+
+    static CompletableFuture<Etcd.StatusResponse> ofMember(EtcdCall call) {
+        return status(call)
+                .thenApply(
+                        status -> {
+                            long bytes = Math.max(1, status.getStoreBytes());
+                            var response =
+                                    Etcd.StatusResponse.newBuilder()
+                                            .setHeader(call.node().header())
+                                            .setVersion(call.node().version())
+                                            .setDbSize(bytes)
+                                            .setDbSizeInUse(bytes)
+                                            .setRaftIndex(status.getCommitIndex())
+                                            .setRaftAppliedIndex(status.getAppliedIndex())
+                                            .setRaftTerm(status.getHeader().getTerm())
+                                            .setIsLearner(status.getRole() == Role.LEARNER)
+                                            .addAllErrors(status.getProblemsList());
+                            if (status.getLeader().isEmpty())
+                                response.addErrors(EtcdError.NO_LEADER.status().getDescription());
+                            else response.setLeader(EtcdNode.memberId(status.getLeader()));
+                            return response.build();
+                        });
+    }
+
+    /** Reports only this member's own NOSPACE alarm, which is raised and cleared automatically. */
+    static CompletableFuture<Etcd.AlarmResponse> alarm(EtcdCall call, Etcd.AlarmRequest request) {
+        if (request.getAction() == Etcd.AlarmRequest.AlarmAction.ACTIVATE)
+            throw EtcdApi.unimplemented("an alarm cannot be raised by hand");
+        return call.ask(GroupsGrpc.getListMethod(), ListGroupsRequest.getDefaultInstance())
+                .thenApply(
+                        groups -> {
+                            var response =
+                                    Etcd.AlarmResponse.newBuilder().setHeader(call.node().header());
+                            if (groups.getCannotWrite()
+                                    && request.getAction() == Etcd.AlarmRequest.AlarmAction.GET)
+                                response.addAlarmsBuilder()
+                                        .setMemberID(call.node().memberId())
+                                        .setAlarm(Etcd.AlarmType.NOSPACE);
+                            return response.build();
+                        });
+    }
+
+    /** Does nothing, because RocksDB reclaims space by itself. */
+    static CompletableFuture<Etcd.HeaderResponse> defragment(EtcdCall call) {
+        return status(call).thenApply(_ -> EtcdApi.response(call.node().header()));
+    }
+
+    /** A checksum of the keys at a revision, equal on all members. Revision 0 means the newest. */
+    static CompletableFuture<Etcd.HashKVResponse> hash(EtcdCall call, long requested) {
+        long revision = requested > 0 ? requested : call.node().revision();
+        var checksum = new CRC32C();
+        Predicate<RangeResponse> add =
+                page -> {
+                    page.getKvsList().forEach(kv -> checksum.update(kv.toByteArray()));
+                    return true;
+                };
+        return call.read(
+                        KvGrpc.getRangeMethod(),
+                        RangeRequest.newBuilder().setContext(RangeQuery.at(revision)).build(),
+                        add)
+                .thenApply(
+                        _ -> {
+                            long compacted = call.node().first().state().compactedRevision();
+                            return Etcd.HashKVResponse.newBuilder()
+                                    .setHeader(call.node().header())
+                                    .setHash((int) checksum.getValue())
+                                    .setHashRevision(revision)
+                                    .setCompactRevision(compacted == 0 ? -1 : compacted)
+                                    .build();
+                        });
+    }
+}

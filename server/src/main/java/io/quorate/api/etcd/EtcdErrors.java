@@ -1,0 +1,167 @@
+package io.quorate.api.etcd;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.grpc.protobuf.StatusProto;
+import io.quorate.call.GrpcErrors;
+import io.quorate.call.memory.CallMeter;
+import io.quorate.v1.ErrorDetail;
+import io.quorate.v1.ErrorReason;
+
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * An interceptor that translates Quorate's errors into etcd's. It must precede anything that may
+ * refuse a call.
+ */
+final class EtcdErrors implements ServerInterceptor {
+
+    /** Methods that are safe to retry, but that clients retry only after UNAVAILABLE. */
+    private static final Set<String> REPEATABLE =
+            Set.of(
+                    "Range",
+                    "Watch",
+                    "LeaseKeepAlive",
+                    "LeaseTimeToLive",
+                    "LeaseLeases",
+                    "Leader",
+                    "Observe",
+                    "MemberList",
+                    "Status");
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        CallMeter meter = CallMeter.ofCall();
+        var translated =
+                new SimpleForwardingServerCall<>(call) {
+                    @Override
+                    public void close(Status status, Metadata trailers) {
+                        Status ofEtcd =
+                                status.isOk()
+                                        ? status
+                                        : translate(
+                                                call.getMethodDescriptor(),
+                                                headers,
+                                                meter,
+                                                status,
+                                                trailers);
+                        super.close(ofEtcd, new Metadata());
+                    }
+                };
+        return next.startCall(translated, headers);
+    }
+
+    private static Status translate(
+            MethodDescriptor<?, ?> method,
+            Metadata headers,
+            CallMeter meter,
+            Status status,
+            Metadata trailers) {
+        ErrorDetail detail = detail(status.asRuntimeException(trailers));
+        String name = method.getBareMethodName();
+        // A caller with an expired token may exceed the small budget for unauthenticated calls.
+        // Tell it to sign in again, not that the member is overloaded.
+        boolean hasEndedToken =
+                meter.isStranger()
+                        && EtcdCall.authorization(headers).isPresent()
+                        && !name.equals("Authenticate");
+        if (hasEndedToken && meter.isOverloaded()) return EtcdError.INVALID_TOKEN.status();
+        Optional<EtcdError> error =
+                switch (detail.getReason()) {
+                    case OVERLOADED ->
+                            Optional.of(
+                                    REPEATABLE.contains(name)
+                                            ? EtcdError.TIMED_OUT
+                                            : EtcdError.TOO_MANY_REQUESTS);
+                    case UNAUTHENTICATED ->
+                            Optional.of(
+                                    name.equals("Authenticate")
+                                            ? EtcdError.WRONG_PASSWORD
+                                            : unauthenticated(headers));
+                    // Only the size can be invalid here: other faults were rejected earlier, with
+                    // etcd's errors.
+                    case INVALID ->
+                            Optional.of(EtcdError.TOO_LARGE)
+                                    .filter(_ -> "etcdserverpb.KV".equals(method.getServiceName()));
+                    default -> of(detail.getReason());
+                };
+        Status ofEtcd = error.map(EtcdError::status).orElse(status);
+        // Clients end a stream for good after "no leader", so send that only if they asked for it.
+        boolean mayEnd =
+                EtcdCall.needsLeader(headers) && detail.getReason() != ErrorReason.SHUTTING_DOWN;
+        return !method.getType().serverSendsOneMessage()
+                        && !mayEnd
+                        && EtcdError.NO_LEADER.is(ofEtcd)
+                ? EtcdError.TIMED_OUT.status()
+                : ofEtcd;
+    }
+
+    static EtcdError unauthenticated(Metadata headers) {
+        return EtcdCall.authorization(headers).isPresent()
+                ? EtcdError.INVALID_TOKEN
+                : EtcdError.NO_USER;
+    }
+
+    private static Optional<EtcdError> of(ErrorReason reason) {
+        return Optional.ofNullable(
+                switch (reason) {
+                    case NOT_LEADER,
+                            NO_LEADER,
+                            NOT_CONFIRMED,
+                            SHUTTING_DOWN,
+                            STATE_UNSOUND,
+                            STATES_DIVIDED ->
+                            EtcdError.NO_LEADER;
+                    case OUTCOME_UNKNOWN, ANSWER_NOT_KEPT -> EtcdError.TIMED_OUT;
+                    case NO_SPACE, KEYSPACE_FULL -> EtcdError.NO_SPACE;
+                    case FUTURE_REVISION -> EtcdError.FUTURE_REVISION;
+                    case COMPACTED -> EtcdError.COMPACTED;
+                    case TOO_LARGE -> EtcdError.TOO_LARGE;
+                    case LEASE_NOT_FOUND -> EtcdError.LEASE_NOT_FOUND;
+                    case LEASE_EXISTS -> EtcdError.LEASE_EXISTS;
+                    case PERMISSION_DENIED -> EtcdError.DENIED;
+                    case USERS_OFF -> EtcdError.AUTH_OFF;
+                    default -> null;
+                });
+    }
+
+    /** The typed detail of an error of Quorate's API; an empty detail for any other failure. */
+    static ErrorDetail detail(Throwable failure) {
+        var status = StatusProto.fromThrowable(failure);
+        return status == null || status.getDetailsCount() == 0
+                ? ErrorDetail.getDefaultInstance()
+                : GrpcErrors.detail(status);
+    }
+
+    /** Replaces a failure that has this reason with a result. The supplier may throw instead. */
+    static <T> CompletableFuture<T> recover(
+            CompletableFuture<T> attempt, ErrorReason reason, Supplier<T> result) {
+        return attempt.exceptionallyCompose(
+                why ->
+                        detail(why).getReason() == reason
+                                ? completedFuture(result.get())
+                                : CompletableFuture.failedFuture(why));
+    }
+
+    /** Replaces a failure that has this reason with another status. */
+    static <T> CompletableFuture<T> replace(
+            CompletableFuture<T> attempt, ErrorReason reason, Status status) {
+        return recover(
+                attempt,
+                reason,
+                () -> {
+                    throw status.asRuntimeException();
+                });
+    }
+}

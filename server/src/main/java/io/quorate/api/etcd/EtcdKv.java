@@ -1,0 +1,122 @@
+package io.quorate.api.etcd;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.quorate.etcd.Etcd;
+import io.quorate.v1.CompactRequest;
+import io.quorate.v1.DeleteRequest;
+import io.quorate.v1.HistoryGrpc;
+import io.quorate.v1.KvGrpc;
+import io.quorate.v1.PutRequest;
+
+import java.util.concurrent.CompletableFuture;
+
+/** The calls of etcd's KV service. Runs on the event loop. */
+final class EtcdKv {
+
+    private static final long REMOVAL_POLL_MILLIS = 100;
+
+    private final EtcdRanges ranges = new EtcdRanges();
+
+    CompletableFuture<Etcd.RangeResponse> range(EtcdCall call, Etcd.RangeRequest request) {
+        return ranges.range(call, request);
+    }
+
+    CompletableFuture<Etcd.TxnResponse> txn(EtcdCall call, Etcd.TxnRequest request) {
+        return EtcdTxn.run(call, ranges, request);
+    }
+
+    CompletableFuture<Etcd.PutResponse> put(EtcdCall call, Etcd.PutRequest request) {
+        if (TxnParser.checked(request).getIgnoreValue() || request.getIgnoreLease()) {
+            return alone(call, Etcd.RequestOp.newBuilder().setRequestPut(request))
+                    .thenApply(
+                            txn ->
+                                    txn.getResponses(0).getResponsePut().toBuilder()
+                                            .setHeader(txn.getHeader())
+                                            .build());
+        }
+        var put =
+                PutRequest.newBuilder()
+                        .setKey(request.getKey())
+                        .setValue(request.getValue())
+                        .setLease(request.getLease())
+                        .setReturnPrevious(request.getPrevKv());
+        return call.ask(KvGrpc.getPutMethod(), put.build())
+                .thenCompose(
+                        done -> {
+                            var response = Etcd.PutResponse.newBuilder();
+                            if (done.hasPrevious())
+                                response.setPrevKv(EtcdKeys.toEtcd(done.getPrevious()));
+                            return call.applied(done.getHeader())
+                                    .thenApply(header -> response.setHeader(header).build());
+                        });
+    }
+
+    CompletableFuture<Etcd.DeleteRangeResponse> delete(
+            EtcdCall call, Etcd.DeleteRangeRequest request) {
+        EtcdKeys keys = TxnParser.keys(request);
+        var response = Etcd.DeleteRangeResponse.newBuilder();
+        if (keys.isEmpty()) {
+            return alone(call, Etcd.RequestOp.newBuilder().setRequestDeleteRange(request))
+                    .thenApply(txn -> response.setHeader(txn.getHeader()).build());
+        }
+        var delete = DeleteRequest.newBuilder().setReturnPrevious(request.getPrevKv());
+        if (keys.isOne()) delete.setKey(keys.start());
+        else delete.setRange(keys.range());
+        return call.ask(KvGrpc.getDeleteMethod(), delete.build())
+                .exceptionallyCompose(
+                        why ->
+                                LargeDelete.isTooLarge(why) && !request.getPrevKv() && !keys.isOne()
+                                        ? LargeDelete.run(call, keys.range())
+                                        : CompletableFuture.failedFuture(why))
+                .thenCompose(
+                        done -> {
+                            response.setDeleted(done.getDeleted())
+                                    .addAllPrevKvs(EtcdKeys.toEtcd(done.getPreviousList()));
+                            return call.applied(done.getHeader())
+                                    .thenApply(header -> response.setHeader(header).build());
+                        });
+    }
+
+    private CompletableFuture<Etcd.TxnResponse> alone(
+            EtcdCall call, Etcd.RequestOp.Builder operation) {
+        return txn(call, Etcd.TxnRequest.newBuilder().addSuccess(operation).build());
+    }
+
+    CompletableFuture<Etcd.CompactionResponse> compact(
+            EtcdCall call, Etcd.CompactionRequest request) {
+        if (request.getRevision() < 1) throw EtcdError.COMPACTED.exception();
+        return call.ask(
+                        HistoryGrpc.getCompactMethod(),
+                        CompactRequest.newBuilder().setRevision(request.getRevision()).build())
+                .thenCompose(_ -> compacted(call, request))
+                .thenApply(
+                        _ ->
+                                Etcd.CompactionResponse.newBuilder()
+                                        .setHeader(call.node().header())
+                                        .build());
+    }
+
+    /** Completes when this member has applied the compaction and, if physical, removed the rows. */
+    private static CompletableFuture<Void> compacted(
+            EtcdCall call, Etcd.CompactionRequest request) {
+        return call.caughtUp()
+                .exceptionallyCompose(
+                        _ -> CompletableFuture.failedFuture(EtcdError.TIMED_OUT.exception()))
+                .thenCompose(
+                        _ ->
+                                request.getPhysical()
+                                        ? removed(call, request.getRevision())
+                                        : completedFuture(null));
+    }
+
+    private static CompletableFuture<Void> removed(EtcdCall call, long revision) {
+        return EtcdCluster.status(call)
+                .thenCompose(
+                        status ->
+                                status.getRemovedRevision() >= revision
+                                        ? completedFuture(null)
+                                        : call.pause(REMOVAL_POLL_MILLIS)
+                                                .thenCompose(_ -> removed(call, revision)));
+    }
+}

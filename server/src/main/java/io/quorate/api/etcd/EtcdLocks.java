@@ -1,0 +1,301 @@
+package io.quorate.api.etcd;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.quorate.core.command.Limits;
+import io.quorate.etcd.Etcd;
+import io.quorate.etcd.EtcdElection;
+import io.quorate.etcd.EtcdLock;
+import io.quorate.v1.CampaignRequest;
+import io.quorate.v1.DeleteRequest;
+import io.quorate.v1.ElectionsGrpc;
+import io.quorate.v1.ErrorReason;
+import io.quorate.v1.Fence;
+import io.quorate.v1.GrantLeaseRequest;
+import io.quorate.v1.KvGrpc;
+import io.quorate.v1.LeaderRequest;
+import io.quorate.v1.LeaderResponse;
+import io.quorate.v1.LeaseResponse;
+import io.quorate.v1.LeasesGrpc;
+import io.quorate.v1.LockRequest;
+import io.quorate.v1.LocksGrpc;
+import io.quorate.v1.ProclaimRequest;
+import io.quorate.v1.ResignRequest;
+import io.quorate.v1.ResponseHeader;
+import io.quorate.v1.UnlockRequest;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+
+/**
+ * The calls of etcd's Lock and Election services. Quorate's lock queues use the same keys as
+ * etcd's. Runs on the event loop.
+ */
+final class EtcdLocks {
+
+    /** The TTL of the lease that is granted to a caller without one, as in etcd. */
+    private static final long OWN_LEASE_MILLIS = 60_000;
+
+    /** How long one attempt waits for the lock. Short, so a waiter soon notices a frozen leader. */
+    private static final long WAIT_MILLIS = 3_000;
+
+    private static final Status NO_LEASE =
+            Status.UNKNOWN.withDescription(EtcdError.LEASE_NOT_FOUND.status().getDescription());
+    private static final Status PLACE_LOST =
+            Status.UNKNOWN.withDescription("mutex: session is expired");
+    private static final Status NOT_LEADER = Status.UNKNOWN.withDescription("election: not leader");
+    private static final Status NO_LEADER = Status.UNKNOWN.withDescription("election: no leader");
+
+    private record Place(ResponseHeader header, Fence fence, long lease, boolean isFirst) {}
+
+    /** One attempt to acquire a lock: joins its queue, or resumes waiting at a create revision. */
+    private interface Attempt {
+        CompletableFuture<Place> make(
+                EtcdCall caller, long lease, long createRevision, long waitMillis);
+    }
+
+    private EtcdLocks() {}
+
+    static CompletableFuture<EtcdLock.LockResponse> lock(
+            EtcdCall call, EtcdLock.LockRequest request) {
+        Attempt attempt =
+                (caller, lease, created, millis) ->
+                        caller.ask(
+                                        LocksGrpc.getLockMethod(),
+                                        LockRequest.newBuilder()
+                                                .setName(request.getName())
+                                                .setLease(lease)
+                                                .setCreateRevision(created)
+                                                .setWaitMs(millis)
+                                                .build())
+                                .thenApply(
+                                        its ->
+                                                new Place(
+                                                        its.getHeader(),
+                                                        its.getFence(),
+                                                        lease,
+                                                        its.getHeld()));
+        return acquire(call, request.getLease(), attempt)
+                .thenApply(
+                        place ->
+                                EtcdLock.LockResponse.newBuilder()
+                                        .setHeader(call.node().header(place.header().getRevision()))
+                                        .setKey(place.fence().getKey())
+                                        .build());
+    }
+
+    static CompletableFuture<EtcdElection.CampaignResponse> campaign(
+            EtcdCall call, EtcdElection.CampaignRequest request) {
+        Attempt attempt =
+                (caller, lease, created, millis) ->
+                        caller.ask(
+                                        ElectionsGrpc.getCampaignMethod(),
+                                        CampaignRequest.newBuilder()
+                                                .setName(request.getName())
+                                                .setValue(request.getValue())
+                                                .setLease(lease)
+                                                .setCreateRevision(created)
+                                                .setWaitMs(millis)
+                                                .build())
+                                .thenApply(
+                                        its ->
+                                                new Place(
+                                                        its.getHeader(),
+                                                        its.getFence(),
+                                                        lease,
+                                                        its.getElected()));
+        return acquire(call, request.getLease(), attempt)
+                .thenApply(
+                        place -> {
+                            var leader =
+                                    EtcdElection.LeaderKey.newBuilder()
+                                            .setName(request.getName())
+                                            .setKey(place.fence().getKey())
+                                            .setRev(place.fence().getCreateRevision())
+                                            .setLease(place.lease());
+                            return EtcdElection.CampaignResponse.newBuilder()
+                                    .setHeader(call.node().header(place.header().getRevision()))
+                                    .setLeader(leader)
+                                    .build();
+                        });
+    }
+
+    /**
+     * Acquires a lock. The first attempt returns at once and outlives the caller, so that the queue
+     * entry is always known and can be removed.
+     */
+    private static CompletableFuture<Place> acquire(
+            EtcdCall call, long requested, Attempt attempt) {
+        EtcdLeases.requirePossible(requested);
+        CompletableFuture<Long> lease =
+                requested != 0
+                        ? completedFuture(requested)
+                        : call.ask(
+                                        LeasesGrpc.getGrantMethod(),
+                                        GrantLeaseRequest.newBuilder()
+                                                .setTtlMs(OWN_LEASE_MILLIS)
+                                                .build())
+                                .thenApply(LeaseResponse::getLease);
+        var first = new CompletableFuture<Place>();
+        await(
+                call,
+                lease.thenCompose(id -> attempt.make(call.detached(), id, 0, 1)),
+                Optional.empty(),
+                attempt,
+                first);
+        return EtcdErrors.replace(
+                EtcdErrors.replace(first, ErrorReason.LEASE_NOT_FOUND, NO_LEASE),
+                ErrorReason.FENCE_STALE,
+                PLACE_LOST);
+    }
+
+    /** Waits for the lock. As in etcd, a caller that leaves or gets an error leaves the queue. */
+    private static void await(
+            EtcdCall call,
+            CompletableFuture<Place> result,
+            Optional<Fence> taken,
+            Attempt attempt,
+            CompletableFuture<Place> first) {
+        var _ =
+                result.whenComplete(
+                        (place, why) -> {
+                            if (why != null) {
+                                taken.ifPresent(fence -> leave(call.detached(), fence));
+                                first.completeExceptionally(why);
+                            } else if (call.hasEnded()) {
+                                leave(call.detached(), place.fence());
+                                first.completeExceptionally(Status.CANCELLED.asRuntimeException());
+                            } else if (place.isFirst()) {
+                                announce(call, place, first);
+                            } else {
+                                var next =
+                                        attempt.make(
+                                                call,
+                                                place.lease(),
+                                                place.fence().getCreateRevision(),
+                                                WAIT_MILLIS);
+                                await(call, next, Optional.of(place.fence()), attempt, first);
+                            }
+                        });
+    }
+
+    /**
+     * Tells the caller that it holds the lock, even if this member cannot catch up. After an error
+     * it would hold the lock without knowing.
+     */
+    private static void announce(EtcdCall call, Place place, CompletableFuture<Place> first) {
+        call.onEnd(
+                () -> {
+                    if (first.completeExceptionally(Status.CANCELLED.asRuntimeException()))
+                        leave(call.detached(), place.fence());
+                });
+        var _ = call.applied(place.header()).whenComplete((_, _) -> first.complete(place));
+    }
+
+    private static void leave(EtcdCall call, Fence place) {
+        var _ =
+                call.ask(
+                        LocksGrpc.getUnlockMethod(),
+                        UnlockRequest.newBuilder().setFence(place).build());
+    }
+
+    /** Unlocks by deleting the key, because etcd's request has no revision to use as a fence. */
+    static CompletableFuture<Etcd.HeaderResponse> unlock(
+            EtcdCall call, EtcdLock.UnlockRequest request) {
+        var delete =
+                DeleteRequest.newBuilder().setKey(EtcdKeys.one(request.getKey()).start()).build();
+        return call.ask(KvGrpc.getDeleteMethod(), delete)
+                .thenCompose(done -> call.applied(done.getHeader()))
+                .thenApply(EtcdApi::response);
+    }
+
+    private static Fence fence(EtcdElection.LeaderKey leader) {
+        if (leader.getKey().isEmpty())
+            throw Status.UNKNOWN
+                    .withDescription("\"leader\" field must be provided")
+                    .asRuntimeException();
+        return Fence.newBuilder()
+                .setKey(leader.getKey())
+                .setCreateRevision(leader.getRev())
+                .build();
+    }
+
+    static CompletableFuture<Etcd.HeaderResponse> proclaim(
+            EtcdCall call, EtcdElection.ProclaimRequest request) {
+        var proclaim =
+                ProclaimRequest.newBuilder()
+                        .setFence(fence(request.getLeader()))
+                        .setValue(request.getValue())
+                        .build();
+        var done = call.ask(ElectionsGrpc.getProclaimMethod(), proclaim);
+        // With a valid value only the key can be invalid, and an invalid key is not the leader.
+        if (request.getValue().size() <= Limits.VALUE_BYTES_MAX)
+            done = EtcdErrors.replace(done, ErrorReason.INVALID, NOT_LEADER);
+        return EtcdErrors.replace(done, ErrorReason.FENCE_STALE, NOT_LEADER)
+                .thenCompose(its -> call.applied(its.getHeader()))
+                .thenApply(EtcdApi::response);
+    }
+
+    static CompletableFuture<Etcd.HeaderResponse> resign(
+            EtcdCall call, EtcdElection.ResignRequest request) {
+        return call.ask(
+                        ElectionsGrpc.getResignMethod(),
+                        ResignRequest.newBuilder().setFence(fence(request.getLeader())).build())
+                .thenCompose(done -> call.applied(done.getHeader()))
+                .thenApply(EtcdApi::response);
+    }
+
+    static CompletableFuture<EtcdElection.LeaderResponse> leader(
+            EtcdCall call, EtcdElection.LeaderRequest request) {
+        return call.ask(
+                        ElectionsGrpc.getLeaderMethod(),
+                        LeaderRequest.newBuilder().setName(request.getName()).build())
+                .thenApply(found -> toEtcd(call, found).orElseThrow(NO_LEADER::asRuntimeException));
+    }
+
+    private static Optional<EtcdElection.LeaderResponse> toEtcd(
+            EtcdCall call, LeaderResponse found) {
+        if (!found.hasLeader()) return Optional.empty();
+        return Optional.of(
+                EtcdElection.LeaderResponse.newBuilder()
+                        .setHeader(call.node().header(found.getHeader().getRevision()))
+                        .setKv(EtcdKeys.toEtcd(found.getLeader()))
+                        .build());
+    }
+
+    /** Streams the leaders of an election. As in etcd, sends nothing while there is none. */
+    static void observe(
+            EtcdCall call,
+            EtcdElection.LeaderRequest request,
+            ServerCallStreamObserver<EtcdElection.LeaderResponse> responses) {
+        var observer =
+                call.exchange(
+                        ElectionsGrpc.getObserveMethod(),
+                        UnaryOperator.identity(),
+                        new LocalCall.Caller<>() {
+                            @Override
+                            public void received(LeaderResponse found) {
+                                toEtcd(call, found).ifPresent(responses::onNext);
+                            }
+
+                            @Override
+                            public void ended(Optional<StatusRuntimeException> failure) {
+                                EtcdApi.fail(
+                                        call,
+                                        responses,
+                                        failure.orElseGet(EtcdError.NO_LEADER::exception));
+                            }
+
+                            @Override
+                            public boolean isReady() {
+                                return responses.isReady();
+                            }
+                        });
+        responses.setOnReadyHandler(observer::ready);
+        observer.start(LeaderRequest.newBuilder().setName(request.getName()).build());
+    }
+}

@@ -1,0 +1,60 @@
+package io.quorate.api.etcd;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCallHandler;
+import io.netty.channel.EventLoop;
+import io.quorate.auth.RightsSync;
+import io.quorate.call.memory.ResponseBudget;
+import io.quorate.etcd.Etcd;
+
+import java.util.Map;
+import java.util.UUID;
+
+/**
+ * What all calls of etcd's API share at this node.
+ *
+ * @param own the handlers of Quorate's API, wrapped in authorization, by full method name
+ * @param first group 1, which holds the default keyspace
+ */
+record EtcdNode(
+        EventLoop loop,
+        Map<String, ServerCallHandler<?, ?>> own,
+        EtcdApi.FirstGroup first,
+        RightsSync sync,
+        EtcdAvailability availability,
+        ResponseBudget responses,
+        long clusterId,
+        long memberId,
+        String version) {
+
+    /** The numeric etcd id for a member's name. It is never 0, which means none. */
+    static long memberId(String name) {
+        return UUID.nameUUIDFromBytes(name.getBytes(UTF_8)).getMostSignificantBits();
+    }
+
+    /** The revision that this node has applied. */
+    long revision() {
+        return first.state().revision();
+    }
+
+    Etcd.ResponseHeader header() {
+        return header(revision());
+    }
+
+    /** A response header. Its revision is at least 1, that of an empty etcd. */
+    Etcd.ResponseHeader header(long revision) {
+        return Etcd.ResponseHeader.newBuilder()
+                .setClusterId(clusterId)
+                .setMemberId(memberId)
+                .setRevision(Math.max(1, revision))
+                .setRaftTerm(first.engine().round())
+                .build();
+    }
+
+    @SuppressWarnings("unchecked") // Methods with the same name have the same types.
+    <Q, A> ServerCallHandler<Q, A> handler(MethodDescriptor<Q, A> method) {
+        return (ServerCallHandler<Q, A>) own.get(method.getFullMethodName());
+    }
+}

@@ -1,0 +1,215 @@
+package io.quorate.api.etcd;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
+import com.google.protobuf.UnsafeByteOperations;
+
+import io.quorate.call.memory.ResponseBudget;
+import io.quorate.etcd.Etcd;
+import io.quorate.etcd.Mvcc;
+import io.quorate.v1.ErrorReason;
+import io.quorate.v1.GetRequest;
+import io.quorate.v1.KeyValue;
+import io.quorate.v1.KvGrpc;
+import io.quorate.v1.RangeResponse;
+import io.quorate.v1.RequestContext;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Serves range reads. etcd sends a range as one response, so its pages are collected first. Only
+ * one call at a time collects more than a page, because several partial results could use up the
+ * memory and deadlock. Runs on the event loop.
+ */
+final class EtcdRanges {
+
+    /** The heap overhead of one encoded key, in addition to its bytes. */
+    private static final int KEY_OVERHEAD_BYTES = 40;
+
+    private CompletableFuture<?> lastTurn = completedFuture(null);
+
+    CompletableFuture<Etcd.RangeResponse> range(EtcdCall call, Etcd.RangeRequest request) {
+        RangeQuery query = RangeQuery.of(request);
+        // Catch up first: etcd reports the newest revision even for a read of the past.
+        CompletableFuture<Void> current =
+                query.isOfPast() && !request.getSerializable()
+                        ? call.caughtUp()
+                        : completedFuture(null);
+        return current.thenCompose(_ -> readUncompacted(call, query, System.nanoTime()))
+                .thenApply(
+                        response -> {
+                            long revision =
+                                    query.isOfPast()
+                                            ? call.node().revision()
+                                            : response.getHeader().getRevision();
+                            return response.setHeader(call.node().header(revision)).build();
+                        });
+    }
+
+    /** Reads a range, and retries if a compaction came between reading and counting the keys. */
+    private CompletableFuture<Etcd.RangeResponse.Builder> readUncompacted(
+            EtcdCall call, RangeQuery query, long startNanos) {
+        return read(call, query)
+                .exceptionallyCompose(
+                        why ->
+                                !query.isOfPast()
+                                                && EtcdErrors.detail(why).getReason()
+                                                        == ErrorReason.COMPACTED
+                                                && call.isPatient(startNanos)
+                                        ? readUncompacted(call, query, startNanos)
+                                        : CompletableFuture.failedFuture(why));
+    }
+
+    private CompletableFuture<Etcd.RangeResponse.Builder> read(EtcdCall call, RangeQuery query) {
+        if (query.keys().isEmpty() || (query.keys().isOne() && !query.isFiltered()))
+            return get(call, query);
+        if (query.showsNoKeys())
+            return count(call, query, query.context(), Etcd.RangeResponse.newBuilder());
+        var page = new Pages(call, query, true);
+        return page.gather()
+                .thenCompose(
+                        _ -> page.isComplete ? counted(call, query, page) : inTurn(call, query));
+    }
+
+    private static CompletableFuture<Etcd.RangeResponse.Builder> get(
+            EtcdCall call, RangeQuery query) {
+        var get =
+                GetRequest.newBuilder()
+                        .setContext(query.context())
+                        .setKey(query.keys().start())
+                        .build();
+        return call.ask(KvGrpc.getGetMethod(), get)
+                .thenApply(
+                        found -> {
+                            var response = Etcd.RangeResponse.newBuilder();
+                            response.getHeaderBuilder()
+                                    .setRevision(found.getHeader().getRevision());
+                            if (!found.hasKv() || query.keys().isEmpty()) return response;
+                            KeyValue kv =
+                                    query.request().getKeysOnly()
+                                            ? found.getKv().toBuilder().clearValue().build()
+                                            : found.getKv();
+                            if (!query.showsNoKeys()) response.addKvs(EtcdKeys.toEtcd(kv));
+                            return response.setCount(1);
+                        });
+    }
+
+    private CompletableFuture<Etcd.RangeResponse.Builder> inTurn(EtcdCall call, RangeQuery query) {
+        var pages = new Pages(call, query, false);
+        var response =
+                lastTurn.thenCompose(_ -> pages.gather())
+                        .thenCompose(_ -> counted(call, query, pages))
+                        .thenCompose(whole -> whenThereIsRoom(call, whole));
+        // The next large range starts only after this response is sent and charged to the budget.
+        lastTurn = response.handleAsync((_, _) -> null, call.node().loop());
+        return response;
+    }
+
+    private static <T> CompletableFuture<T> whenThereIsRoom(EtcdCall call, T response) {
+        ResponseBudget budget = call.node().responses();
+        if (call.hasEnded() || budget.hasCapacity()) return completedFuture(response);
+        var chance = new CompletableFuture<Void>();
+        budget.whenAvailable(() -> chance.complete(null));
+        return chance.thenCompose(_ -> whenThereIsRoom(call, response));
+    }
+
+    private static CompletableFuture<Etcd.RangeResponse.Builder> counted(
+            EtcdCall call, RangeQuery query, Pages pages) {
+        Etcd.RangeResponse.Builder response = pages.response();
+        if (!response.getMore() && !query.isFiltered())
+            return completedFuture(response.setCount(pages.keys));
+        return count(call, query, RangeQuery.at(response.getHeader().getRevision()), response);
+    }
+
+    private static CompletableFuture<Etcd.RangeResponse.Builder> count(
+            EtcdCall call,
+            RangeQuery query,
+            RequestContext context,
+            Etcd.RangeResponse.Builder response) {
+        return call.ask(KvGrpc.getRangeMethod(), RangeQuery.alone(query.count(), context))
+                .thenApply(
+                        counted -> {
+                            response.getHeaderBuilder()
+                                    .setRevision(counted.getHeader().getRevision());
+                            return response.setCount(counted.getCount());
+                        });
+    }
+
+    /** Collects the pages of one attempt to read a range. */
+    private static final class Pages {
+
+        private final EtcdCall call;
+        private final RangeQuery query;
+        private final boolean takesOnlyOne;
+        private final Etcd.RangeResponse.Builder response = Etcd.RangeResponse.newBuilder();
+
+        /**
+         * The serialized keys of a multi-page range. As objects they would take four times the
+         * heap.
+         */
+        private final UnknownFieldSet.Field.Builder encoded = UnknownFieldSet.Field.newBuilder();
+
+        private long keys;
+        private long bytes;
+        private boolean isComplete;
+
+        Pages(EtcdCall call, RangeQuery query, boolean takesOnlyOne) {
+            this.call = call;
+            this.query = query;
+            this.takesOnlyOne = takesOnlyOne;
+        }
+
+        /**
+         * The response. Serialized keys are added as an unknown field with the number of {@code
+         * kvs}, which is identical on the wire.
+         */
+        Etcd.RangeResponse.Builder response() {
+            if (takesOnlyOne) return response;
+            return response.setUnknownFields(
+                    UnknownFieldSet.newBuilder()
+                            .addField(Etcd.RangeResponse.KVS_FIELD_NUMBER, encoded.build())
+                            .build());
+        }
+
+        private void addEncoded(List<Mvcc.KeyValue> kvs) {
+            ByteString all =
+                    ByteString.copyFrom(kvs.stream().map(Mvcc.KeyValue::toByteString).toList());
+            ByteString flat = UnsafeByteOperations.unsafeWrap(all.toByteArray());
+            int at = 0;
+            for (Mvcc.KeyValue kv : kvs) {
+                encoded.addLengthDelimited(flat.substring(at, at + kv.getSerializedSize()));
+                at += kv.getSerializedSize();
+            }
+        }
+
+        CompletableFuture<Void> gather() {
+            return call.read(
+                    KvGrpc.getRangeMethod(),
+                    RangeQuery.alone(query.read(), query.context()),
+                    this::add);
+        }
+
+        /**
+         * Adds a page, and returns whether to read on. Only a range with a limit may be cut short,
+         * because Kubernetes ignores {@code more} without one.
+         */
+        private boolean add(RangeResponse page) {
+            isComplete = page.getLast();
+            if (takesOnlyOne && !isComplete) return false;
+            response.getHeaderBuilder().setRevision(page.getHeader().getRevision());
+            response.setMore(page.getMore() || !isComplete);
+            keys += page.getKvsCount();
+            if (takesOnlyOne) response.addAllKvs(EtcdKeys.toEtcd(page.getKvsList()));
+            else addEncoded(EtcdKeys.toEtcd(page.getKvsList()));
+            bytes += page.getSerializedSize() + (long) KEY_OVERHEAD_BYTES * page.getKvsCount();
+            long budget = call.node().responses().bytesMax();
+            if (isComplete) return true;
+            if (query.isLimited()) return bytes < budget / 3;
+            if (bytes > budget / 2) throw EtcdError.TOO_LARGE.exception();
+            return true;
+        }
+    }
+}

@@ -1,0 +1,173 @@
+package io.quorate.api.etcd;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.google.protobuf.Message;
+
+import io.quorate.core.command.Limits;
+import io.quorate.etcd.Etcd;
+import io.quorate.v1.ErrorReason;
+import io.quorate.v1.GetRequest;
+import io.quorate.v1.KvGrpc;
+import io.quorate.v1.TxnRequest;
+
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * One attempt at an etcd transaction. It first reads what Quorate's transactions cannot: ranges at
+ * past revisions, which do not change, and the keys of puts that keep a value or a lease. It
+ * commits only if those keys have not changed since. Runs on the event loop.
+ */
+final class EtcdTxn {
+
+    private final EtcdCall call;
+    private final EtcdRanges ranges;
+    private final Etcd.RequestOp request;
+    private final IdentityHashMap<TxnStep, TxnStep> resolved = new IdentityHashMap<>();
+    private final List<Etcd.Compare> unchanged = new ArrayList<>();
+    private long readBytes;
+
+    private EtcdTxn(EtcdCall call, EtcdRanges ranges, Etcd.RequestOp request) {
+        this.call = call;
+        this.ranges = ranges;
+        this.request = request;
+    }
+
+    static CompletableFuture<Etcd.TxnResponse> run(
+            EtcdCall call, EtcdRanges ranges, Etcd.TxnRequest txn) {
+        return new EtcdTxn(call, ranges, Etcd.RequestOp.newBuilder().setRequestTxn(txn).build())
+                .attempt(System.nanoTime());
+    }
+
+    private CompletableFuture<Etcd.TxnResponse> attempt(long startNanos) {
+        TxnStep.Branch steps = TxnParser.parse(request);
+        CompletableFuture<Void> read = completedFuture(null);
+        for (TxnStep step : steps.all().toList())
+            read = read.thenCompose(_ -> resolve(step)).thenAccept(its -> resolved.put(step, its));
+        return read.thenCompose(_ -> commit(steps.map(this::replace), startNanos));
+    }
+
+    private List<TxnStep> replace(List<TxnStep> steps) {
+        return steps.stream()
+                .map(
+                        step ->
+                                step instanceof TxnStep.Branch branch
+                                        ? branch.map(this::replace)
+                                        : resolved.get(step))
+                .toList();
+    }
+
+    private CompletableFuture<TxnStep> resolve(TxnStep step) {
+        var nothing = Etcd.ResponseOp.newBuilder();
+        return switch (step) {
+            case TxnStep.Put put
+                    when put.request().getIgnoreValue() || put.request().getIgnoreLease() ->
+                    complete(put);
+            case TxnStep.Read read when isBeforeHistory(read.query().request().getRevision()) ->
+                    completedFuture(new TxnStep.Failing(EtcdError.COMPACTED.exception()));
+            case TxnStep.Read read when read.query().isOfPast() -> readPast(read);
+            case TxnStep.Read read when read.query().keys().isEmpty() ->
+                    completedFuture(
+                            new TxnStep.Known(
+                                    read.origin(),
+                                    nothing.setResponseRange(
+                                                    Etcd.RangeResponse.getDefaultInstance())
+                                            .build()));
+            case TxnStep.Delete delete when delete.keys().isEmpty() ->
+                    completedFuture(
+                            new TxnStep.Known(
+                                    delete.origin(),
+                                    nothing.setResponseDeleteRange(
+                                                    Etcd.DeleteRangeResponse.getDefaultInstance())
+                                            .build()));
+            default -> completedFuture(step);
+        };
+    }
+
+    /**
+     * Whether a revision is below the history, which begins at -1 until the first compaction. etcd
+     * rejects such a negative revision only in a transaction.
+     */
+    private boolean isBeforeHistory(long revision) {
+        return revision < (call.node().first().state().compactedRevision() == 0 ? -1 : 0);
+    }
+
+    private CompletableFuture<TxnStep> complete(TxnStep.Put step) {
+        var put = step.request().toBuilder();
+        return call.ask(KvGrpc.getGetMethod(), GetRequest.newBuilder().setKey(put.getKey()).build())
+                .thenApply(
+                        found -> {
+                            unchanged.add(
+                                    Etcd.Compare.newBuilder()
+                                            .setKey(put.getKey())
+                                            .setTarget(Etcd.Compare.CompareTarget.MOD)
+                                            .setModRevision(found.getKv().getModRevision())
+                                            .build());
+                            if (!found.hasKv())
+                                return new TxnStep.Failing(EtcdError.KEY_NOT_FOUND.exception());
+                            if (put.getIgnoreValue()) put.setValue(count(found).getKv().getValue());
+                            if (put.getIgnoreLease()) put.setLease(found.getKv().getLease());
+                            return new TxnStep.Put(step.origin(), put.build());
+                        });
+    }
+
+    /** Reads at a past revision. If that is unreadable, only a branch that is taken fails. */
+    private CompletableFuture<TxnStep> readPast(TxnStep.Read step) {
+        CompletableFuture<TxnStep> known =
+                ranges.range(
+                                call,
+                                step.query().request().toBuilder().setSerializable(false).build())
+                        .thenApply(
+                                found ->
+                                        new TxnStep.Known(
+                                                step.origin(),
+                                                Etcd.ResponseOp.newBuilder()
+                                                        .setResponseRange(count(found))
+                                                        .build()));
+        known =
+                EtcdErrors.recover(
+                        known,
+                        ErrorReason.COMPACTED,
+                        () -> new TxnStep.Failing(EtcdError.COMPACTED.exception()));
+        return EtcdErrors.recover(
+                known,
+                ErrorReason.FUTURE_REVISION,
+                () -> new TxnStep.Failing(EtcdError.FUTURE_REVISION.exception()));
+    }
+
+    /** Charges a preliminary read against the size limit of a transaction's reads. */
+    private <M extends Message> M count(M found) {
+        readBytes += found.getSerializedSize();
+        if (readBytes > Limits.ENTRY_BYTES_MAX) throw EtcdError.TOO_LARGE.exception();
+        return found;
+    }
+
+    private CompletableFuture<Etcd.TxnResponse> commit(TxnStep.Branch steps, long startNanos) {
+        var guard = Etcd.RequestOp.newBuilder().build();
+        var plan =
+                new TxnPlan(
+                        unchanged.isEmpty()
+                                ? steps
+                                : new TxnStep.Branch(guard, unchanged, List.of(steps), List.of()));
+        return call.ask(
+                        KvGrpc.getTxnMethod(),
+                        TxnRequest.newBuilder().setTxn(plan.toQuorate()).build())
+                .thenCompose(
+                        done -> {
+                            plan.finish(done);
+                            if (unchanged.isEmpty() || plan.hasSucceeded(guard))
+                                return call.applied(done.getHeader())
+                                        .thenApply(
+                                                header ->
+                                                        plan.response(request)
+                                                                .setHeader(header)
+                                                                .build());
+                            if (!call.isPatient(startNanos))
+                                throw EtcdError.TOO_MANY_REQUESTS.exception();
+                            return new EtcdTxn(call, ranges, request).attempt(startNanos);
+                        });
+    }
+}

@@ -1,0 +1,278 @@
+package io.quorate.api.etcd;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.quorate.api.watch.WatchService;
+import io.quorate.call.GrpcErrors;
+import io.quorate.etcd.Etcd;
+import io.quorate.etcd.Mvcc;
+import io.quorate.v1.ErrorDetail;
+import io.quorate.v1.Event;
+import io.quorate.v1.WatchFilter;
+import io.quorate.v1.WatchGrpc;
+import io.quorate.v1.WatchRequest;
+import io.quorate.v1.WatchResponse;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** One watch of an etcd stream, built on a Quorate watch. Runs on the event loop. */
+final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
+
+    /** The interval of progress notifications, the same that kubeadm sets for etcd. */
+    private static final long PROGRESS_MILLIS = 5_000;
+
+    private static final long NO_PROGRESS_MILLIS = TimeUnit.DAYS.toMillis(1);
+    private static final int FRAGMENT_BYTES = 1 << 20;
+
+    /**
+     * A revision larger than this is sent in fragments, even if the client did not ask for them.
+     * Only a bulk delete makes one.
+     */
+    private static final int REVISION_BYTES_MAX = 12 << 20;
+
+    /** The heap overhead of one event, in addition to its bytes. */
+    private static final int EVENT_OVERHEAD_BYTES = 200;
+
+    private final EtcdWatchStream stream;
+    private final EtcdNode node;
+    private final PartialRevisions partial;
+    private final long id;
+    private final Etcd.WatchCreateRequest request;
+    private final long createdAt;
+    private final EtcdCall.Exchange<WatchRequest, WatchResponse> exchange;
+
+    /** The buffered events of a revision that has not fully arrived. */
+    private final List<Mvcc.Event> held = new ArrayList<>();
+
+    private Runnable requestProgress = () -> {};
+    private long heldBytes;
+
+    /** The part of {@code heldBytes} that is not yet reported to {@link #partial}. */
+    private long unreportedBytes;
+
+    private long through;
+    private long lastSent;
+    private boolean isCreated;
+    private boolean isInFragments;
+
+    EtcdWatch(EtcdWatchStream stream, EtcdCall call, long id, Etcd.WatchCreateRequest request) {
+        this.stream = stream;
+        this.node = call.node();
+        this.partial = stream.partial();
+        this.id = id;
+        this.request = request;
+        this.createdAt = node.revision();
+        Consumer<Runnable> opened = trigger -> requestProgress = trigger;
+        this.exchange =
+                call.exchange(
+                        WatchGrpc.getWatchMethod(),
+                        context ->
+                                context.withValues(
+                                        WatchService.PROGRESS_TRIGGER,
+                                        opened,
+                                        WatchService.WAITS_FOR_LEADER,
+                                        stream::waitsForLeader),
+                        this);
+    }
+
+    /** Starts the watch. For a future revision, starts at the next one and drops earlier events. */
+    void start(EtcdKeys keys) {
+        long start = request.getStartRevision();
+        var watch =
+                WatchRequest.newBuilder()
+                        .setFromRevision(
+                                start == 0 ? createdAt + 1 : Math.min(start, createdAt + 1))
+                        .setPrevious(request.getPrevKv())
+                        .setProgressMs(
+                                request.getProgressNotify() ? PROGRESS_MILLIS : NO_PROGRESS_MILLIS);
+        if (keys.isOne()) watch.setKey(keys.start());
+        else watch.setRange(keys.range());
+        if (leavesOut(Etcd.WatchCreateRequest.FilterType.NOPUT))
+            watch.addFilters(WatchFilter.NO_PUT);
+        else if (leavesOutDeletes()) watch.addFilters(WatchFilter.NO_DELETE);
+        exchange.start(watch.build());
+    }
+
+    /** Whether the watch starts beyond this member's next revision. */
+    boolean startsInFuture() {
+        return request.getStartRevision() > node.revision() + 1;
+    }
+
+    private boolean leavesOut(Etcd.WatchCreateRequest.FilterType filter) {
+        return request.getFiltersList().contains(filter);
+    }
+
+    private boolean leavesOutDeletes() {
+        return leavesOut(Etcd.WatchCreateRequest.FilterType.NODELETE);
+    }
+
+    long id() {
+        return id;
+    }
+
+    /** The revision up to which this watch has sent all events. */
+    long through() {
+        return through;
+    }
+
+    /** The revision of the last event that this watch has sent. */
+    long lastSent() {
+        return lastSent;
+    }
+
+    /** Asks the watch hub for a prompt response, even if it only reports progress. */
+    void requestProgress() {
+        requestProgress.run();
+    }
+
+    void ready() {
+        exchange.ready();
+    }
+
+    void cancel() {
+        exchange.cancel();
+        partial.release(this);
+        held.clear();
+    }
+
+    @Override
+    public boolean isReady() {
+        return stream.mayRead(this);
+    }
+
+    /** See {@link EtcdWatchStream#nextToSend}. */
+    EtcdWatch nextToSend() {
+        return stream.nextToSend(this);
+    }
+
+    @Override
+    public void received(WatchResponse batch) {
+        boolean isFirst = !isCreated;
+        confirm();
+        through = batch.getThrough();
+        long bytes = 0;
+        for (Event event : batch.getEventsList()) {
+            boolean isDelete = event.getType() == Event.Type.DELETE;
+            if (event.getKv().getModRevision() < request.getStartRevision()
+                    || (isDelete && leavesOutDeletes())) continue;
+            var its =
+                    Mvcc.Event.newBuilder()
+                            .setType(
+                                    isDelete
+                                            ? Mvcc.Event.EventType.DELETE
+                                            : Mvcc.Event.EventType.PUT)
+                            .setKv(EtcdKeys.toEtcd(event.getKv()));
+            if (event.hasPrevious()) its.setPrevKv(EtcdKeys.toEtcd(event.getPrevious()));
+            held.add(its.build());
+            bytes += size(held.getLast());
+        }
+        heldBytes += bytes;
+        unreportedBytes += bytes;
+        if (!held.isEmpty() || isInFragments) sendEvents();
+        else if (!isFirst && wantsProgress(batch)) stream.send(response(through));
+        if (unreportedBytes > 0) partial.add(this, unreportedBytes);
+        unreportedBytes = 0;
+        stream.responded(this);
+    }
+
+    private static long size(Mvcc.Event event) {
+        return (long) event.getSerializedSize() + EVENT_OVERHEAD_BYTES;
+    }
+
+    private boolean wantsProgress(WatchResponse batch) {
+        return request.getProgressNotify()
+                && batch.getEventsCount() == 0
+                && through >= Math.max(batch.getHeader().getRevision(), request.getStartRevision())
+                && !stream.awaits(this);
+    }
+
+    /**
+     * Sends complete revisions, because clients resume after the revision of their last event. An
+     * oversized revision goes in fragments.
+     */
+    private void sendEvents() {
+        int whole = 0;
+        while (whole < held.size() && held.get(whole).getKv().getModRevision() <= through) whole++;
+        if (whole > 0 || (isInFragments && through >= lastSent)) send(whole, false);
+        int bytesMax = request.getFragment() || isInFragments ? FRAGMENT_BYTES : REVISION_BYTES_MAX;
+        if (heldBytes > bytesMax) send(held.size(), true);
+    }
+
+    private void send(int count, boolean isFragment) {
+        List<Mvcc.Event> events = held.subList(0, count);
+        if (count > 0) lastSent = events.getLast().getKv().getModRevision();
+        var response =
+                response(Math.max(through, lastSent)).addAllEvents(events).setFragment(isFragment);
+        long bytes = events.stream().mapToLong(EtcdWatch::size).sum();
+        events.clear();
+        heldBytes -= bytes;
+        partial.release(this);
+        unreportedBytes = heldBytes;
+        isInFragments = isFragment;
+        stream.send(response);
+    }
+
+    private Etcd.WatchResponse.Builder response(long revision) {
+        return Etcd.WatchResponse.newBuilder().setHeader(node.header(revision)).setWatchId(id);
+    }
+
+    private void confirm() {
+        if (isCreated) return;
+        isCreated = true;
+        stream.created(response(createdAt));
+    }
+
+    /**
+     * Cancels this watch for a permanent error, and otherwise fails the whole stream. Clients treat
+     * a canceled watch as final, but resume a broken stream at another member.
+     */
+    @Override
+    public void ended(Optional<StatusRuntimeException> failure) {
+        StatusRuntimeException why = failure.orElseGet(EtcdError.TIMED_OUT::exception);
+        ErrorDetail detail = EtcdErrors.detail(why);
+        stream.remove(this);
+        switch (detail.getReason()) {
+            case COMPACTED -> {
+                confirm();
+                stream.send(
+                        response(node.revision())
+                                .setCanceled(true)
+                                .setCompactRevision(detail.getCompactedRevision()));
+            }
+            case PERMISSION_DENIED -> refuse(EtcdError.DENIED.status());
+            case INVALID -> refuse(why.getStatus());
+            case UNAUTHENTICATED -> {
+                if (isCreated) stream.fail(EtcdError.TIMED_OUT.exception());
+                else refuse(stream.unauthenticated().status());
+            }
+            // At the limit on watches, refuse only this one, and keep the stream's others.
+            case OVERLOADED -> {
+                if (GrpcErrors.isTooManyWatches(why.getStatus()))
+                    refuse(EtcdError.TOO_MANY_REQUESTS.status());
+                else stream.fail(why);
+            }
+            default -> stream.fail(why);
+        }
+    }
+
+    /**
+     * Cancels the watch. The reason is formatted as Go prints a status, as etcd's client expects.
+     */
+    private void refuse(Status why) {
+        String code =
+                switch (why.getCode()) {
+                    case PERMISSION_DENIED -> "PermissionDenied";
+                    case UNAUTHENTICATED -> "Unauthenticated";
+                    case RESOURCE_EXHAUSTED -> "ResourceExhausted";
+                    default -> "InvalidArgument";
+                };
+        String reason = "rpc error: code = " + code + " desc = " + why.getDescription();
+        if (isCreated)
+            stream.send(response(node.revision()).setCanceled(true).setCancelReason(reason));
+        else stream.refuse(reason);
+    }
+}

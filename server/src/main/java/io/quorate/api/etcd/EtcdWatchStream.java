@@ -1,0 +1,307 @@
+package io.quorate.api.etcd;
+
+import com.google.protobuf.ByteString;
+
+import io.grpc.Metadata;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.quorate.core.command.Limits;
+import io.quorate.etcd.Etcd;
+import io.quorate.etcd.Etcd.WatchCreateRequest.FilterType;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * One stream of etcd's Watch service, with any number of watches. Clients match confirmations to
+ * their requests by order, so it reads a request only after answering the last. Runs on the event
+ * loop.
+ */
+final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
+
+    private static final long NO_WATCH = -1;
+    private static final long PROGRESS_RETRY_MILLIS = 20;
+
+    private final EtcdCall call;
+    private final EtcdNode node;
+    private final ServerCallStreamObserver<Etcd.WatchResponse> responses;
+    private final EtcdError unauthenticated;
+    private final boolean needsLeader;
+
+    private final PartialRevisions partial;
+
+    private final Map<Long, EtcdWatch> watches = new LinkedHashMap<>();
+    private final Set<EtcdWatch> blocked = new LinkedHashSet<>();
+
+    /** The watches that have yet to report their progress. */
+    private final Set<EtcdWatch> awaited = new HashSet<>();
+
+    /**
+     * The id of the watch whose fragments are being sent. etcd's Go client drops whatever comes
+     * between fragments, so other watches wait, and their finished responses are deferred.
+     */
+    private Optional<Long> fragmentsOf = Optional.empty();
+
+    private final List<Etcd.WatchResponse.Builder> deferred = new ArrayList<>();
+
+    /** The revision that a progress request has to reach; 0 if there is none. */
+    private long progressTarget;
+
+    private long nextId;
+    private boolean isBusy;
+    private boolean isRequested;
+
+    EtcdWatchStream(
+            EtcdCall call,
+            ServerCallStreamObserver<Etcd.WatchResponse> responses,
+            Metadata headers,
+            PartialRevisions partial) {
+        this.call = call;
+        this.node = call.node();
+        this.responses = responses;
+        this.unauthenticated = EtcdErrors.unauthenticated(headers);
+        this.needsLeader = EtcdCall.needsLeader(headers);
+        this.partial = partial;
+        responses.disableAutoRequest();
+        responses.setOnReadyHandler(this::ready);
+    }
+
+    private void ready() {
+        List<EtcdWatch> waiting = List.copyOf(blocked);
+        blocked.clear();
+        waiting.forEach(EtcdWatch::ready);
+        requestNext();
+    }
+
+    /** Asks for the next request in a later task, because a client may have queued very many. */
+    private void requestNext() {
+        if (isBusy || isRequested || !deferred.isEmpty() || call.hasEnded() || !responses.isReady())
+            return;
+        isRequested = true;
+        node.loop().execute(() -> responses.request(1));
+    }
+
+    @Override
+    public void onNext(Etcd.WatchRequest request) {
+        isRequested = false;
+        if (request.hasCreateRequest()) {
+            isBusy = true;
+            Etcd.WatchCreateRequest create = bounded(request.getCreateRequest());
+            EtcdApi.whenDone(call, call.isAdmitted(), responses, _ -> create(create));
+        } else if (request.hasCancelRequest()) {
+            cancel(request.getCancelRequest().getWatchId());
+        } else if (request.hasProgressRequest() && !watches.isEmpty()) {
+            boolean isUnderWay = progressTarget != 0;
+            progressTarget = node.revision();
+            if (!isUnderWay) checkProgress(true);
+        }
+        requestNext();
+    }
+
+    /**
+     * An equivalent request of at most a few KiB. A watch keeps its request in memory, outside any
+     * budget.
+     */
+    private static Etcd.WatchCreateRequest bounded(Etcd.WatchCreateRequest request) {
+        var kept =
+                request.toBuilder()
+                        .setKey(bounded(request.getKey()))
+                        .setRangeEnd(bounded(request.getRangeEnd()))
+                        .clearFilters();
+        // Keep the range nonempty: two long keys may differ only in the part cut off.
+        if (request.getKey().size() > Limits.KEY_BYTES_MAX
+                && kept.getKey().equals(kept.getRangeEnd())
+                && !new EtcdKeys(request.getKey(), request.getRangeEnd()).isEmpty())
+            kept.setRangeEnd(kept.getRangeEnd().concat(EtcdKeys.ZERO));
+        for (FilterType filter : List.of(FilterType.NOPUT, FilterType.NODELETE)) {
+            if (request.getFiltersList().contains(filter)) kept.addFilters(filter);
+        }
+        return kept.build();
+    }
+
+    /** Cuts an overlong key to one byte over the limit, which keeps its order among valid keys. */
+    private static ByteString bounded(ByteString key) {
+        return key.size() <= Limits.KEY_BYTES_MAX
+                ? key
+                : ByteString.copyFrom(key.asReadOnlyByteBuffer(), Limits.KEY_BYTES_MAX + 1);
+    }
+
+    private void create(Etcd.WatchCreateRequest request) {
+        var keys =
+                new EtcdKeys(
+                        request.getKey().isEmpty() ? EtcdKeys.ZERO : request.getKey(),
+                        request.getRangeEnd());
+        if (request.getStartRevision() < 0) {
+            refuse(EtcdError.COMPACTED.status().getDescription());
+        } else if (keys.isEmpty()) {
+            refuse("mvcc: watcher range is empty");
+        } else if (request.getWatchId() != 0 && watches.containsKey(request.getWatchId())) {
+            refuse("mvcc: duplicate watch ID provided on the WatchStream");
+        } else {
+            var watch =
+                    new EtcdWatch(
+                            this,
+                            call,
+                            request.getWatchId() == 0 ? freeId() : request.getWatchId(),
+                            request);
+            watches.put(watch.id(), watch);
+            watch.start(keys);
+        }
+    }
+
+    private long freeId() {
+        while (watches.containsKey(nextId)) nextId++;
+        return nextId++;
+    }
+
+    private void cancel(long id) {
+        EtcdWatch watch = watches.get(id);
+        if (watch == null) return;
+        remove(watch);
+        send(
+                Etcd.WatchResponse.newBuilder()
+                        .setHeader(node.header())
+                        .setWatchId(id)
+                        .setCanceled(true));
+    }
+
+    /**
+     * Answers a progress request once all watches have caught up. Clients resume all watches after
+     * the reported revision: a higher one than a watch has reached would lose events, and a lower
+     * one than it has sent would repeat them.
+     */
+    private void checkProgress(boolean asksAtOnce) {
+        if (watches.isEmpty()) progressTarget = 0;
+        if (progressTarget == 0 || !awaited.isEmpty() || call.hasEnded()) return;
+        // Send no progress below a watch's start revision: its client would resume too early.
+        if (watches.values().stream().anyMatch(EtcdWatch::startsInFuture)) {
+            progressTarget = 0;
+            return;
+        }
+        long reached = watches.values().stream().mapToLong(EtcdWatch::through).min().orElseThrow();
+        long needed =
+                Math.max(
+                        progressTarget,
+                        watches.values().stream()
+                                .mapToLong(EtcdWatch::lastSent)
+                                .max()
+                                .orElseThrow());
+        if (reached >= needed) {
+            progressTarget = 0;
+            send(
+                    Etcd.WatchResponse.newBuilder()
+                            .setHeader(node.header(reached))
+                            .setWatchId(NO_WATCH));
+        } else if (asksAtOnce) {
+            awaited.addAll(watches.values());
+            watches.values().forEach(EtcdWatch::requestProgress);
+        } else {
+            var _ = call.pause(PROGRESS_RETRY_MILLIS).thenRun(() -> checkProgress(true));
+        }
+    }
+
+    boolean awaits(EtcdWatch watch) {
+        return awaited.contains(watch);
+    }
+
+    /** A watch has got a response from the hub. */
+    void responded(EtcdWatch watch) {
+        if (awaited.remove(watch)) checkProgress(false);
+    }
+
+    PartialRevisions partial() {
+        return partial;
+    }
+
+    void remove(EtcdWatch watch) {
+        watch.cancel();
+        watches.remove(watch.id());
+        blocked.remove(watch);
+        if (awaited.remove(watch)) checkProgress(false);
+    }
+
+    /** The watch that must send next: the one that is sending fragments, or else the given one. */
+    EtcdWatch nextToSend(EtcdWatch watch) {
+        return fragmentsOf.map(watches::get).orElse(watch);
+    }
+
+    /** Whether a watch may take more events. If not, it is notified when to ask again. */
+    boolean mayRead(EtcdWatch watch) {
+        if (nextToSend(watch).equals(watch)) return partial.mayRead(watch, () -> isReady(watch));
+        blocked.add(watch);
+        return false;
+    }
+
+    private boolean isReady(EtcdWatch watch) {
+        if (responses.isReady()) return true;
+        blocked.add(watch);
+        return false;
+    }
+
+    void created(Etcd.WatchResponse.Builder response) {
+        send(response.setCreated(true));
+        isBusy = false;
+        requestNext();
+    }
+
+    void refuse(String reason) {
+        created(
+                Etcd.WatchResponse.newBuilder()
+                        .setHeader(node.header())
+                        .setWatchId(NO_WATCH)
+                        .setCanceled(true)
+                        .setCancelReason(reason));
+    }
+
+    /**
+     * Whether watches stay open without a leader. As in etcd they do, unless the client requires a
+     * leader.
+     */
+    boolean waitsForLeader() {
+        return !needsLeader && node.first().mayGetLeader();
+    }
+
+    EtcdError unauthenticated() {
+        return unauthenticated;
+    }
+
+    void send(Etcd.WatchResponse.Builder response) {
+        if (call.hasEnded()) return;
+        if (fragmentsOf.isPresent() && fragmentsOf.get() != response.getWatchId()) {
+            deferred.add(response);
+            return;
+        }
+        boolean wasInFragments = fragmentsOf.isPresent();
+        fragmentsOf =
+                response.getFragment() ? Optional.of(response.getWatchId()) : Optional.empty();
+        responses.onNext(response.build());
+        if (wasInFragments == fragmentsOf.isPresent()) return;
+        partial.wake();
+        if (wasInFragments) sendDeferred();
+    }
+
+    private void sendDeferred() {
+        var waiting = List.copyOf(deferred);
+        deferred.clear();
+        waiting.forEach(this::send);
+        node.loop().execute(this::ready);
+    }
+
+    void fail(StatusRuntimeException why) {
+        EtcdApi.fail(call, responses, why);
+    }
+
+    @Override
+    public void onError(Throwable broken) {}
+
+    /** The client has closed its side of the stream, but its watches continue. */
+    @Override
+    public void onCompleted() {}
+}

@@ -1,0 +1,65 @@
+package io.quorate.api.etcd;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.quorate.etcd.Etcd;
+
+import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+
+/** Serves one stream of lease renewals, and responds in request order. Runs on the event loop. */
+final class KeepAliveStream implements StreamObserver<Etcd.LeaseKeepAliveRequest> {
+
+    /**
+     * The limit on concurrent renewals per stream. A client renews all its leases on one stream,
+     * and those renewals must be able to share commits.
+     */
+    private static final int IN_FLIGHT_MAX = 128;
+
+    private final EtcdCall call;
+    private final ServerCallStreamObserver<Etcd.LeaseKeepAliveResponse> responses;
+    private final ArrayDeque<CompletableFuture<Etcd.LeaseKeepAliveResponse>> inFlight =
+            new ArrayDeque<>();
+    private boolean isRequested;
+    private boolean isLast;
+
+    KeepAliveStream(
+            EtcdCall call, ServerCallStreamObserver<Etcd.LeaseKeepAliveResponse> responses) {
+        this.call = call;
+        this.responses = responses;
+        responses.disableAutoRequest();
+        responses.setOnReadyHandler(this::next);
+    }
+
+    /** Sends finished responses, and asks for another request only if the client keeps reading. */
+    private void next() {
+        if (call.hasEnded()) return;
+        while (!inFlight.isEmpty() && inFlight.peek().state() == Future.State.SUCCESS)
+            responses.onNext(inFlight.poll().resultNow());
+        if (isLast && inFlight.isEmpty()) {
+            call.end();
+            responses.onCompleted();
+        } else if (!isRequested && inFlight.size() < IN_FLIGHT_MAX && responses.isReady()) {
+            isRequested = true;
+            responses.request(1);
+        }
+    }
+
+    @Override
+    public void onNext(Etcd.LeaseKeepAliveRequest request) {
+        isRequested = false;
+        inFlight.add(EtcdLeases.keepAlive(call, request));
+        EtcdApi.whenDone(call, inFlight.getLast(), responses, _ -> next());
+        next();
+    }
+
+    @Override
+    public void onError(Throwable broken) {}
+
+    @Override
+    public void onCompleted() {
+        isLast = true;
+        next();
+    }
+}

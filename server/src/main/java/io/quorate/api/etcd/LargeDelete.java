@@ -1,0 +1,123 @@
+package io.quorate.api.etcd;
+
+import com.google.protobuf.ByteString;
+
+import io.quorate.core.command.ClusterVersion;
+import io.quorate.v1.DeleteRequest;
+import io.quorate.v1.DeleteResponse;
+import io.quorate.v1.ErrorReason;
+import io.quorate.v1.KeyRange;
+import io.quorate.v1.KvGrpc;
+import io.quorate.v1.RangeContent;
+import io.quorate.v1.RangeRequest;
+import io.quorate.v1.RangeResponse;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Deletes a range that is too large for an ordinary delete. If a bulk delete is also too large, or
+ * lacks disk space, deletes in parts that each have their own revision. Runs on the event loop.
+ */
+final class LargeDelete {
+
+    private static final int PART_KEYS_MAX = 4_096;
+
+    private final EtcdCall call;
+    private final ByteString end;
+    private final CompletableFuture<DeleteResponse> result = new CompletableFuture<>();
+    private ByteString start;
+    private int partKeys = PART_KEYS_MAX;
+    private long deleted;
+
+    private LargeDelete(EtcdCall call, KeyRange range) {
+        this.call = call;
+        this.start = range.getStart();
+        this.end = range.getEnd();
+    }
+
+    static boolean isTooLarge(Throwable failure) {
+        return EtcdErrors.detail(failure).getReason() == ErrorReason.TOO_LARGE;
+    }
+
+    static CompletableFuture<DeleteResponse> run(EtcdCall call, KeyRange range) {
+        if (call.node().first().state().clusterVersion() < ClusterVersion.WITH_HIGHER_LIMITS)
+            return inParts(call, range);
+        var bulk = DeleteRequest.newBuilder().setRange(range).setBulk(true).build();
+        return call.ask(KvGrpc.getDeleteMethod(), bulk)
+                .exceptionallyCompose(
+                        why ->
+                                isTooLarge(why)
+                                                || EtcdErrors.detail(why).getReason()
+                                                        == ErrorReason.NO_SPACE
+                                        ? inParts(call, range)
+                                        : CompletableFuture.failedFuture(why));
+    }
+
+    private static CompletableFuture<DeleteResponse> inParts(EtcdCall call, KeyRange range) {
+        var delete = new LargeDelete(call, range);
+        delete.next();
+        return delete.result;
+    }
+
+    private void next() {
+        var keys =
+                RangeRequest.newBuilder()
+                        .setStart(start)
+                        .setEnd(end)
+                        .setLimit(partKeys + 1L)
+                        .setContent(RangeContent.RANGE_CONTENT_KEYS);
+        List<RangeResponse> pages = new ArrayList<>();
+        // Read at least two keys: a part ends before the last one, and one value may fill a page.
+        var _ =
+                call.read(
+                                KvGrpc.getRangeMethod(),
+                                keys.build(),
+                                page -> pages.add(page) && keysIn(pages) < 2)
+                        .thenCompose(_ -> delete(endOfPart(pages)))
+                        .exceptionally(this::failed);
+    }
+
+    private static int keysIn(List<RangeResponse> pages) {
+        return pages.stream().mapToInt(RangeResponse::getKvsCount).sum();
+    }
+
+    /** The exclusive end of the next part: the last key read, or the end of the range. */
+    private ByteString endOfPart(List<RangeResponse> pages) {
+        RangeResponse last = pages.getLast();
+        return last.getLast() && keysIn(pages) <= partKeys
+                ? end
+                : last.getKvsList().getLast().getKey();
+    }
+
+    private CompletableFuture<Void> delete(ByteString until) {
+        var part =
+                DeleteRequest.newBuilder()
+                        .setRange(KeyRange.newBuilder().setStart(start).setEnd(until));
+        return call.ask(KvGrpc.getDeleteMethod(), part.build())
+                .thenAccept(
+                        done -> {
+                            deleted += done.getDeleted();
+                            start = until;
+                            partKeys = Math.min(PART_KEYS_MAX, partKeys + 1 + partKeys / 8);
+                            if (until.equals(end))
+                                result.complete(done.toBuilder().setDeleted(deleted).build());
+                            else next();
+                        });
+    }
+
+    /**
+     * Halves a part that was too large, or fails. Once a part is deleted, the error must be a
+     * timeout (outcome unknown).
+     */
+    private Void failed(Throwable why) {
+        if (isTooLarge(why) && partKeys > 1) {
+            partKeys /= 2;
+            next();
+        } else {
+            result.completeExceptionally(deleted == 0 ? why : EtcdError.TIMED_OUT.exception());
+        }
+        return null;
+    }
+}

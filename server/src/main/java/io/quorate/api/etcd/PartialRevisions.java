@@ -1,0 +1,65 @@
+package io.quorate.api.etcd;
+
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Limits the memory that a node's watches use to buffer incomplete revisions. Beyond the limit only
+ * the oldest buffering watch proceeds, even if its client reads nothing: what it sends is charged
+ * to the response budget. Used on the event loop.
+ */
+final class PartialRevisions {
+
+    private final Executor loop;
+    private final long bytesMax;
+    private final SequencedMap<EtcdWatch, Long> holders = new LinkedHashMap<>();
+    private final Set<EtcdWatch> waiting = new LinkedHashSet<>();
+    private long bytes;
+
+    PartialRevisions(Executor loop, long bytesMax) {
+        this.loop = loop;
+        this.bytesMax = bytesMax;
+    }
+
+    /** Whether a watch may take more events. If not, it is notified when to ask again. */
+    boolean mayRead(EtcdWatch watch, BooleanSupplier clientIsReady) {
+        if (bytes <= bytesMax) return clientIsReady.getAsBoolean();
+        if (watch.equals(first())) return true;
+        waiting.add(watch);
+        return false;
+    }
+
+    void add(EtcdWatch watch, long more) {
+        boolean wasBelow = bytes <= bytesMax;
+        holders.merge(watch, more, Long::sum);
+        bytes += more;
+        if (wasBelow) wake();
+    }
+
+    /** Frees a watch's buffered bytes, after it has sent a revision or has ended. */
+    void release(EtcdWatch watch) {
+        waiting.remove(watch);
+        Long held = holders.remove(watch);
+        if (held == null) return;
+        bytes -= held;
+        wake();
+    }
+
+    private EtcdWatch first() {
+        return holders.firstEntry().getKey().nextToSend();
+    }
+
+    /** Notifies the watches that may proceed now. */
+    void wake() {
+        if (bytes > bytesMax) {
+            loop.execute(first()::ready);
+        } else {
+            waiting.forEach(watch -> loop.execute(watch::ready));
+            waiting.clear();
+        }
+    }
+}

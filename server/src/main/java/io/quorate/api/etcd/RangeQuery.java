@@ -1,0 +1,112 @@
+package io.quorate.api.etcd;
+
+import io.quorate.etcd.Etcd;
+import io.quorate.v1.ConsistencyLevel;
+import io.quorate.v1.RangeContent;
+import io.quorate.v1.RangeOrder;
+import io.quorate.v1.RangeRequest;
+import io.quorate.v1.RequestContext;
+import io.quorate.v1.TxnRead;
+
+/** An etcd range request in Quorate's terms. etcd takes negative numbers as 0. */
+record RangeQuery(Etcd.RangeRequest request, EtcdKeys keys) {
+
+    /** Validates a range request. Throws etcd's error if it is invalid. */
+    static RangeQuery of(Etcd.RangeRequest request) {
+        var keys = new EtcdKeys(request.getKey(), request.getRangeEnd());
+        if (request.getSortOrder() == Etcd.RangeRequest.SortOrder.UNRECOGNIZED
+                || request.getSortTarget() == Etcd.RangeRequest.SortTarget.UNRECOGNIZED)
+            throw EtcdError.INVALID_SORT.exception();
+        return new RangeQuery(request, keys);
+    }
+
+    boolean isOfPast() {
+        return request.getRevision() > 0;
+    }
+
+    boolean isLimited() {
+        return request.getLimit() > 0;
+    }
+
+    /** Whether the order is anything other than ascending by key. */
+    boolean isSorted() {
+        return request.getSortTargetValue() != 0
+                || request.getSortOrder() == Etcd.RangeRequest.SortOrder.DESCEND;
+    }
+
+    boolean isFiltered() {
+        return (request.getMinModRevision()
+                        | request.getMaxModRevision()
+                        | request.getMinCreateRevision()
+                        | request.getMaxCreateRevision())
+                != 0;
+    }
+
+    /** Whether only the count is needed: by request, or as a negative maximum matches no key. */
+    boolean showsNoKeys() {
+        return request.getCountOnly()
+                || request.getMaxModRevision() < 0
+                || request.getMaxCreateRevision() < 0;
+    }
+
+    /** The read that fetches the keys for the response. */
+    TxnRead.Builder read() {
+        return count().setContent(
+                        request.getKeysOnly()
+                                ? RangeContent.RANGE_CONTENT_KEYS
+                                : RangeContent.RANGE_CONTENT_UNSPECIFIED)
+                .setLimit(Math.max(0, request.getLimit()))
+                .setSortValue(request.getSortTargetValue())
+                .setOrder(
+                        request.getSortOrder() == Etcd.RangeRequest.SortOrder.DESCEND
+                                ? RangeOrder.RANGE_ORDER_DESCENDING
+                                : RangeOrder.RANGE_ORDER_ASCENDING)
+                .setMinModRevision(Math.max(0, request.getMinModRevision()))
+                .setMaxModRevision(request.getMaxModRevision())
+                .setMinCreateRevision(Math.max(0, request.getMinCreateRevision()))
+                .setMaxCreateRevision(request.getMaxCreateRevision());
+    }
+
+    /** The read that counts the range's keys. etcd ignores the limit and filters for that. */
+    TxnRead.Builder count() {
+        var read = TxnRead.newBuilder().setContent(RangeContent.RANGE_CONTENT_COUNT);
+        return keys.isOne() ? read.setKey(keys.start()) : read.setRange(keys.range());
+    }
+
+    /** Converts a transaction's read into a standalone range request. */
+    static RangeRequest alone(TxnRead.Builder read, RequestContext context) {
+        return RangeRequest.newBuilder()
+                .setContext(context)
+                .setStart(read.hasKey() ? read.getKey() : read.getRange().getStart())
+                .setEnd(
+                        read.hasKey()
+                                ? read.getKey().concat(EtcdKeys.ZERO)
+                                : read.getRange().getEnd())
+                .setLimit(read.getLimit())
+                .setContent(read.getContent())
+                .setSort(read.getSort())
+                .setOrder(read.getOrder())
+                .setMinModRevision(read.getMinModRevision())
+                .setMaxModRevision(read.getMaxModRevision())
+                .setMinCreateRevision(read.getMinCreateRevision())
+                .setMaxCreateRevision(read.getMaxCreateRevision())
+                .build();
+    }
+
+    RequestContext context() {
+        if (isOfPast()) return at(request.getRevision());
+        return RequestContext.newBuilder()
+                .setLevel(
+                        request.getSerializable()
+                                ? ConsistencyLevel.EVENTUAL
+                                : ConsistencyLevel.LINEARIZABLE)
+                .build();
+    }
+
+    static RequestContext at(long revision) {
+        return RequestContext.newBuilder()
+                .setLevel(ConsistencyLevel.AT_REVISION)
+                .setAtRevision(revision)
+                .build();
+    }
+}

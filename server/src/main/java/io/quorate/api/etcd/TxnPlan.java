@@ -1,0 +1,306 @@
+package io.quorate.api.etcd;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.quorate.core.command.Limits;
+import io.quorate.etcd.Etcd;
+import io.quorate.v1.Compare;
+import io.quorate.v1.Relation;
+import io.quorate.v1.Txn;
+import io.quorate.v1.TxnDelete;
+import io.quorate.v1.TxnDeleteResult;
+import io.quorate.v1.TxnOperation;
+import io.quorate.v1.TxnOperationResult;
+import io.quorate.v1.TxnPut;
+import io.quorate.v1.TxnPutResult;
+import io.quorate.v1.TxnRead;
+import io.quorate.v1.TxnReadResult;
+import io.quorate.v1.TxnResponse;
+import io.quorate.v1.TxnResult;
+
+import java.util.IdentityHashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Translates an etcd transaction into Quorate's, and the result back.
+ *
+ * <p>etcd evaluates all nested conditions before it runs any operation. In Quorate a condition sees
+ * the operations before it. Where that matters the condition is hoisted: {@code [put, if C then A
+ * else B]} becomes {@code [if C then [put, A] else [put, B]]}. A step that fails is hoisted in the
+ * same way, until it is in a list that can be left out whole.
+ */
+final class TxnPlan {
+
+    private final TxnStep.Branch root;
+    private final IdentityHashMap<Etcd.RequestOp, Boolean> decisions = new IdentityHashMap<>();
+    private final IdentityHashMap<Etcd.RequestOp, Etcd.ResponseOp> results =
+            new IdentityHashMap<>();
+
+    /** How many more steps hoisting may duplicate. */
+    private long copiesLeft = Limits.TXN_TOTAL_MAX;
+
+    private long revision;
+
+    /** Plans the transaction. Throws etcd's error if hoisting makes it too large. */
+    TxnPlan(TxnStep.Branch steps) {
+        root = steps.map(this::hoist);
+    }
+
+    private List<TxnStep> hoist(List<TxnStep> steps) {
+        for (int i = 0; i < steps.size() && steps.size() > 1; i++) {
+            if (!(steps.get(i) instanceof TxnStep.Branch branch)) continue;
+            List<TxnStep> before = steps.subList(0, i);
+            List<TxnStep> after = steps.subList(i + 1, steps.size());
+            if (!mustPrecede(branch, before)) continue;
+            copiesLeft -=
+                    Stream.concat(before.stream(), after.stream()).flatMap(TxnStep::all).count();
+            if (copiesLeft < 0) throw EtcdError.TOO_MANY_OPERATIONS.exception();
+            return List.of(
+                    branch.map(
+                            own ->
+                                    hoist(
+                                            Stream.of(before, own, after)
+                                                    .flatMap(List::stream)
+                                                    .toList())));
+        }
+        return steps.stream()
+                .map(step -> step instanceof TxnStep.Branch branch ? branch.map(this::hoist) : step)
+                .toList();
+    }
+
+    private static boolean mustPrecede(TxnStep.Branch branch, List<TxnStep> before) {
+        List<EtcdKeys> written =
+                before.stream()
+                        .flatMap(TxnStep::all)
+                        .flatMap(step -> step.written().stream())
+                        .toList();
+        Stream<EtcdKeys> compared =
+                branch.all()
+                        .flatMap(
+                                step ->
+                                        step instanceof TxnStep.Branch inner
+                                                ? inner.compares().stream()
+                                                : Stream.empty())
+                        .map(TxnParser::keys);
+        return branch.all().anyMatch(TxnStep.Failing.class::isInstance)
+                || compared.anyMatch(keys -> written.stream().anyMatch(keys::overlaps));
+    }
+
+    Txn toQuorate() {
+        return txn(root, 1);
+    }
+
+    private static Txn txn(TxnStep.Branch branch, int depth) {
+        if (depth > Limits.TXN_DEPTH_MAX) throw EtcdError.TOO_MANY_OPERATIONS.exception();
+        var txn = Txn.newBuilder();
+        branch.compares().forEach(compare -> compare(compare).ifPresent(txn::addCompares));
+        return txn.addAllSuccess(operations(branch.success(), depth))
+                .addAllFailure(operations(branch.failure(), depth))
+                .build();
+    }
+
+    private static List<TxnOperation> operations(List<TxnStep> steps, int depth) {
+        if (failure(steps).isPresent()) return List.of();
+        return steps.stream()
+                .flatMap(step -> operations(step, depth).stream())
+                .map(TxnOperation.Builder::build)
+                .toList();
+    }
+
+    private static Optional<StatusRuntimeException> failure(List<TxnStep> steps) {
+        return steps.stream()
+                .filter(TxnStep.Failing.class::isInstance)
+                .map(step -> ((TxnStep.Failing) step).why())
+                .findFirst();
+    }
+
+    private static List<TxnOperation.Builder> operations(TxnStep step, int depth) {
+        var operation = TxnOperation.newBuilder();
+        return switch (step) {
+            case TxnStep.Put(var _, Etcd.PutRequest put) ->
+                    List.of(
+                            operation.setPut(
+                                    TxnPut.newBuilder()
+                                            .setKey(put.getKey())
+                                            .setValue(put.getValue())
+                                            .setLease(put.getLease())
+                                            .setReturnPrevious(put.getPrevKv())));
+            case TxnStep.Delete(Etcd.RequestOp origin, EtcdKeys keys) -> {
+                var delete =
+                        TxnDelete.newBuilder()
+                                .setReturnPrevious(origin.getRequestDeleteRange().getPrevKv());
+                yield List.of(
+                        operation.setDelete(
+                                keys.isOne()
+                                        ? delete.setKey(keys.start())
+                                        : delete.setRange(keys.range())));
+            }
+            case TxnStep.Read(var _, RangeQuery query) ->
+                    reads(query).stream()
+                            .map(read -> TxnOperation.newBuilder().setRead(read))
+                            .toList();
+            case TxnStep.Branch branch -> List.of(operation.setTxn(txn(branch, depth + 1)));
+            case TxnStep.Known _, TxnStep.Failing _ -> List.of();
+        };
+    }
+
+    /** The reads for one range query. The first gives the keys, and the last the count. */
+    private static List<TxnRead.Builder> reads(RangeQuery query) {
+        if (query.showsNoKeys()) return List.of(query.count());
+        boolean maySkipKeys = query.isFiltered() || (query.isLimited() && !query.keys().isOne());
+        return maySkipKeys ? List.of(query.read(), query.count()) : List.of(query.read());
+    }
+
+    /**
+     * Translates a compare. Quorate takes neither empty ranges nor negative numbers, so those
+     * become an empty result if always true, or else a compare that is always false.
+     */
+    private static Optional<Compare> compare(Etcd.Compare compare) {
+        EtcdKeys keys = TxnParser.keys(compare);
+        var own =
+                Compare.newBuilder()
+                        .setRelation(
+                                switch (compare.getResult()) {
+                                    case EQUAL -> Relation.EQUAL;
+                                    case GREATER -> Relation.GREATER;
+                                    case LESS -> Relation.LESS;
+                                    case NOT_EQUAL -> Relation.NOT_EQUAL;
+                                    case UNRECOGNIZED -> throw unknownCompare();
+                                });
+        switch (compare.getTarget()) {
+            case VERSION -> own.setVersion(compare.getVersion());
+            case CREATE -> own.setCreateRevision(compare.getCreateRevision());
+            case MOD -> own.setModRevision(compare.getModRevision());
+            case LEASE -> own.setLease(compare.getLease());
+            case VALUE -> own.setValue(compare.getValue());
+            case UNRECOGNIZED -> throw unknownCompare();
+        }
+        long number =
+                own.getVersion() | own.getCreateRevision() | own.getModRevision() | own.getLease();
+        if (!keys.isEmpty() && number >= 0)
+            return Optional.of(
+                    (keys.isOne() ? own.setKey(keys.start()) : own.setRange(keys.range())).build());
+        if (!own.hasValue() && holdsForZero(own.getRelation(), number)) return Optional.empty();
+        return Optional.of(
+                Compare.newBuilder()
+                        .setKey(keys.start())
+                        .setRelation(Relation.LESS)
+                        .setVersion(0)
+                        .build());
+    }
+
+    private static boolean holdsForZero(Relation relation, long number) {
+        return switch (relation) {
+            case EQUAL -> number == 0;
+            case GREATER -> number < 0;
+            case LESS -> number > 0;
+            default -> number != 0;
+        };
+    }
+
+    private static StatusRuntimeException unknownCompare() {
+        return Status.INVALID_ARGUMENT
+                .withDescription("a compare has an unknown result or target")
+                .asRuntimeException();
+    }
+
+    /** Records Quorate's result. Throws etcd's error if the transaction reached a failing step. */
+    void finish(TxnResponse response) {
+        revision = response.getHeader().getRevision() - (hasChanged(response.getResult()) ? 1 : 0);
+        collect(root, response.getResult(), response.getHeader().getRevision());
+    }
+
+    private static boolean hasChanged(TxnResult result) {
+        return result.getResultsList().stream()
+                .anyMatch(
+                        its ->
+                                its.hasPut()
+                                        || its.getDelete().getDeleted() > 0
+                                        || (its.hasTxn() && hasChanged(its.getTxn())));
+    }
+
+    /**
+     * Collects a branch's results. Each carries the revision before the transaction, until an
+     * operation has changed a key.
+     */
+    private void collect(TxnStep.Branch branch, TxnResult result, long made) {
+        decisions.put(branch.origin(), result.getSucceeded());
+        List<TxnStep> steps = result.getSucceeded() ? branch.success() : branch.failure();
+        failure(steps)
+                .ifPresent(
+                        why -> {
+                            throw why;
+                        });
+        Iterator<TxnOperationResult> own = result.getResultsList().iterator();
+        for (TxnStep step : steps) {
+            var response = Etcd.ResponseOp.newBuilder();
+            switch (step) {
+                case TxnStep.Put put -> {
+                    TxnPutResult done = own.next().getPut();
+                    revision = made;
+                    response.getResponsePutBuilder();
+                    if (done.hasPrevious())
+                        response.getResponsePutBuilder()
+                                .setPrevKv(EtcdKeys.toEtcd(done.getPrevious()));
+                    add(put.origin(), response);
+                }
+                case TxnStep.Delete delete -> {
+                    TxnDeleteResult done = own.next().getDelete();
+                    if (done.getDeleted() > 0) revision = made;
+                    response.getResponseDeleteRangeBuilder()
+                            .setDeleted(done.getDeleted())
+                            .addAllPrevKvs(EtcdKeys.toEtcd(done.getPreviousList()));
+                    add(delete.origin(), response);
+                }
+                case TxnStep.Read read -> {
+                    TxnReadResult keys = own.next().getRead();
+                    TxnReadResult counted =
+                            reads(read.query()).size() > 1 ? own.next().getRead() : keys;
+                    response.getResponseRangeBuilder()
+                            .addAllKvs(EtcdKeys.toEtcd(keys.getKvsList()))
+                            .setMore(keys.getMore())
+                            .setCount(counted.getCount());
+                    add(read.origin(), response);
+                }
+                case TxnStep.Known known -> add(known.origin(), known.result().toBuilder());
+                case TxnStep.Branch inner -> collect(inner, own.next().getTxn(), made);
+                case TxnStep.Failing failing -> throw failing.why();
+            }
+        }
+    }
+
+    private void add(Etcd.RequestOp origin, Etcd.ResponseOp.Builder result) {
+        var header = Etcd.ResponseHeader.newBuilder().setRevision(revision);
+        if (result.hasResponsePut()) result.getResponsePutBuilder().setHeader(header);
+        else if (result.hasResponseRange()) result.getResponseRangeBuilder().setHeader(header);
+        else result.getResponseDeleteRangeBuilder().setHeader(header);
+        results.put(origin, result.build());
+    }
+
+    /** Whether the conditions of a transaction held. */
+    boolean hasSucceeded(Etcd.RequestOp txn) {
+        return decisions.get(txn);
+    }
+
+    /** The response to a transaction, in the form of its request. Its header is empty. */
+    Etcd.TxnResponse.Builder response(Etcd.RequestOp txn) {
+        var response =
+                Etcd.TxnResponse.newBuilder()
+                        .setHeader(Etcd.ResponseHeader.getDefaultInstance())
+                        .setSucceeded(hasSucceeded(txn));
+        Etcd.TxnRequest request = txn.getRequestTxn();
+        for (Etcd.RequestOp operation :
+                response.getSucceeded() ? request.getSuccessList() : request.getFailureList()) {
+            response.addResponses(
+                    operation.hasRequestTxn()
+                            ? Etcd.ResponseOp.newBuilder()
+                                    .setResponseTxn(response(operation))
+                                    .build()
+                            : results.get(operation));
+        }
+        return response;
+    }
+}

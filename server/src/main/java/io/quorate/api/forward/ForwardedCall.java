@@ -1,0 +1,266 @@
+package io.quorate.api.forward;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ClientStreamTracer;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.StatusProto;
+import io.netty.channel.EventLoop;
+import io.quorate.auth.Permit;
+import io.quorate.call.AccessErrors;
+import io.quorate.call.GrpcErrors;
+import io.quorate.call.memory.CallMeter;
+import io.quorate.call.memory.MemoryLimiter;
+import io.quorate.replica.api.Failure;
+import io.quorate.wire.ClusterHeader;
+import io.quorate.wire.GroupHeader;
+
+import java.util.Optional;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Forwards one client's messages to the leader, and the leader's responses back. Each side is read
+ * only as fast as the other takes messages. The client gets the leader's refusals unchanged. On the
+ * loop.
+ *
+ * @param <Q> the request message
+ * @param <A> the response message
+ */
+final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
+
+    /** How long it may take to connect to the leader before the call is refused as not done. */
+    private static final long CONNECT_MILLIS_MAX = 1_000;
+
+    private final EventLoop loop;
+    private final ServerCall<Q, A> client;
+    private final ForwardingChannels.Target target;
+    private final GrpcErrors failures;
+    private final Supplier<StatusRuntimeException> unreachable;
+    private final SendTracer sendTracer = new SendTracer();
+    private final ClientCall<Q, A> leader;
+    private final ScheduledFuture<?> connectTimer;
+    private boolean isRequestDue;
+    private boolean isResponseDue;
+    private boolean isCancelled;
+
+    /**
+     * The request of a unary call waits here until the client has ended its side. gRPC would keep
+     * it in a buffer until then, and never free the buffer if the call is cancelled or refused
+     * first.
+     */
+    private Optional<Q> unaryRequest = Optional.empty();
+
+    /** Whether the leader may still get messages. */
+    private boolean isOpen = true;
+
+    /** Why this node forwards no more of the stream. */
+    private Optional<Failure> earlyEndCause = Optional.empty();
+
+    /** Begins to forward a call whose first message was already requested. */
+    ForwardedCall(
+            EventLoop loop,
+            ServerCall<Q, A> client,
+            ForwardingChannels.Target target,
+            GrpcErrors failures,
+            long clusterId) {
+        this(
+                loop,
+                client,
+                target,
+                failures,
+                clusterId,
+                () -> failures.of(new Failure.NotLeader(Optional.of(target.leader()))));
+    }
+
+    /**
+     * Begins to forward a call to any member.
+     *
+     * @param unreachable the error if the call did not reach that member
+     */
+    ForwardedCall(
+            EventLoop loop,
+            ServerCall<Q, A> client,
+            ForwardingChannels.Target target,
+            GrpcErrors failures,
+            long clusterId,
+            Supplier<StatusRuntimeException> unreachable) {
+        this.unreachable = unreachable;
+        this.loop = loop;
+        this.client = client;
+        this.target = target;
+        this.failures = failures;
+        this.leader =
+                target.channel()
+                        .newCall(
+                                client.getMethodDescriptor(),
+                                CallOptions.DEFAULT
+                                        .withMaxInboundMessageSize(Integer.MAX_VALUE)
+                                        .withStreamTracerFactory(sendTracer));
+        this.connectTimer =
+                loop.schedule(this::checkConnected, CONNECT_MILLIS_MAX, TimeUnit.MILLISECONDS);
+        var headers = new Metadata();
+        headers.put(ClusterHeader.KEY, ClusterHeader.text(clusterId));
+        GroupHeader.addTo(headers, failures.group().value());
+        Permit.ofCall().addTo(headers);
+        leader.start(this.new ResponseListener(), headers);
+        leader.request(1);
+        if (!isUnary())
+            CallMeter.ofCall().onOverload(() -> endEarly(MemoryLimiter.TOO_MANY_REQUESTS));
+    }
+
+    boolean isUnary() {
+        return client.getMethodDescriptor().getType() == MethodDescriptor.MethodType.UNARY;
+    }
+
+    private void checkConnected() {
+        if (!sendTracer.wasSent) cancel("no connection to the leader");
+    }
+
+    private void cancel(String why) {
+        isOpen = false;
+        isCancelled = true;
+        leader.cancel(why, null);
+        // Drain the responses: on a closed connection, canceling does not free their buffers.
+        leader.request(Integer.MAX_VALUE);
+    }
+
+    /**
+     * Stops forwarding a stream. The error is sent only after the leader's responses to all earlier
+     * requests, because the client treats an operation without a response as not done.
+     */
+    void endEarly(Failure why) {
+        if (!isOpen) return;
+        earlyEndCause = Optional.of(why);
+        onHalfClose();
+    }
+
+    @Override
+    public void onMessage(Q request) {
+        if (!isOpen) return;
+        if (!isUnary()) leader.sendMessage(request);
+        else if (unaryRequest.isEmpty()) unaryRequest = Optional.of(request);
+        else cancel("the client has sent a second request");
+        isRequestDue = true;
+        requestFromClient();
+    }
+
+    private void requestFromClient() {
+        if (!isRequestDue || !leader.isReady()) return;
+        isRequestDue = false;
+        client.request(1);
+    }
+
+    @Override
+    public void onHalfClose() {
+        if (!isOpen) return;
+        isOpen = false;
+        unaryRequest.ifPresent(leader::sendMessage);
+        unaryRequest = Optional.empty();
+        leader.halfClose();
+    }
+
+    @Override
+    public void onReady() {
+        requestFromLeader();
+    }
+
+    private void requestFromLeader() {
+        if (!isResponseDue || !client.isReady()) return;
+        isResponseDue = false;
+        leader.request(1);
+    }
+
+    @Override
+    public void onCancel() {
+        cancel("the client has ended the call");
+    }
+
+    private void ended(Status status, Metadata trailers) {
+        connectTimer.cancel(false);
+        if (status.isOk() && earlyEndCause.isPresent()) {
+            refuse(failures.of(earlyEndCause.get()));
+        } else if (AccessErrors.isNotMember(status)) {
+            // This node was removed, and does not know it yet. Another member will serve the
+            // client.
+            refuse(unreachable.get());
+        } else if (status.isOk() || isTyped(status, trailers)) {
+            client.close(status, trailers);
+        } else {
+            refusal(status)
+                    .ifPresentOrElse(this::refuse, () -> client.close(status, new Metadata()));
+        }
+    }
+
+    private void refuse(StatusRuntimeException why) {
+        client.close(why.getStatus(), why.getTrailers());
+    }
+
+    private static boolean isTyped(Status status, Metadata trailers) {
+        var rpc = StatusProto.fromStatusAndTrailers(status, trailers);
+        return rpc != null && rpc.getDetailsCount() > 0;
+    }
+
+    /**
+     * The error for a call that the leader has not answered. A stream that reached the leader gets
+     * no typed error, which its client would take to mean that nothing more was done.
+     */
+    private Optional<StatusRuntimeException> refusal(Status status) {
+        boolean isOlderRelease = status.getCode() == Status.Code.UNIMPLEMENTED;
+        if (!sendTracer.wasSent || isOlderRelease) return Optional.of(unreachable.get());
+        if (!isUnary()) return Optional.empty();
+        String lost = "this member has handed the request on to " + target.leader();
+        return Optional.of(failures.of(new Failure.OutcomeUnknown(lost + ", and got no answer")));
+    }
+
+    /** Passes the leader's responses on to the client. */
+    private final class ResponseListener extends ClientCall.Listener<A> {
+
+        @Override
+        public void onHeaders(Metadata headers) {
+            client.sendHeaders(new Metadata());
+        }
+
+        @Override
+        public void onMessage(A response) {
+            if (isCancelled) return;
+            client.sendMessage(response);
+            isResponseDue = true;
+            requestFromLeader();
+        }
+
+        @Override
+        public void onReady() {
+            requestFromClient();
+        }
+
+        /** May be called on gRPC's own thread, if the leader's name cannot be resolved. */
+        @Override
+        public void onClose(Status status, Metadata trailers) {
+            if (loop.inEventLoop()) ended(status, trailers);
+            else loop.execute(() -> ended(status, trailers));
+        }
+    }
+
+    /** Records whether any part of a call was sent to the leader. */
+    private static final class SendTracer extends ClientStreamTracer.Factory {
+
+        private volatile boolean wasSent;
+
+        @Override
+        public ClientStreamTracer newClientStreamTracer(
+                ClientStreamTracer.StreamInfo info, Metadata headers) {
+            return new ClientStreamTracer() {
+                @Override
+                public void streamCreated(io.grpc.Attributes transport, Metadata sent) {
+                    wasSent = true;
+                }
+            };
+        }
+    }
+}

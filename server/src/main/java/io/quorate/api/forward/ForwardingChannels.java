@@ -1,0 +1,101 @@
+package io.quorate.api.forward;
+
+import io.grpc.Channel;
+import io.grpc.ManagedChannel;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.quorate.adapter.tls.TlsDialler;
+import io.quorate.core.NodeId;
+import io.quorate.core.engine.Member;
+import io.quorate.peer.GrpcPeers;
+import io.quorate.transport.KeepAlive;
+import io.quorate.wire.Address;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The connections on which this node forwards clients' calls to leaders. All groups with the same
+ * leader share one. It goes to the leader's peer address, because members always reach each other
+ * there. The members' own messages use another connection, because large requests would delay them.
+ * Owned by the event loop.
+ */
+public final class ForwardingChannels {
+
+    /**
+     * The idle timeout, shorter than the leader's. If the leader closed the connection just as a
+     * call was sent, the call's outcome would be unknown.
+     */
+    private static final long IDLE_SECONDS_MAX = KeepAlive.PEER_IDLE_SECONDS_MAX / 2;
+
+    /**
+     * How long the leader may be silent before this node pings it, the shortest that gRPC allows.
+     * Otherwise a long call, such as for a lock, could wait for a machine that has vanished.
+     */
+    private static final long SILENCE_SECONDS_MAX = 10;
+
+    /**
+     * @param leader the member that leads
+     * @param channel the channel to it
+     */
+    record Target(NodeId leader, ManagedChannel channel) {}
+
+    private record CachedChannel(String address, Target target) {}
+
+    private final EventLoop loop;
+
+    private final ByteBufAllocator buffers;
+    private final TlsDialler tls;
+    private final Map<NodeId, CachedChannel> open = new TreeMap<>();
+
+    /**
+     * @param buffers for responses on their way to clients
+     */
+    public ForwardingChannels(EventLoop loop, ByteBufAllocator buffers, TlsDialler tls) {
+        this.tls = tls;
+        this.loop = loop;
+
+        this.buffers = buffers;
+    }
+
+    /** The channel to a leader; empty if this node cannot dial it. */
+    Optional<Target> to(Member leader) {
+        CachedChannel cached = open.get(leader.id());
+        if (cached == null || !cached.address().equals(leader.address())) {
+            if (!Address.isFit(leader.address())) return Optional.empty();
+            if (cached != null) cached.target().channel().shutdown();
+            cached = open(leader);
+            open.put(leader.id(), cached);
+        }
+        // Reconnect at once: the backoff may stem from an outage before this member became leader.
+        cached.target().channel().resetConnectBackoff();
+        return Optional.of(cached.target());
+    }
+
+    private CachedChannel open(Member to) {
+        ManagedChannel channel =
+                GrpcPeers.channelTo(loop, tls, to.id(), Address.parse(to.address()))
+                        .withOption(ChannelOption.ALLOCATOR, buffers)
+                        .idleTimeout(IDLE_SECONDS_MAX, TimeUnit.SECONDS)
+                        .keepAliveTime(SILENCE_SECONDS_MAX, TimeUnit.SECONDS)
+                        .keepAliveTimeout(SILENCE_SECONDS_MAX, TimeUnit.SECONDS)
+                        .build();
+        return new CachedChannel(to.address(), new Target(to.id(), channel));
+    }
+
+    /** The shared channel to any node, for this node's own requests. */
+    public Optional<Channel> channelTo(NodeId node, String address) {
+        Member.Suffrage any = Member.Suffrage.LEARNER;
+        return to(new Member(node, address, OptionalLong.empty(), any, any)).map(Target::channel);
+    }
+
+    /** Shuts the channels down, and lets the calls in flight finish. */
+    public void close() {
+        open.values().forEach(old -> old.target().channel().shutdown());
+        open.clear();
+    }
+}

@@ -1,0 +1,7 @@
+/**
+ * Forwards calls to the leader if only it can serve them, or to the member that they name. This
+ * package must not know how they are served.
+ *
+ * <p>Start reading at {@link io.quorate.api.forward.LeaderForwarder}.
+ */
+package io.quorate.api.forward;

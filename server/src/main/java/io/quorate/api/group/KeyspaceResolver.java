@@ -1,0 +1,305 @@
+package io.quorate.api.group;
+
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
+import io.quorate.auth.ReadGuard;
+import io.quorate.call.FailureCallback;
+import io.quorate.call.GrpcErrors;
+import io.quorate.call.KeyspaceErrors;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.Keyspaces;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.mvcc.KeySpan;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReadCallback;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaPosition;
+import io.quorate.transport.Responses;
+import io.quorate.v1.RequestContext;
+
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+
+/**
+ * Resolves keyspace names in the state that this node has applied. A node that does not know a name
+ * may just be lagging, so a name is reported as unknown only after a linearizable read has not
+ * found it either. Runs on the event loop.
+ */
+public final class KeyspaceResolver {
+
+    /** A keyspace id that is never assigned. The state machine refuses every command for it. */
+    private static final int NONE = 0;
+
+    /** Reads in a keyspace. */
+    public interface KeyspaceReader {
+        /** Called when the state is as current as requested, and the keyspace exists in it. */
+        void serve(KeyValueMachine state, ReplicaPosition position, int keyspace);
+    }
+
+    private final Consumer<ReplicaInput> mailbox;
+    private final GrpcErrors failures;
+    private final Function<String, Optional<Keyspace>> applied;
+    private final Supplier<Directory> directory;
+
+    /** Creates a resolver for a group that knows only its own keyspaces. */
+    public KeyspaceResolver(
+            Consumer<ReplicaInput> mailbox,
+            GrpcErrors failures,
+            Function<String, Optional<Keyspace>> applied) {
+        this(mailbox, failures, applied, () -> Directory.EMPTY);
+    }
+
+    /**
+     * @param mailbox takes the requests to the replica
+     * @param applied finds a keyspace whose keys are in the applied state
+     * @param directory knows where other keyspaces live
+     */
+    public KeyspaceResolver(
+            Consumer<ReplicaInput> mailbox,
+            GrpcErrors failures,
+            Function<String, Optional<Keyspace>> applied,
+            Supplier<Directory> directory) {
+        this.mailbox = mailbox;
+        this.failures = failures;
+        this.applied = applied;
+        this.directory = directory;
+    }
+
+    /** A resolver that also finds the keyspaces that {@code others} knows. */
+    public KeyspaceResolver with(Function<String, Optional<Keyspace>> others) {
+        return new KeyspaceResolver(
+                mailbox,
+                failures,
+                name -> applied.apply(name).or(() -> others.apply(name)),
+                directory);
+    }
+
+    private static boolean isDefault(String name) {
+        return name.isEmpty() || name.equals(Keyspaces.DEFAULT_NAME);
+    }
+
+    /** The live keyspace with this name in the applied state. */
+    public Optional<Integer> find(String name) {
+        if (!isDefault(name)) return applied.apply(name).map(Keyspace::id);
+        return failures.group().isFirst() ? Optional.of(Keyspaces.DEFAULT) : Optional.empty();
+    }
+
+    /**
+     * The id of a fence's keyspace, or for an unknown name an id under which no lock is held.
+     * Throws a gRPC error if the keyspace is not in this group.
+     */
+    public int ofFence(String name) {
+        Optional<Integer> here = find(name);
+        if (here.isPresent()) return here.get();
+        if (failures.group().isFirst() && route(name).isEmpty()) return NONE;
+        throw KeyspaceErrors.fenceInOtherGroup();
+    }
+
+    private Optional<StatusRuntimeException> route(String name) {
+        return directory.get().named(name).map(KeyspaceErrors::inOtherGroup);
+    }
+
+    private StatusRuntimeException notHere(String name) {
+        return route(name).orElseGet(() -> KeyspaceErrors.notFound(name));
+    }
+
+    /**
+     * Handles a failed lookup by redirecting to the last known route, if there is one, so that
+     * other groups stay available while group 1 is not. The route is marked as unconfirmed.
+     */
+    private Consumer<Failure> routeOrFail(String name, FailureCallback caller) {
+        return why ->
+                directory
+                        .get()
+                        .named(name)
+                        .map(KeyspaceErrors::lastKnownIn)
+                        .ifPresentOrElse(caller::refused, () -> caller.failed(why));
+    }
+
+    /** Whether this node knows the keyspaces of a write and of its fence. */
+    boolean knows(RequestContext write) {
+        return ofWrite(write).isPresent();
+    }
+
+    /** The keyspace id of a write, if this node knows it and the keyspace of its fence. */
+    public Optional<Integer> ofWrite(RequestContext write) {
+        boolean knowsFence = !write.hasFence() || find(write.getFence().getKeyspace()).isPresent();
+        return knowsFence ? find(write.getKeyspace()) : Optional.empty();
+    }
+
+    /**
+     * Resolves the keyspace of a write. The write stays bound to this keyspace, even if the name is
+     * later reused.
+     *
+     * @param then may throw a gRPC error, which fails the call
+     */
+    public void resolve(RequestContext write, StreamObserver<?> call, IntConsumer then) {
+        Optional<Integer> known = ofWrite(write);
+        if (known.isPresent()) Responses.checked(call, () -> then.accept(known.get()));
+        else resolveOnceConfirmed(write.getKeyspace(), call, then);
+    }
+
+    /**
+     * Resolves a keyspace by name. The call stays bound to this keyspace, even if the name is later
+     * reused.
+     *
+     * @param then may throw a gRPC error, which fails the call
+     */
+    public void resolve(String name, StreamObserver<?> call, IntConsumer then) {
+        Optional<Integer> known = find(name);
+        if (known.isPresent()) Responses.checked(call, () -> then.accept(known.get()));
+        else resolveOnceConfirmed(name, call, then);
+    }
+
+    private void resolveOnceConfirmed(String name, StreamObserver<?> call, IntConsumer then) {
+        confirm(
+                name,
+                FailureCallback.of(call, failures),
+                keyspace -> Responses.checked(call, () -> then.accept(keyspace)));
+    }
+
+    /**
+     * Reads in a keyspace. The name is looked up in the same state that is read.
+     *
+     * @param request makes the read request for the replica
+     */
+    public void read(
+            Function<ReadCallback, ReplicaInput.Request> request,
+            String name,
+            FailureCallback caller,
+            KeyspaceReader then) {
+        new NamedRead(request, name, _ -> Optional.empty(), caller, then).post();
+    }
+
+    /**
+     * Reads keys in a named keyspace, if the guard allows it. A linearizable read waits while the
+     * keys are locked.
+     */
+    public void read(
+            ReadLevel level,
+            String name,
+            ReadGuard guard,
+            FailureCallback caller,
+            KeyspaceReader then) {
+        KeyspaceReader ifAdmitted =
+                (state, position, keyspace) -> {
+                    if (guard.admits(state, keyspace, caller))
+                        then.serve(state, position, keyspace);
+                };
+        new NamedRead(level::read, name, guard::keys, caller, ifAdmitted).post();
+    }
+
+    /**
+     * One read by keyspace name. If the name is unknown, it looks the name up with a linearizable
+     * read and retries once.
+     */
+    private final class NamedRead implements ReadCallback {
+
+        private final Function<ReadCallback, ReplicaInput.Request> request;
+        private final String name;
+        private final IntFunction<Optional<KeySpan>> keys;
+        private final FailureCallback caller;
+        private final KeyspaceReader reader;
+        private boolean isConfirmed;
+
+        NamedRead(
+                Function<ReadCallback, ReplicaInput.Request> request,
+                String name,
+                IntFunction<Optional<KeySpan>> keys,
+                FailureCallback caller,
+                KeyspaceReader reader) {
+            this.keys = keys;
+            this.request = request;
+            this.name = name;
+            this.caller = caller;
+            this.reader = reader;
+        }
+
+        void post() {
+            mailbox.accept(request.apply(this));
+        }
+
+        @Override
+        public void serve(KeyValueMachine state, ReplicaPosition position) {
+            Optional<Integer> keyspace = find(name);
+            if (keyspace.isPresent()) reader.serve(state, position, keyspace.get());
+            else if (isConfirmed) caller.refused(notHere(name));
+            else confirm(name, caller, _ -> retry());
+        }
+
+        @Override
+        public Optional<KeySpan> keys() {
+            return find(name).flatMap(keys::apply);
+        }
+
+        private void retry() {
+            isConfirmed = true;
+            post();
+        }
+
+        /**
+         * Redirects if the keyspace lives in another group: the read may have failed only because
+         * it asked for a revision that group 1 lacks.
+         */
+        @Override
+        public void failed(Failure why) {
+            if (route(name).isPresent()) confirm(name, caller, _ -> caller.failed(why));
+            else caller.failed(why);
+        }
+    }
+
+    /** Reads in a known keyspace. If it was deleted, the caller is notified. */
+    void readIn(
+            ReadLevel level,
+            int keyspace,
+            Optional<KeySpan> keys,
+            FailureCallback caller,
+            KeyspaceReader then) {
+        BiConsumer<KeyValueMachine, ReplicaPosition> ifLive =
+                (state, position) -> {
+                    if (state.keyspaces().isLive(keyspace)) then.serve(state, position, keyspace);
+                    else caller.refused(KeyspaceErrors.deleted());
+                };
+        mailbox.accept(level.read(callback(keys, caller::failed, ifLive)));
+    }
+
+    /** Looks up a keyspace with a linearizable read. */
+    public void confirm(String name, FailureCallback caller, IntConsumer then) {
+        BiConsumer<KeyValueMachine, ReplicaPosition> lookup =
+                (_, _) ->
+                        find(name)
+                                .ifPresentOrElse(then::accept, () -> caller.refused(notHere(name)));
+        mailbox.accept(
+                new ReplicaInput.Read(
+                        ReplicaInput.ReadLevel.LINEARIZABLE,
+                        callback(Optional.empty(), routeOrFail(name, caller), lookup)));
+    }
+
+    private static ReadCallback callback(
+            Optional<KeySpan> keys,
+            Consumer<Failure> otherwise,
+            BiConsumer<KeyValueMachine, ReplicaPosition> then) {
+        return new ReadCallback() {
+            @Override
+            public void serve(KeyValueMachine state, ReplicaPosition position) {
+                then.accept(state, position);
+            }
+
+            @Override
+            public void failed(Failure failure) {
+                otherwise.accept(failure);
+            }
+
+            @Override
+            public Optional<KeySpan> keys() {
+                return keys;
+            }
+        };
+    }
+}

@@ -1,0 +1,171 @@
+package io.quorate.api.group;
+
+import io.quorate.call.GrpcErrors;
+import io.quorate.call.ResponseHeaders;
+import io.quorate.call.SessionTokenState;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.session.Floor;
+import io.quorate.replica.api.ReadCallback;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaPosition;
+import io.quorate.v1.ConsistencyLevel;
+import io.quorate.v1.RequestContext;
+import io.quorate.v1.ResponseHeader;
+import io.quorate.v1.SessionGuarantee;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The consistency level of a read. It makes the request to the replica and the header of the
+ * response.
+ */
+public sealed interface ReadLevel {
+
+    ReadLevel LINEARIZABLE = new Current(ReplicaInput.ReadLevel.LINEARIZABLE);
+    ReadLevel EVENTUAL = new Current(ReplicaInput.ReadLevel.EVENTUAL);
+
+    /** The request to the replica. */
+    ReplicaInput.Request read(ReadCallback callback);
+
+    /** The header of the response. */
+    ResponseHeader header(ResponseHeaders headers, ReplicaPosition position);
+
+    /** The level that a request asks for. Throws a gRPC error if its options are invalid. */
+    static ReadLevel of(RequestContext context, ResponseHeaders headers) {
+        checkCompatible(context);
+        return switch (context.getLevel()) {
+            case CONSISTENCY_LEVEL_UNSPECIFIED, LINEARIZABLE -> LINEARIZABLE;
+            case EVENTUAL -> EVENTUAL;
+            case AT_REVISION -> AtRevision.of(context);
+            case SESSION -> Session.of(context, headers);
+            case BOUNDED -> Bounded.of(context);
+            case UNRECOGNIZED ->
+                    throw GrpcErrors.invalid(
+                            "unknown consistency level " + context.getLevelValue());
+        };
+    }
+
+    /**
+     * Rejects options that the level would ignore, because the client would rely on a guarantee
+     * that it does not get.
+     */
+    private static void checkCompatible(RequestContext context) {
+        ConsistencyLevel level = context.getLevel();
+        if ((context.getAtRevision() != 0) != (level == ConsistencyLevel.AT_REVISION)) {
+            throw GrpcErrors.invalid("at_revision and the level AT_REVISION need each other");
+        }
+        if ((context.getMaxStalenessMs() != 0) != (level == ConsistencyLevel.BOUNDED)) {
+            throw GrpcErrors.invalid("max_staleness_ms and the level BOUNDED need each other");
+        }
+        boolean isOfSession =
+                !context.getSessionToken().isEmpty()
+                        || context.getGuaranteesCount() != 0
+                        || context.getWaitMs() != 0;
+        if (isOfSession && level != ConsistencyLevel.SESSION) {
+            throw GrpcErrors.invalid(
+                    "session_token, guarantees and wait_ms need the level SESSION");
+        }
+    }
+
+    /** A linearizable or eventual read of the latest state. */
+    record Current(ReplicaInput.ReadLevel level) implements ReadLevel {
+
+        @Override
+        public ReplicaInput.Request read(ReadCallback callback) {
+            return switch (level) {
+                case LINEARIZABLE -> new ReplicaInput.Read(level, callback);
+                case EVENTUAL -> new ReplicaInput.Read(level, new EventualReadGuard(callback));
+            };
+        }
+
+        @Override
+        public ResponseHeader header(ResponseHeaders headers, ReplicaPosition position) {
+            return headers.ofRead(position, level);
+        }
+    }
+
+    /** The state at a revision. */
+    record AtRevision(long revision) implements ReadLevel {
+
+        private static AtRevision of(RequestContext context) {
+            if (context.getAtRevision() < 0) throw GrpcErrors.invalid("at_revision is over 2^63");
+            return new AtRevision(context.getAtRevision());
+        }
+
+        @Override
+        public ReplicaInput.Request read(ReadCallback callback) {
+            return new ReplicaInput.ReadAtRevision(revision, callback);
+        }
+
+        @Override
+        public ResponseHeader header(ResponseHeaders headers, ReplicaPosition position) {
+            return headers.ofReadAt(position, revision);
+        }
+    }
+
+    /** This node's state, once it includes what the session has seen. */
+    record Session(
+            SessionTokenState token,
+            List<SessionGuarantee> guarantees,
+            long waitNanosMax,
+            GroupId lastGroup)
+            implements ReadLevel {
+
+        private static Session of(RequestContext context, ResponseHeaders headers) {
+            List<SessionGuarantee> guarantees = context.getGuaranteesList();
+            if (guarantees.contains(SessionGuarantee.UNRECOGNIZED)
+                    || guarantees.contains(SessionGuarantee.SESSION_GUARANTEE_UNSPECIFIED)) {
+                throw GrpcErrors.invalid("unknown session guarantee");
+            }
+            // A wait of zero, of a day or more, or beyond 2^63 leaves the limit to the replica.
+            long waitMs = context.getWaitMs();
+            boolean isLimited = waitMs > 0 && waitMs < TimeUnit.DAYS.toMillis(1);
+            return new Session(
+                    headers.token(context),
+                    guarantees,
+                    isLimited ? TimeUnit.MILLISECONDS.toNanos(waitMs) : Long.MAX_VALUE,
+                    headers.lastGroup());
+        }
+
+        /** A new session has seen nothing yet, so it accepts any state. */
+        @Override
+        public ReplicaInput.Request read(ReadCallback callback) {
+            if (token.isNew()) return EVENTUAL.read(callback);
+            // The session has used a group that this node does not know yet, so catch up first.
+            if (token.usesGroupAfter(lastGroup)) return LINEARIZABLE.read(callback);
+            Floor floor = token.requiredFloor(guarantees);
+            return new ReplicaInput.ReadSession(floor, waitNanosMax, callback);
+        }
+
+        @Override
+        public ResponseHeader header(ResponseHeaders headers, ReplicaPosition position) {
+            return headers.ofSession(position, token, guarantees);
+        }
+    }
+
+    /** A bounded-staleness read of this node's state. */
+    record Bounded(long stalenessNanosMax) implements ReadLevel {
+
+        /** The largest staleness bound, one day. Beyond it, clients can use eventual reads. */
+        private static final long MILLIS_MAX = TimeUnit.DAYS.toMillis(1);
+
+        private static Bounded of(RequestContext context) {
+            long millis = context.getMaxStalenessMs();
+            if (millis < 0 || millis > MILLIS_MAX) {
+                throw GrpcErrors.invalid("max_staleness_ms is at most " + MILLIS_MAX);
+            }
+            return new Bounded(TimeUnit.MILLISECONDS.toNanos(millis));
+        }
+
+        @Override
+        public ReplicaInput.Request read(ReadCallback callback) {
+            return new ReplicaInput.ReadBounded(stalenessNanosMax, callback);
+        }
+
+        @Override
+        public ResponseHeader header(ResponseHeaders headers, ReplicaPosition position) {
+            return headers.ofBounded(position);
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package io.quorate.api.grpc;
+
+import io.grpc.stub.StreamObserver;
+import io.quorate.api.group.GroupContext;
+import io.quorate.api.group.WriteSubmitter;
+import io.quorate.auth.Permit;
+import io.quorate.call.ResponseHeaders;
+import io.quorate.core.InvariantViolation;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Outcome;
+import io.quorate.replica.api.ReplicaPosition;
+import io.quorate.transport.Responses;
+import io.quorate.v1.ClientsGrpc;
+import io.quorate.v1.ForgetClientRequest;
+import io.quorate.v1.ForgetClientResponse;
+import io.quorate.v1.KeepClientRequest;
+import io.quorate.v1.KeepClientResponse;
+import io.quorate.v1.RegisterClientRequest;
+import io.quorate.v1.RegisterClientResponse;
+
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+
+/** Registers clients whose writes take effect exactly once. */
+final class ClientsService extends ClientsGrpc.ClientsImplBase {
+
+    private static final long TTL_MS_DEFAULT = 600_000;
+
+    private final WriteSubmitter writes;
+    private final ResponseHeaders headers;
+
+    ClientsService(GroupContext context) {
+        this.writes = context.writes();
+        this.headers = context.headers();
+    }
+
+    @Override
+    public void register(
+            RegisterClientRequest request, StreamObserver<RegisterClientResponse> responses) {
+        long ttlMs = request.getTtlMs() == 0 ? TTL_MS_DEFAULT : request.getTtlMs();
+        var order = request.getUnordered() ? Command.Order.ANY : Command.Order.BY_SEQUENCE;
+        command(
+                new Command.RegisterClient(TimeUnit.MILLISECONDS.toNanos(ttlMs), order),
+                responses,
+                (outcome, position) -> registered(outcome, position, ttlMs));
+    }
+
+    private RegisterClientResponse registered(
+            Outcome outcome, ReplicaPosition position, long ttlMs) {
+        if (!(outcome instanceof Outcome.Registered registered)) {
+            throw new InvariantViolation("a registration came out as " + outcome);
+        }
+        return RegisterClientResponse.newBuilder()
+                .setHeader(headers.ofChange(position))
+                .setClientId(registered.client())
+                .setTtlMs(ttlMs)
+                .build();
+    }
+
+    @Override
+    public void keepAlive(KeepClientRequest request, StreamObserver<KeepClientResponse> responses) {
+        command(
+                new Command.KeepAliveClient(request.getClientId()),
+                responses,
+                (_, position) ->
+                        KeepClientResponse.newBuilder()
+                                .setHeader(headers.ofChange(position))
+                                .build());
+    }
+
+    @Override
+    public void forget(
+            ForgetClientRequest request, StreamObserver<ForgetClientResponse> responses) {
+        command(
+                new Command.UnregisterClient(request.getClientId()),
+                responses,
+                (_, position) ->
+                        ForgetClientResponse.newBuilder()
+                                .setHeader(headers.ofChange(position))
+                                .build());
+    }
+
+    private <T> void command(
+            Command command,
+            StreamObserver<T> responses,
+            BiFunction<Outcome, ReplicaPosition, T> response) {
+        Responses.checked(
+                responses, () -> writes.command(Permit.ofCall(), command, responses, response));
+    }
+}

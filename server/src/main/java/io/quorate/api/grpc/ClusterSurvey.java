@@ -1,0 +1,154 @@
+package io.quorate.api.grpc;
+
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.directory.GroupAvailability;
+import io.quorate.core.directory.RingAvailability;
+import io.quorate.core.dynamo.api.ReplicaCondition;
+import io.quorate.core.dynamo.api.RingStatus;
+import io.quorate.core.engine.GroupId;
+import io.quorate.v1.Group;
+import io.quorate.v1.ListGroupsResponse;
+import io.quorate.v1.Role;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * What the nodes have reported about their groups and rings, in rounds of polling. A busy group
+ * never has all members at one index, so a member counts as caught up once it has applied what was
+ * committed at the first round.
+ */
+final class ClusterSurvey {
+
+    private final SortedMap<NodeId, ListGroupsResponse> responses = new TreeMap<>();
+    private final Map<Integer, Long> committed = new TreeMap<>();
+    private final Set<NodeId> olderReleases;
+
+    /**
+     * @param olderReleases the nodes whose release reports no rings and no write quorums
+     */
+    ClusterSurvey(Map<NodeId, ListGroupsResponse> firstRound, Set<NodeId> olderReleases) {
+        this.olderReleases = olderReleases;
+        responses.putAll(firstRound);
+        for (ListGroupsResponse response : firstRound.values()) {
+            for (Group group : response.getGroupsList())
+                committed.merge(group.getNumber(), group.getCommitIndex(), Math::max);
+        }
+    }
+
+    /** Records a later round of polling. A queried node that did not respond counts as down. */
+    void update(Set<NodeId> queried, Map<NodeId, ListGroupsResponse> round) {
+        responses.keySet().removeAll(queried);
+        responses.putAll(round);
+    }
+
+    /** The nodes that have responded. */
+    SortedSet<NodeId> responders() {
+        return new TreeSet<>(responses.keySet());
+    }
+
+    /** The nodes that may only need a moment to catch up in one of their groups. */
+    SortedSet<NodeId> lagging() {
+        return where(
+                (_, response) ->
+                        response.getGroupsList().stream()
+                                .anyMatch(group -> participates(group) && !isCaughtUp(group)));
+    }
+
+    /** Whether the node accepts plain-text peer connections. The node must have responded. */
+    boolean takesPlainPeers(NodeId node) {
+        return responses.get(node).getTakesPlainPeers();
+    }
+
+    boolean hasCaughtUp(NodeId node, GroupId id) {
+        return where(id, this::isCaughtUp).contains(node);
+    }
+
+    /** A group's availability, or empty if no node of this release knows the group's voters. */
+    Optional<GroupAvailability> of(GroupId id) {
+        SortedSet<NodeId> up = up();
+        SortedSet<NodeId> caughtUp = where(id, group -> participates(group) && isCaughtUp(group));
+        caughtUp.retainAll(up);
+        boolean hasLeader = !where(id, group -> group.getRole() == Role.LEADER).isEmpty();
+        return responses.entrySet().stream()
+                .filter(response -> !olderReleases.contains(response.getKey()))
+                .flatMap(response -> find(response.getValue(), id).stream())
+                .filter(group -> group.getVotersCount() > 0)
+                .max(Comparator.comparingLong(Group::getAppliedIndex))
+                .map(
+                        best ->
+                                new GroupAvailability(
+                                        ids(best.getVotersList()),
+                                        ids(best.getJointVotersList()),
+                                        best.getWriteQuorum(),
+                                        hasLeader,
+                                        up,
+                                        caughtUp));
+    }
+
+    /**
+     * A ring's availability. Nodes of an older release do not report which rings they serve, so
+     * their full replicas count as serving unless they told this node's replica otherwise.
+     *
+     * @param peers the other replicas as this node's replica knows them; empty if this node has
+     *     none
+     */
+    RingAvailability of(GroupId id, Ring ring, List<RingStatus.Peer> peers) {
+        Set<NodeId> assumed = new TreeSet<>(ring.at(Ring.Stage.FULL));
+        for (RingStatus.Peer peer : peers) {
+            if (peer.condition().filter(its -> its != ReplicaCondition.SERVING).isPresent())
+                assumed.remove(peer.node());
+        }
+        SortedSet<NodeId> serving =
+                where(
+                        (node, response) ->
+                                olderReleases.contains(node)
+                                        ? assumed.contains(node)
+                                        : response.getServingRingsList().contains(id.value()));
+        serving.retainAll(up());
+        return new RingAvailability(ring, up(), serving);
+    }
+
+    private SortedSet<NodeId> up() {
+        return where((_, response) -> !response.getCannotWrite());
+    }
+
+    private static boolean participates(Group group) {
+        return group.getRole() != Role.MENDING && group.getRole() != Role.OUTSIDER;
+    }
+
+    private boolean isCaughtUp(Group group) {
+        return group.getAppliedIndex() >= committed.getOrDefault(group.getNumber(), 0L);
+    }
+
+    private SortedSet<NodeId> where(GroupId id, Predicate<Group> holds) {
+        return where((_, response) -> find(response, id).filter(holds).isPresent());
+    }
+
+    private SortedSet<NodeId> where(BiPredicate<NodeId, ListGroupsResponse> holds) {
+        SortedSet<NodeId> nodes = responders();
+        nodes.removeIf(node -> !holds.test(node, responses.get(node)));
+        return nodes;
+    }
+
+    private static Optional<Group> find(ListGroupsResponse response, GroupId id) {
+        return response.getGroupsList().stream()
+                .filter(group -> group.getNumber() == id.value())
+                .findAny();
+    }
+
+    private static SortedSet<NodeId> ids(List<String> names) {
+        return names.stream().map(NodeId::new).collect(Collectors.toCollection(TreeSet::new));
+    }
+}

@@ -1,0 +1,169 @@
+package io.quorate.api.grpc;
+
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
+import io.grpc.stub.StreamObserver;
+import io.quorate.api.forward.ForwardingChannels;
+import io.quorate.auth.Permit;
+import io.quorate.call.GrpcErrors;
+import io.quorate.core.NodeId;
+import io.quorate.core.command.ClusterVersion;
+import io.quorate.replica.api.Failure;
+import io.quorate.transport.Responses;
+import io.quorate.v1.GroupsGrpc;
+import io.quorate.v1.ListGroupsRequest;
+import io.quorate.v1.ListGroupsResponse;
+import io.quorate.wire.ClusterHeader;
+
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Takes a {@link ClusterSurvey} by polling this node and its peers at their peer ports, so that a
+ * client needs to reach only one member. Runs on the event loop.
+ */
+final class ClusterSurveyor {
+
+    /** The timeout for a peer's response. A peer that takes longer counts as down. */
+    private static final long RESPONSE_MILLIS_MAX = 2_000;
+
+    /** How long a member may take to apply what was committed when the survey began. */
+    private static final long CATCH_UP_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long ROUND_MILLIS = 100;
+
+    /** The limit on concurrent surveys. Each calls every peer, and only operators need one. */
+    private static final int OPEN_MAX = 8;
+
+    private final ServiceContext node;
+    private final ForwardingChannels channels;
+    private final GroupsService localService;
+    private final GrpcErrors failures;
+    private int open;
+
+    ClusterSurveyor(
+            ServiceContext node,
+            ForwardingChannels channels,
+            GroupsService localService,
+            GrpcErrors failures) {
+        this.node = node;
+        this.channels = channels;
+        this.localService = localService;
+        this.failures = failures;
+    }
+
+    /**
+     * Takes a survey and passes it to {@code then}, unless the call was canceled. Throws a gRPC
+     * error if too many surveys are in progress.
+     *
+     * @param then may throw a gRPC error, which fails the call
+     */
+    void survey(StreamObserver<?> call, Consumer<ClusterSurvey> then) {
+        if (open >= OPEN_MAX) throw failures.of(new Failure.Overloaded("checks of the members"));
+        open++;
+        long endNanos = System.nanoTime() + CATCH_UP_NANOS_MAX;
+        Consumer<ClusterSurvey> end =
+                survey -> {
+                    open--;
+                    if (!Responses.isCancelled(call))
+                        Responses.checked(call, () -> then.accept(survey));
+                };
+        round(
+                node.links().up(),
+                first -> awaitCatchUp(new ClusterSurvey(first, older()), endNanos, end));
+    }
+
+    private void awaitCatchUp(ClusterSurvey survey, long endNanos, Consumer<ClusterSurvey> end) {
+        SortedSet<NodeId> lagging = survey.lagging();
+        if (lagging.isEmpty() || System.nanoTime() - endNanos > 0) {
+            end.accept(survey);
+            return;
+        }
+        Runnable again =
+                () ->
+                        round(
+                                lagging,
+                                responses -> {
+                                    survey.update(lagging, responses);
+                                    awaitCatchUp(survey, endNanos, end);
+                                });
+        var _ = node.loop().schedule(again, ROUND_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private Set<NodeId> older() {
+        var older = new TreeSet<>(node.links().reachable().keySet());
+        older.removeIf(
+                peer ->
+                        node.links().directory().clusterVersion(peer)
+                                >= ClusterVersion.WITH_REPAIRS);
+        return older;
+    }
+
+    private void round(Set<NodeId> nodes, Consumer<Map<NodeId, ListGroupsResponse>> then) {
+        Map<NodeId, CompletableFuture<ListGroupsResponse>> calls = new TreeMap<>();
+        node.links()
+                .reachable()
+                .forEach(
+                        (peer, address) -> {
+                            if (nodes.contains(peer)) calls.put(peer, request(peer, address));
+                        });
+        NodeId self = node.links().self().node();
+        if (nodes.contains(self))
+            calls.put(self, CompletableFuture.completedFuture(localService.list(Permit.NODE)));
+        var _ =
+                CompletableFuture.allOf(calls.values().toArray(CompletableFuture<?>[]::new))
+                        .whenComplete(
+                                (_, _) -> node.loop().execute(() -> then.accept(responses(calls))));
+    }
+
+    /** The successful responses, except those from another node that took over a peer's address. */
+    private static Map<NodeId, ListGroupsResponse> responses(
+            Map<NodeId, CompletableFuture<ListGroupsResponse>> calls) {
+        Map<NodeId, ListGroupsResponse> responses = new TreeMap<>();
+        calls.forEach(
+                (peer, call) -> {
+                    if (call.isCompletedExceptionally()) return;
+                    ListGroupsResponse response = call.resultNow();
+                    if (response.getHeader().getNode().equals(peer.name()))
+                        responses.put(peer, response);
+                });
+        return responses;
+    }
+
+    private CompletableFuture<ListGroupsResponse> request(NodeId peer, String address) {
+        var result = new CompletableFuture<ListGroupsResponse>();
+        var observer =
+                new StreamObserver<ListGroupsResponse>() {
+                    @Override
+                    public void onNext(ListGroupsResponse response) {
+                        result.complete(response);
+                    }
+
+                    @Override
+                    public void onError(Throwable failure) {
+                        result.completeExceptionally(failure);
+                    }
+
+                    @Override
+                    public void onCompleted() {
+                        result.cancel(false);
+                    }
+                };
+        var headers = new Metadata();
+        headers.put(ClusterHeader.KEY, ClusterHeader.text(node.links().self().clusterId()));
+        var stub =
+                GroupsGrpc.newStub(channels.channelTo(peer, address).orElseThrow())
+                        .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+                        .withDeadlineAfter(RESPONSE_MILLIS_MAX, TimeUnit.MILLISECONDS);
+        // Do not inherit the caller's deadline: a short one would make the peer seem down.
+        Context.ROOT.run(() -> stub.list(ListGroupsRequest.getDefaultInstance(), observer));
+        return result;
+    }
+}

@@ -1,0 +1,112 @@
+package io.quorate.api.grpc;
+
+import io.grpc.stub.StreamObserver;
+import io.quorate.api.ring.ServedRing;
+import io.quorate.auth.Permit;
+import io.quorate.call.ResponseHeaders;
+import io.quorate.core.NodeId;
+import io.quorate.core.directory.GroupAvailability;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.directory.MembershipSync;
+import io.quorate.core.dynamo.api.ReplicaCondition;
+import io.quorate.core.engine.EngineView;
+import io.quorate.core.engine.Members;
+import io.quorate.peer.GrpcPeers;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaPosition;
+import io.quorate.transport.Responses;
+import io.quorate.v1.Group;
+import io.quorate.v1.GroupsGrpc;
+import io.quorate.v1.ListGroupsRequest;
+import io.quorate.v1.ListGroupsResponse;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+
+/** The gRPC service that lists this node's groups. Runs on the event loop. */
+final class GroupsService extends GroupsGrpc.GroupsImplBase {
+
+    private final ResponseHeaders headers;
+    private final GrpcPeers peers;
+    private final LocalGroups localGroups;
+
+    GroupsService(GrpcPeers peers, LocalGroups localGroups) {
+        this.headers = new ResponseHeaders(peers.self());
+        this.peers = peers;
+        this.localGroups = localGroups;
+    }
+
+    @Override
+    public void list(ListGroupsRequest request, StreamObserver<ListGroupsResponse> responses) {
+        Responses.send(responses, list(Permit.ofCall()));
+    }
+
+    /** The groups and rings that the caller may see. */
+    ListGroupsResponse list(Permit permit) {
+        List<ServedGroup> groups = localGroups.groups();
+        ServedGroup first = groups.getFirst();
+        ReplicaPosition position = ReplicaPosition.of(first.engineView().round(), first.state());
+        var response =
+                ListGroupsResponse.newBuilder()
+                        .setHeader(headers.ofRead(position, ReplicaInput.ReadLevel.EVENTUAL));
+        for (ServedGroup group : groups) {
+            if (!localGroups.directory().hasEnded(group.id()) && permit.sees(group.id()))
+                response.addGroups(describe(group, first.engineView().members()));
+        }
+        for (ServedRing ring : localGroups.rings()) {
+            if (ring.status().get().condition() == ReplicaCondition.SERVING
+                    && permit.sees(ring.id())) response.addServingRings(ring.id().value());
+        }
+        return response.setCannotWrite(!localGroups.canWrite())
+                .setTakesPlainPeers(localGroups.takesPlainPeers())
+                .build();
+    }
+
+    private Group describe(ServedGroup group, Members cluster) {
+        EngineView engineView = group.engineView();
+        Members members = engineView.members();
+        Optional<KeyspaceLocation> home = localGroups.directory().find(group.id());
+        return Group.newBuilder()
+                .setNumber(group.id().value())
+                .setKeyspace(home.map(found -> found.keyspace().name()).orElse(""))
+                .setEngine(group.engine().word())
+                .setRole(StatusBuilder.role(engineView.role()))
+                .setLeader(engineView.leader().map(NodeId::name).orElse(""))
+                .setTerm(engineView.round())
+                .setRevision(group.state().revision())
+                .setCommitIndex(engineView.commitIndex())
+                .setAppliedIndex(group.state().applied().index())
+                .setStoreBytes(group.storage().storeBytes())
+                .addAllVoters(names(members.voters()))
+                .addAllJointVoters(names(jointVoters(members)))
+                .setWriteQuorum(members.writeQuorum())
+                .setWhyBehind(whyBehind(engineView, cluster))
+                .build();
+    }
+
+    private String whyBehind(EngineView group, Members cluster) {
+        Members members = group.members();
+        if (cluster.isEmpty() || cluster.isChanging() || members.isEmpty()) return "";
+        if (MembershipSync.hasMembersOf(members, cluster)) return "";
+        SortedSet<NodeId> up = peers.up();
+        return new GroupAvailability(
+                        members.voters(),
+                        jointVoters(members),
+                        members.writeQuorum(),
+                        group.leader().isPresent(),
+                        up,
+                        up)
+                .whyBehind(cluster);
+    }
+
+    private static SortedSet<NodeId> jointVoters(Members members) {
+        return members.isJoint() ? members.nextVoters() : Collections.emptySortedSet();
+    }
+
+    static List<String> names(Collection<NodeId> nodes) {
+        return nodes.stream().map(NodeId::name).toList();
+    }
+}

@@ -1,0 +1,520 @@
+package io.quorate.api.grpc;
+
+import io.grpc.Server;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.grpc.health.v1.HealthGrpc;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.protobuf.services.HealthStatusManager;
+import io.grpc.protobuf.services.ProtoReflectionService;
+import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.EventLoop;
+import io.quorate.adapter.tls.NodeTls;
+import io.quorate.adapter.tls.Port;
+import io.quorate.adapter.tls.TlsMode;
+import io.quorate.adapter.tls.TlsPort;
+import io.quorate.api.etcd.EtcdApi;
+import io.quorate.api.forward.ExpiredWriteFilter;
+import io.quorate.api.forward.ForwardingChannels;
+import io.quorate.api.forward.MemberForwarder;
+import io.quorate.api.http.HttpGateway;
+import io.quorate.api.ring.ServedRing;
+import io.quorate.api.users.RootAccount;
+import io.quorate.api.watch.WireEventCache;
+import io.quorate.auth.AccessControl;
+import io.quorate.auth.Policies;
+import io.quorate.auth.limit.UserLimiter;
+import io.quorate.auth.limit.UserLimits;
+import io.quorate.call.CallTracerFactory;
+import io.quorate.call.ClusterIdCheck;
+import io.quorate.call.EpochCheck;
+import io.quorate.call.GrpcErrors;
+import io.quorate.call.memory.CallMemory;
+import io.quorate.call.memory.CallMemoryStats;
+import io.quorate.call.memory.CallMeter;
+import io.quorate.call.memory.InboundBufferLimiter;
+import io.quorate.call.memory.MemoryLimiter;
+import io.quorate.call.memory.RequestMarshaller;
+import io.quorate.call.memory.RequestStreams;
+import io.quorate.call.memory.SlowClientEvictor;
+import io.quorate.call.memory.StrangerLimiter;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
+import io.quorate.peer.GrpcPeers;
+import io.quorate.peer.NodeCertificateCheck;
+import io.quorate.peer.PeerService;
+import io.quorate.peer.v1.PeerGrpc;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.node.Mailboxes;
+import io.quorate.transport.ConnectionTracker;
+import io.quorate.transport.FairReadScheduler;
+import io.quorate.transport.GreetingGate;
+import io.quorate.transport.IdleClientCloser;
+import io.quorate.transport.KeepAlive;
+import io.quorate.transport.PeerReadAhead;
+import io.quorate.transport.RefusedUploadCanceller;
+import io.quorate.transport.Sockets;
+import io.quorate.transport.WriteCoalescer;
+import io.quorate.wire.AuthorizationHeader;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** This node's two gRPC servers, for clients and for peers, on the node's one event loop. */
+public final class GrpcServers {
+
+    /** The size limit of the cache of encoded events, which all groups' watches share. */
+    public static final int WIRE_EVENT_BYTES_MAX = 2 << 20;
+
+    /** The largest client message, in bytes, as in etcd. The largest command fits. */
+    private static final int CLIENT_MESSAGE_BYTES_MAX = 2 << 20;
+
+    /** The largest peer message, in bytes: a full frame and one more message. */
+    private static final int PEER_MESSAGE_BYTES_MAX = 8 << 20;
+
+    /**
+     * The limit on connections to the peers' port: an old and a new one for each possible member,
+     * and as many for the calls that members forward.
+     */
+    private static final int PEER_CONNECTIONS_MAX = 4 * Members.MEMBERS_MAX;
+
+    private static final int METADATA_BYTES_MAX = 8 << 10;
+
+    /**
+     * How much a client may send on a stream before the server asks for it: one batch of a
+     * pipeline.
+     */
+    private static final int WINDOW_BYTES = 512 << 10;
+
+    /**
+     * The limit on open calls on one client connection. HTTP/2 makes further calls wait.
+     * Connections between members have no limit, because all clients of a follower share one.
+     */
+    private static final int CALLS_PER_CONNECTION_MAX = 10_000;
+
+    /** How often calls that wait for the response budget are checked. */
+    private static final long BUDGET_RETRY_MILLIS = 2;
+
+    private static final long HANDSHAKE_SECONDS_MAX = 10;
+
+    /** Both versions of gRPC reflection, because many tools still ask only for v1alpha. */
+    @SuppressWarnings("deprecation")
+    private static final List<ServerServiceDefinition> REFLECTION =
+            List.of(
+                    ProtoReflectionServiceV1.newInstance().bindService(),
+                    ProtoReflectionService.newInstance().bindService());
+
+    /**
+     * The access policies of all methods on both ports. A call of etcd's API is translated into
+     * calls of these methods.
+     */
+    public static final Policies POLICIES =
+            new Policies(
+                    Stream.of(
+                                    GroupRouter.SERVICES.stream(),
+                                    REFLECTION.stream()
+                                            .map(ServerServiceDefinition::getServiceDescriptor),
+                                    Stream.of(
+                                            HealthGrpc.getServiceDescriptor(),
+                                            PeerGrpc.getServiceDescriptor()))
+                            .flatMap(services -> services)
+                            .toList());
+
+    private final EventLoop loop;
+    private final HealthStatusManager health = new HealthStatusManager();
+    private final ServiceContext context;
+    private final GroupRouter groups;
+    private final EtcdApi etcd;
+    private final Server clients;
+    private final Server peers;
+    private final ConnectionTracker clientConnections;
+    private final CallMemory memory;
+    private final ForwardingChannels channels;
+    private final WireEventCache events = new WireEventCache(WIRE_EVENT_BYTES_MAX);
+
+    private final PeerService peerService;
+    private final ConnectionTracker peerConnections;
+    private final InboundBufferLimiter readAheadLimiter;
+    private volatile Optional<RootAccount> root = Optional.empty();
+    private volatile boolean hasLeader;
+    private volatile boolean isFenced;
+
+    /**
+     * Creates the servers without listening yet.
+     *
+     * @param mailboxes receive the peers' messages
+     * @param connectionsMax the limit on clients' connections
+     * @param hosts the names by which clients of the HTTP API may know this node
+     * @param etcdVersion the version that etcd's API reports
+     */
+    public GrpcServers(
+            ServiceContext context,
+            InetSocketAddress clientListen,
+            InetSocketAddress peerListen,
+            NodeTls tls,
+            Mailboxes mailboxes,
+            int connectionsMax,
+            HttpGateway.Hosts hosts,
+            String etcdVersion) {
+        this.context = context;
+        this.loop = context.loop();
+        this.memory = context.memory();
+        this.groups = new GroupRouter(context);
+        GrpcPeers links = context.links();
+        var readScheduler = new FairReadScheduler(loop, System::nanoTime);
+        TlsPort clientTls = tls.port(Port.CLIENT);
+        TlsPort peerTls = tls.port(Port.PEER);
+        peerConnections =
+                new ConnectionTracker(
+                        PEER_CONNECTIONS_MAX,
+                        pipeline -> addHandlers(pipeline, peerTls, Optional.empty()),
+                        peerTls::evictOldest);
+        var gateway =
+                new HttpGateway(memory, context.pool(), hosts, etcdVersion, this::isCatchingUp);
+        clientConnections =
+                new ConnectionTracker(
+                        connectionsMax,
+                        pipeline ->
+                                addHandlers(pipeline, clientTls, Optional.of(gateway))
+                                        .addFirst(
+                                                readScheduler.newHandler(),
+                                                new IdleClientCloser(KeepAlive.DEFAULT)),
+                        clientTls::evictOldest);
+        AccessControl access = context.access();
+        scheduleEvery(AccessControl.TICK_MILLIS, access::tick);
+        var tracing = new CallTracerFactory(context.calls());
+        channels = new ForwardingChannels(loop, memory.buffers(), tls.toPeers());
+        peerService = new PeerService(links, mailboxes);
+        var memoryLimiter = new MemoryLimiter(memory, new GrpcErrors(links.directory()));
+        List<ConnectionTracker> ports = List.of(clientConnections, peerConnections);
+        var streams = new RequestStreams(ports);
+        var expiredWrites = new ExpiredWriteFilter(context.pausedNanos());
+        var clusterIdCheck =
+                new ClusterIdCheck(
+                        links.self().clusterId(),
+                        () ->
+                                context.refusal()
+                                        .get()
+                                        .filter(Failure.DiskLost.class::isInstance)
+                                        .map(new GrpcErrors(links.directory())::of));
+        var forwarder =
+                new MemberForwarder(
+                        loop,
+                        channels,
+                        links.self(),
+                        () -> context.localGroups().groups().getFirst().engineView().members(),
+                        headers -> new GrpcErrors(links.directory(), GroupRouter.groupOf(headers)));
+        ServerInterceptor guard =
+                access.guard(AccessControl.Port.CLIENTS, POLICIES, GroupRouter::groupOf);
+        List<ServerInterceptor> limits =
+                List.of(
+                        clusterIdCheck,
+                        new EpochCheck(context.localGroups().standby()::isBefore),
+                        expiredWrites,
+                        streams,
+                        memoryLimiter);
+        List<ServerServiceDefinition> own =
+                new ArrayList<>(groups.services(AccessControl.Port.CLIENTS));
+        etcd =
+                new EtcdApi(
+                        loop,
+                        links.self(),
+                        intercept(own, List.of(expiredWrites), List.of(guard)),
+                        access.sync(),
+                        memory.responses(),
+                        etcdVersion);
+        own.add(health.getHealthService().bindService());
+        own.addAll(REFLECTION);
+        var router = new KeyspaceRouter(context.localGroups(), access);
+        var ownStrangers =
+                new StrangerLimiter(
+                        (call, headers) ->
+                                POLICIES.isOpen(call.getMethodDescriptor())
+                                        && access.isStranger(
+                                                call,
+                                                Optional.ofNullable(
+                                                        headers.get(AuthorizationHeader.KEY))),
+                        (_, _, then) -> then.run());
+        var etcdStrangers =
+                new StrangerLimiter(
+                        (call, headers) -> access.isStranger(call, EtcdApi.authorization(headers)),
+                        (call, headers, then) ->
+                                access.verify(call, EtcdApi.authorization(headers), then));
+        clients =
+                builder(clientListen, clientConnections, KeepAlive.FOR_CLIENTS)
+                        .maxInboundMessageSize(CLIENT_MESSAGE_BYTES_MAX)
+                        .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
+                        .flowControlWindow(WINDOW_BYTES)
+                        .addStreamTracerFactory(tracing)
+                        .addStreamTracerFactory(CallMeter.factory(memory, loop))
+                        .addServices(
+                                metered(
+                                        intercept(
+                                                own,
+                                                with(ownStrangers, limits),
+                                                List.of(router, guard, forwarder))))
+                        .addServices(metered(etcd.services(with(etcdStrangers, limits))))
+                        .build();
+        tracing.setServices(clients.getServices());
+        memory.responses().setTimer(this::runSoon);
+        readAheadLimiter = new InboundBufferLimiter(ports, streams, memory.responses(), loop);
+        scheduleEvery(SlowClientEvictor.CHECK_MILLIS, readAheadLimiter::check);
+        for (ConnectionTracker connections : ports) {
+            var slowClients = new SlowClientEvictor(connections, memory.responses());
+            scheduleEvery(
+                    SlowClientEvictor.CHECK_MILLIS, () -> slowClients.check(System.nanoTime()));
+        }
+        NettyServerBuilder peerBuilder =
+                builder(peerListen, peerConnections, KeepAlive.DEFAULT)
+                        .maxConnectionIdle(KeepAlive.PEER_IDLE_SECONDS_MAX, TimeUnit.SECONDS)
+                        .maxInboundMessageSize(PEER_MESSAGE_BYTES_MAX)
+                        .addStreamTracerFactory(CallMeter.ofForwarded(memory, loop))
+                        .intercept(new NodeCertificateCheck())
+                        .addService(
+                                ServerInterceptors.intercept(
+                                        peerService,
+                                        new PeerReadAhead(peerConnections),
+                                        access.linkGuard()));
+        ServerInterceptor peerGuard =
+                access.guard(AccessControl.Port.PEERS, POLICIES, GroupRouter::groupOf);
+        for (ServerServiceDefinition service : metered(groups.services(AccessControl.Port.PEERS))) {
+            peerBuilder.addService(
+                    ServerInterceptors.interceptForward(
+                            service,
+                            clusterIdCheck,
+                            expiredWrites,
+                            streams,
+                            memoryLimiter,
+                            peerGuard));
+        }
+        peers = peerBuilder.build();
+        updateHealth();
+    }
+
+    private static List<ServerServiceDefinition> metered(List<ServerServiceDefinition> services) {
+        return services.stream().map(RequestMarshaller::useIn).toList();
+    }
+
+    private static List<ServerInterceptor> with(
+            ServerInterceptor first, List<ServerInterceptor> then) {
+        return Stream.concat(Stream.of(first), then.stream()).toList();
+    }
+
+    /** Wraps each service in the interceptors, which see a call in the order given. */
+    private static List<ServerServiceDefinition> intercept(
+            List<ServerServiceDefinition> services,
+            List<ServerInterceptor> first,
+            List<ServerInterceptor> then) {
+        List<ServerInterceptor> all = Stream.concat(first.stream(), then.stream()).toList();
+        return services.stream()
+                .map(service -> ServerInterceptors.interceptForward(service, all))
+                .toList();
+    }
+
+    /**
+     * Adds the Netty handlers that connections on both ports need. If there is an HTTP gateway,
+     * gRPC starts only once the connection's protocol is detected.
+     */
+    private ChannelPipeline addHandlers(
+            ChannelPipeline connection, TlsPort tls, Optional<HttpGateway> gateway) {
+        connection.addLast(tls.newHandlers());
+        connection.addLast(new WriteCoalescer(), readAheadLimiter);
+        gateway.ifPresent(connection::addLast);
+        connection.addLast(new RefusedUploadCanceller());
+        return tls.mode() == TlsMode.OFF && gateway.isEmpty()
+                ? connection
+                : connection.addLast(new GreetingGate());
+    }
+
+    private void scheduleEvery(long millis, Runnable task) {
+        var _ = loop.scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS);
+    }
+
+    /** Schedules the task after a short delay, or drops it if the node is stopping. */
+    private void runSoon(Runnable task) {
+        try {
+            var _ = loop.schedule(task, BUDGET_RETRY_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException ended) {
+            if (!loop.isShuttingDown()) throw ended;
+        }
+    }
+
+    private NettyServerBuilder builder(
+            InetSocketAddress listen, ConnectionTracker connections, KeepAlive keepAlive) {
+        return keepAlive
+                .applyTo(NettyServerBuilder.forAddress(listen))
+                .bossEventLoopGroup(loop)
+                .workerEventLoopGroup(loop)
+                .channelFactory(() -> Sockets.server(connections))
+                .directExecutor()
+                .withChildOption(ChannelOption.ALLOCATOR, memory.buffers())
+                .maxInboundMetadataSize(METADATA_BYTES_MAX)
+                .handshakeTimeout(HANDSHAKE_SECONDS_MAX, TimeUnit.SECONDS);
+    }
+
+    /**
+     * Listens for peers and clients.
+     *
+     * @throws IOException if an address cannot be bound
+     */
+    public void start() throws IOException {
+        peers.start();
+        clients.start();
+    }
+
+    /** Starts serving a consensus group. Call on the event loop. */
+    public void serve(ServedGroup group) {
+        context.access().add(group.id(), group.state());
+        if (group.id().isFirst()) context.access().follow(group.engineView());
+        var services = new GroupServices(context, channels, events, group);
+        if (services.root().isPresent()) root = services.root();
+        groups.add(group.id(), services);
+        if (group.id().isFirst()) etcd.serve(services.forEtcd(group));
+    }
+
+    /** Starts serving a ring. Call on the event loop. */
+    public void serve(ServedRing ring, SnapshotSource snapshots) {
+        groups.add(ring.id(), new RingServices(context, ring, snapshots));
+    }
+
+    /** Stops serving a group that was deleted. Call on the event loop. */
+    public void drop(GroupId group) {
+        groups.remove(group);
+        context.access().remove(group);
+    }
+
+    /** The number of requests that were refused for lack of memory. */
+    public long requestsRefused() {
+        return memory.requests().refused();
+    }
+
+    /** The memory that clients' calls take. */
+    public CallMemoryStats calls() {
+        return new CallMemoryStats(
+                memory.calls().get(),
+                memory.requests().held() + memory.strangerRequests().held(),
+                memory.responses().held(),
+                memory.reads().views().get());
+    }
+
+    /** The number of open connections of clients. */
+    public int connections() {
+        return clientConnections.count();
+    }
+
+    /** Sets the limit on clients' connections. Open ones stay. Any thread may call this. */
+    public void limitConnections(int max) {
+        clientConnections.limit(max);
+    }
+
+    /** Sets the per-user limits. Call before {@link #start}. */
+    public void limitUsers(UserLimits limits) {
+        if (limits.equals(UserLimits.NONE)) return;
+        context.access()
+                .setLimiter(
+                        new UserLimiter(
+                                limits,
+                                memory,
+                                clientConnections,
+                                context.calls(),
+                                System::nanoTime));
+    }
+
+    /** The account of root, once group 1 is served. Any thread may call this. */
+    public RootAccount root() {
+        return root.orElseThrow();
+    }
+
+    /** The number of refused connections of clients and peers. */
+    public long connectionsRefused() {
+        return clientConnections.refused() + peerConnections.refused();
+    }
+
+    /** The port for clients. */
+    public int clientPort() {
+        return clients.getPort();
+    }
+
+    /** Sets what {@code grpc.health.v1} reports: whether this node knows a leader to work with. */
+    public void setHasLeader(boolean hasLeader) {
+        this.hasLeader = hasLeader;
+        updateHealth();
+    }
+
+    /**
+     * Sets whether this node is fenced. A fenced node serves only eventual reads, so it reports
+     * itself unhealthy even if it has a leader.
+     */
+    public void setFenced(boolean isFenced) {
+        this.isFenced = isFenced;
+        updateHealth();
+    }
+
+    private void updateHealth() {
+        health.setStatus(
+                HealthStatusManager.SERVICE_NAME_ALL_SERVICES,
+                hasLeader && !isFenced ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
+    }
+
+    /** Refuses new calls, and ends the write pipelines once their responses are sent. */
+    public void stop() {
+        health.enterTerminalState();
+        clients.shutdown();
+        peers.shutdown();
+        loop.execute(groups::stop);
+    }
+
+    /**
+     * Ends all open calls. First waits up to {@code waitMillis} for clients to get their responses,
+     * and as long again for members that have forwarded calls.
+     */
+    public void stopNow(long waitMillis) {
+        end(clients, waitMillis);
+        loop.execute(channels::close);
+        loop.execute(peerService::stop);
+        end(peers, waitMillis);
+        context.access().stop();
+    }
+
+    /** Drops all connections abruptly, as a killed process does, and ends all calls. */
+    public void abort() {
+        loop.execute(
+                () ->
+                        Stream.of(clientConnections, peerConnections)
+                                .forEach(ConnectionTracker::dropAll));
+        clients.shutdown();
+        peers.shutdown();
+        stopNow(0);
+    }
+
+    /**
+     * Frees the buffers for reuse by the next node in this process. Call after the event loop has
+     * ended.
+     */
+    public void recycleBuffers() {
+        memory.recycleBuffers();
+    }
+
+    private static void end(Server server, long waitMillis) {
+        try {
+            server.awaitTermination(waitMillis, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        server.shutdownNow();
+    }
+
+    private boolean isCatchingUp() {
+        return etcd.isCatchingUp();
+    }
+}

@@ -1,0 +1,229 @@
+package io.quorate.api.grpc;
+
+import io.grpc.stub.StreamObserver;
+import io.netty.channel.EventLoop;
+import io.quorate.api.ring.RingKeyspaceService;
+import io.quorate.api.ring.ServedRing;
+import io.quorate.call.GrpcErrors;
+import io.quorate.call.KeyspaceErrors;
+import io.quorate.call.WireKeys;
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.command.ClusterVersion;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.engine.EngineKind;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
+import io.quorate.core.placement.Zones;
+import io.quorate.peer.PeerDirectory;
+import io.quorate.peer.StoreCapacity;
+import io.quorate.replica.api.Failure;
+import io.quorate.transport.Responses;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Places and describes the keyspaces that live outside group 1, in a group or ring of their own.
+ * Runs on the event loop.
+ */
+final class KeyspacePlacement {
+
+    /** How long the response to a deletion waits for group 1 to free the name. */
+    private static final long NAME_RELEASE_SECONDS_MAX = 2;
+
+    private final EventLoop loop;
+    private final ServedGroup group;
+    private final LocalGroups localGroups;
+    private final GrpcErrors failures;
+    private final PeerDirectory peers;
+    private final CompletableFuture<Void> end = new CompletableFuture<>();
+
+    /** The number of keyspace creations that are proposed but not yet answered. */
+    private int pendingCreations;
+
+    KeyspacePlacement(
+            EventLoop loop,
+            ServedGroup group,
+            LocalGroups localGroups,
+            GrpcErrors failures,
+            PeerDirectory peers) {
+        this.peers = peers;
+        this.loop = loop;
+        this.group = group;
+        this.localGroups = localGroups;
+        this.failures = failures;
+    }
+
+    /**
+     * The members on which to place a new group or ring. Throws a gRPC error if none can be placed
+     * now.
+     */
+    Members placementMembers() {
+        requireVersion("this", ClusterVersion.WITH_GROUPS);
+        Members members = group.engineView().members();
+        if (members.isChanging()) throw failures.of(new Failure.ChangeInProgress());
+        return members.founders();
+    }
+
+    /** Whether a member seems to be up. */
+    boolean isUp(NodeId member) {
+        return !peers.isDisconnected(member);
+    }
+
+    /**
+     * Reserves capacity for a new group or ring until the call is answered. Throws a gRPC error if
+     * any member is at its limit, because each member holds every group and ring.
+     */
+    <T> StreamObserver<T> reserveCapacity(String name, StreamObserver<T> call) {
+        if (group.state().keyspaces().named(name).isPresent()) return call;
+        int stores = 1 + group.state().directory().locations().size() + pendingCreations;
+        for (NodeId member : group.engineView().members().ids()) {
+            StoreCapacity capacity = peers.capacity(member);
+            if (stores >= capacity.stores() && capacity.stores() <= Directory.LOCATIONS_MAX)
+                throw KeyspaceErrors.noCapacity(capacity.explain(member));
+        }
+        pendingCreations++;
+        return new StreamObserver<>() {
+            @Override
+            public void onNext(T created) {
+                pendingCreations--;
+                Responses.send(call, created);
+            }
+
+            @Override
+            public void onError(Throwable refusal) {
+                pendingCreations--;
+                call.onError(refusal);
+            }
+
+            @Override
+            public void onCompleted() {}
+        };
+    }
+
+    /** Throws a gRPC error unless all members support {@link ClusterVersion#WITH_RING_TYPES}. */
+    void requireRingTypes(String feature) {
+        requireVersion(feature, ClusterVersion.WITH_RING_TYPES);
+    }
+
+    private void requireVersion(String feature, int version) {
+        if (group.state().clusterVersion() < version)
+            throw GrpcErrors.unsupported(ClusterVersion.neededFor(feature, version) + "; not done");
+    }
+
+    /** The ring of a quorum keyspace. Empty for other keyspaces, and outside group 1. */
+    Optional<Ring> ringOf(int keyspace) {
+        return group.state().directory().locations().stream()
+                .filter(home -> home.keyspace().id() == keyspace)
+                .findAny()
+                .flatMap(KeyspaceLocation::ring);
+    }
+
+    Zones zones() {
+        return localGroups.zones();
+    }
+
+    /**
+     * The named engine, or this group's if the name is empty. Throws a gRPC error if the name is
+     * unknown.
+     */
+    EngineKind engine(String word) {
+        if (word.isEmpty()) return group.engine();
+        List<String> all = Stream.of(EngineKind.values()).map(EngineKind::word).toList();
+        return EngineKind.named(word)
+                .orElseThrow(
+                        () ->
+                                GrpcErrors.invalid(
+                                        "the engine is none of " + String.join(", ", all)));
+    }
+
+    /**
+     * The quorum keyspace with this name. Empty outside group 1, since only group 1 alters and
+     * deletes quorum keyspaces.
+     */
+    Optional<Keyspace> quorumKeyspace(String name) {
+        return localGroups
+                .directory()
+                .named(name)
+                .filter(home -> group.id().isFirst() && home.ring().isPresent())
+                .map(KeyspaceLocation::keyspace);
+    }
+
+    /** The wire form of a keyspace of this group's state. */
+    io.quorate.v1.Keyspace toWire(Keyspace keyspace) {
+        var plain = WireKeys.keyspace(keyspace, groupOf(keyspace));
+        if (keyspace.replication() == Keyspace.Replication.CONSENSUS) return plain.build();
+        for (ServedRing held : localGroups.rings()) {
+            if (held.keyspace().id() == keyspace.id())
+                return RingKeyspaceService.toWire(held, keyspace, ringOf(keyspace.id()));
+        }
+        ringOf(keyspace.id()).map(RingKeyspaceService::toWire).ifPresent(plain::setRing);
+        return plain.build();
+    }
+
+    /** The group that holds the keys of a keyspace of this group's state. */
+    private GroupId groupOf(Keyspace keyspace) {
+        return group.state()
+                .directory()
+                .named(keyspace.name())
+                .map(KeyspaceLocation::group)
+                .orElse(group.id());
+    }
+
+    /** All keyspaces listed in group 1, each as described by the local replica of its group. */
+    List<Keyspace> keyspaces() {
+        Map<GroupId, ServedGroup> held =
+                localGroups.groups().stream()
+                        .collect(Collectors.toMap(ServedGroup::id, each -> each));
+        return group.state().keyspaces().all().stream()
+                .flatMap(
+                        listed ->
+                                held
+                                        .getOrDefault(groupOf(listed), group)
+                                        .state()
+                                        .keyspaces()
+                                        .named(listed.name())
+                                        .stream())
+                .toList();
+    }
+
+    /**
+     * Delays the response to a deletion until the name is free, so that the caller can use it
+     * again.
+     */
+    <T> StreamObserver<T> afterNameIsFree(StreamObserver<T> call) {
+        if (group.id().isFirst()) return call;
+        return new StreamObserver<>() {
+            @Override
+            public void onNext(T deleted) {
+                var _ = end.thenRun(() -> Responses.send(call, deleted));
+                var _ =
+                        loop.schedule(
+                                KeyspacePlacement.this::ended,
+                                NAME_RELEASE_SECONDS_MAX,
+                                TimeUnit.SECONDS);
+            }
+
+            @Override
+            public void onError(Throwable refusal) {
+                call.onError(refusal);
+            }
+
+            @Override
+            public void onCompleted() {}
+        };
+    }
+
+    /** Signals that this node no longer serves the group, which releases delayed responses. */
+    void ended() {
+        end.complete(null);
+    }
+}

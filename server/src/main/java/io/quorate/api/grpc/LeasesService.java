@@ -1,0 +1,270 @@
+package io.quorate.api.grpc;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.quorate.api.group.GroupContext;
+import io.quorate.api.group.WriteSubmitter;
+import io.quorate.auth.Permit;
+import io.quorate.call.AccessErrors;
+import io.quorate.call.GrpcErrors;
+import io.quorate.call.ResponseHeaders;
+import io.quorate.call.memory.CallMeter;
+import io.quorate.call.memory.MemoryLimiter;
+import io.quorate.core.InvariantViolation;
+import io.quorate.core.access.Access;
+import io.quorate.core.access.Right;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReadCallback;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaMailbox;
+import io.quorate.replica.api.ReplicaPosition;
+import io.quorate.transport.Responses;
+import io.quorate.v1.GrantLeaseRequest;
+import io.quorate.v1.KeepLeaseRequest;
+import io.quorate.v1.LeaseResponse;
+import io.quorate.v1.LeasesGrpc;
+import io.quorate.v1.ListLeasesRequest;
+import io.quorate.v1.ListLeasesResponse;
+import io.quorate.v1.RevokeLeaseRequest;
+import io.quorate.v1.RevokeLeaseResponse;
+import io.quorate.v1.TimeToLiveRequest;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+
+/** Grants, renews, describes, revokes and lists leases. */
+final class LeasesService extends LeasesGrpc.LeasesImplBase {
+
+    private final KeyValueMachine state;
+    private final ReplicaMailbox mailbox;
+    private final WriteSubmitter writes;
+    private final ResponseHeaders headers;
+    private final GrpcErrors failures;
+    private final Set<KeepAliveStream> streams = new LinkedHashSet<>();
+
+    LeasesService(GroupContext context, KeyValueMachine state) {
+        this.state = state;
+        this.mailbox = context.mailbox();
+        this.writes = context.writes();
+        this.headers = context.headers();
+        this.failures = context.failures();
+    }
+
+    @Override
+    public void grant(GrantLeaseRequest request, StreamObserver<LeaseResponse> responses) {
+        long ttlNanos = TimeUnit.MILLISECONDS.toNanos(request.getTtlMs());
+        command(
+                Permit.ofCall(),
+                new Command.GrantLease(request.getLease(), ttlNanos),
+                responses,
+                this::leased);
+    }
+
+    @Override
+    public void keepOnce(KeepLeaseRequest request, StreamObserver<LeaseResponse> responses) {
+        command(
+                Permit.ofCall(),
+                new Command.KeepAliveLease(request.getLease()),
+                responses,
+                this::leased);
+    }
+
+    @Override
+    public void timeToLive(TimeToLiveRequest request, StreamObserver<LeaseResponse> responses) {
+        command(
+                Permit.ofCall(),
+                new Command.LeaseTimeToLive(request.getLease()),
+                responses,
+                this::leased);
+    }
+
+    @Override
+    public void revoke(RevokeLeaseRequest request, StreamObserver<RevokeLeaseResponse> responses) {
+        Access access = Permit.ofCall().revoking(state, request.getLease());
+        if (access != Access.ALLOWED) {
+            Responses.fail(responses, AccessErrors.of(access));
+            return;
+        }
+        command(
+                Permit.ofCall(),
+                new Command.RevokeLease(request.getLease()),
+                responses,
+                this::revoked);
+    }
+
+    /**
+     * Serves a stream of lease renewals. Reads the next request only after answering the last, and
+     * serves it only once that response is sent. So a client that does not read has at most one
+     * response buffered here.
+     */
+    @Override
+    public StreamObserver<KeepLeaseRequest> keepAlive(StreamObserver<LeaseResponse> responses) {
+        var call = (ServerCallStreamObserver<LeaseResponse>) responses;
+        call.disableAutoRequest();
+        call.setOnReadyThreshold(1);
+        call.request(1);
+        return new KeepAliveStream(call);
+    }
+
+    /** Ends all keep-alive streams. An idle one would keep a deleted group's state in memory. */
+    void stop() {
+        List.copyOf(streams).forEach(stream -> stream.refuse(new Failure.ShuttingDown()));
+    }
+
+    private final class KeepAliveStream implements StreamObserver<KeepLeaseRequest> {
+
+        private final ServerCallStreamObserver<LeaseResponse> call;
+        private final Permit permit = Permit.ofCall();
+        private Optional<Command> waiting = Optional.empty();
+        private boolean isInFlight;
+        private boolean isLast;
+        private boolean isRefused;
+        private Failure refusal = MemoryLimiter.TOO_MANY_REQUESTS;
+        private boolean isEnded;
+
+        KeepAliveStream(ServerCallStreamObserver<LeaseResponse> call) {
+            this.call = call;
+            call.setOnCancelHandler(this::ended);
+            call.setOnReadyHandler(this::serve);
+            CallMeter.ofCall().onOverload(() -> refuse(MemoryLimiter.TOO_MANY_REQUESTS));
+            streams.add(this);
+        }
+
+        /** Fails the stream, but first waits for the response to a renewal already proposed. */
+        private void refuse(Failure why) {
+            isRefused = true;
+            refusal = why;
+            if (waiting.isPresent() || !isInFlight) end();
+            waiting = Optional.empty();
+        }
+
+        @Override
+        public void onNext(KeepLeaseRequest request) {
+            if (isRefused) return;
+            isInFlight = true;
+            waiting = Optional.of(new Command.KeepAliveLease(request.getLease()));
+            serve();
+        }
+
+        private void serve() {
+            if (waiting.isEmpty() || !call.isReady()) return;
+            Command keep = waiting.get();
+            waiting = Optional.empty();
+            command(permit, keep, responseObserver(), LeasesService.this::leased);
+        }
+
+        /** An observer that forwards one renewal's response, then asks for the next request. */
+        private StreamObserver<LeaseResponse> responseObserver() {
+            return new StreamObserver<>() {
+                @Override
+                public void onNext(LeaseResponse response) {
+                    if (!isEnded) call.onNext(response);
+                }
+
+                @Override
+                public void onError(Throwable failure) {
+                    if (!isEnded) call.onError(failure);
+                    ended();
+                }
+
+                @Override
+                public void onCompleted() {
+                    isInFlight = false;
+                    if (isLast || isRefused) end();
+                    else if (!isEnded) call.request(1);
+                }
+            };
+        }
+
+        @Override
+        public void onError(Throwable broken) {
+            ended();
+        }
+
+        @Override
+        public void onCompleted() {
+            isLast = true;
+            if (!isInFlight) end();
+        }
+
+        private void ended() {
+            isEnded = true;
+            streams.remove(this);
+        }
+
+        private void end() {
+            if (isEnded) return;
+            ended();
+            if (isRefused) call.onError(failures.of(refusal));
+            else call.onCompleted();
+        }
+    }
+
+    @Override
+    public void list(ListLeasesRequest request, StreamObserver<ListLeasesResponse> responses) {
+        Permit permit = Permit.ofCall();
+        var callback =
+                new ReadCallback() {
+                    @Override
+                    public void serve(KeyValueMachine state, ReplicaPosition position) {
+                        Access access = permit.judge(state, user -> user.has(Right.LEASE));
+                        if (access != Access.ALLOWED) {
+                            Responses.fail(responses, AccessErrors.of(access));
+                            return;
+                        }
+                        var response =
+                                ListLeasesResponse.newBuilder()
+                                        .setHeader(
+                                                headers.ofRead(
+                                                        position,
+                                                        ReplicaInput.ReadLevel.LINEARIZABLE));
+                        Responses.send(
+                                responses,
+                                response.addAllLeases(state.leases(permit.owner(state))).build());
+                    }
+
+                    @Override
+                    public void failed(Failure failure) {
+                        Responses.fail(responses, failures.of(failure));
+                    }
+                };
+        mailbox.post(new ReplicaInput.Read(ReplicaInput.ReadLevel.LINEARIZABLE, callback));
+    }
+
+    private LeaseResponse leased(Outcome outcome, ReplicaPosition position) {
+        if (!(outcome instanceof Outcome.Leased leased)) throw unexpected(outcome);
+        return LeaseResponse.newBuilder()
+                .setHeader(headers.ofChange(position))
+                .setLease(leased.lease())
+                .setTtlMs(TimeUnit.NANOSECONDS.toMillis(leased.ttlNanos()))
+                .setLeftMs(TimeUnit.NANOSECONDS.toMillis(leased.leftNanos()))
+                .build();
+    }
+
+    private RevokeLeaseResponse revoked(Outcome outcome, ReplicaPosition position) {
+        if (!(outcome instanceof Outcome.Deleted deleted)) throw unexpected(outcome);
+        return RevokeLeaseResponse.newBuilder()
+                .setHeader(headers.ofChange(position, deleted.revision()))
+                .setDeleted(deleted.count())
+                .build();
+    }
+
+    private static InvariantViolation unexpected(Outcome outcome) {
+        return new InvariantViolation("a lease's command came out as " + outcome);
+    }
+
+    private <T> void command(
+            Permit permit,
+            Command command,
+            StreamObserver<T> responses,
+            BiFunction<Outcome, ReplicaPosition, T> response) {
+        Responses.checked(responses, () -> writes.command(permit, command, responses, response));
+    }
+}

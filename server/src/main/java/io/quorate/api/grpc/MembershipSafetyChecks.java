@@ -1,0 +1,219 @@
+package io.quorate.api.grpc;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
+import io.quorate.api.group.GroupContext;
+import io.quorate.call.GrpcErrors;
+import io.quorate.call.ResponseHeaders;
+import io.quorate.core.NodeId;
+import io.quorate.core.directory.AvailabilityImpact;
+import io.quorate.core.directory.GroupAvailability;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.directory.RingAvailability;
+import io.quorate.core.dynamo.api.RingStatus;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
+import io.quorate.core.engine.MembershipChange;
+import io.quorate.core.engine.Refusal;
+import io.quorate.core.engine.TargetMembership;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaPosition;
+import io.quorate.transport.Responses;
+import io.quorate.v1.CheckResponse;
+import io.quorate.v1.ErrorReason;
+import io.quorate.v1.KeyspaceImpact;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Checks that every group and ring keeps its quorum after a membership change, or after some
+ * members stop. Methods throw a gRPC error for an invalid request. Runs on the event loop.
+ */
+final class MembershipSafetyChecks {
+
+    private static final AvailabilityImpact UNKNOWN =
+            new AvailabilityImpact(false, "is not open on any member yet");
+
+    private final ServedGroup first;
+    private final LocalGroups localGroups;
+    private final ClusterSurveyor surveyor;
+    private final ResponseHeaders headers;
+    private final GrpcErrors failures;
+
+    MembershipSafetyChecks(
+            GroupContext context,
+            ServedGroup first,
+            LocalGroups localGroups,
+            ClusterSurveyor surveyor) {
+        this.first = first;
+        this.localGroups = localGroups;
+        this.surveyor = surveyor;
+        this.headers = context.headers();
+        this.failures = context.failures();
+    }
+
+    /**
+     * Proposes a change unless it would make a keyspace outside group 1 unavailable. Group 1's
+     * consensus engine checks its own quorum, and whether the change is valid.
+     */
+    void guard(MembershipChange change, StreamObserver<?> call, Runnable propose) {
+        if (!first.engineView().leads()
+                || localGroups.directory().locations().isEmpty()
+                || !(change.from(members())
+                        instanceof MembershipChange.Result.Valid(TargetMembership target))) {
+            propose.run();
+            return;
+        }
+        evaluate(
+                target,
+                call,
+                impacts -> {
+                    refuseUnsafe(impacts.subList(1, impacts.size()));
+                    propose.run();
+                });
+    }
+
+    private static void refuseUnsafe(List<KeyspaceImpact> impacts) {
+        List<KeyspaceImpact> unsafe = impacts.stream().filter(one -> !one.getSafe()).toList();
+        if (unsafe.isEmpty()) return;
+        throw GrpcErrors.status(
+                Status.Code.FAILED_PRECONDITION,
+                "the keyspace %s %s%s; not done"
+                        .formatted(
+                                unsafe.getFirst().getKeyspace(),
+                                unsafe.getFirst().getReason(),
+                                unsafe.size() == 1
+                                        ? ""
+                                        : "; other keyspaces at risk: " + (unsafe.size() - 1)),
+                GrpcErrors.notDone(ErrorReason.WOULD_LOSE_QUORUM));
+    }
+
+    void checkChange(MembershipChange change, StreamObserver<CheckResponse> call) {
+        requireLeader();
+        switch (change.from(members())) {
+            case MembershipChange.Result.Valid(TargetMembership target) ->
+                    evaluate(target, call, impacts -> respond(call, impacts));
+            case MembershipChange.Result.Invalid(Refusal why) ->
+                    throw failures.of(new Failure.InvalidChange((Refusal.InvalidChange) why));
+        }
+    }
+
+    private void evaluate(
+            TargetMembership target, StreamObserver<?> call, Consumer<List<KeyspaceImpact>> then) {
+        TargetMembership before = members().target();
+        surveyor.survey(
+                call,
+                survey -> {
+                    requireLeader();
+                    Members cluster = members();
+                    if (!cluster.target().equals(before))
+                        throw failures.of(new Failure.ChangeInProgress());
+                    then.accept(
+                            impacts(
+                                    survey,
+                                    group -> group.ofChange(cluster, target),
+                                    ring -> ring.ofChange(cluster, target, localGroups.zones())));
+                });
+    }
+
+    private void requireLeader() {
+        if (!first.engineView().leads())
+            throw failures.of(new Failure.NotLeader(first.engineView().leader()));
+    }
+
+    void checkStop(Set<NodeId> stopped, NodeId self, StreamObserver<CheckResponse> call) {
+        surveyor.survey(
+                call,
+                survey -> {
+                    // A node that lags in group 1 may not know all keyspaces and members.
+                    boolean isCurrent =
+                            survey.hasCaughtUp(self, GroupId.FIRST) && !members().isEmpty();
+                    if (!isCurrent) throw behind();
+                    stopped.forEach(this::requireKnown);
+                    Optional<AvailabilityImpact> timeout =
+                            localGroups
+                                    .standby()
+                                    .status()
+                                    .whyStopsWithout(stopped)
+                                    .map(why -> new AvailabilityImpact(false, why));
+                    respond(
+                            call,
+                            impacts(
+                                    survey,
+                                    group -> timeout.orElseGet(() -> group.ofStop(stopped)),
+                                    ring -> ring.ofStop(stopped)));
+                });
+    }
+
+    private static StatusRuntimeException behind() {
+        return GrpcErrors.status(
+                Status.Code.UNAVAILABLE,
+                "this member has not caught up, and may not know all keyspaces; not done",
+                GrpcErrors.notDone(ErrorReason.NOT_CONFIRMED));
+    }
+
+    private void requireKnown(NodeId node) {
+        if (members().find(node).isPresent() || members().isRemoved(node)) return;
+        var problem = Refusal.InvalidChange.Problem.NOT_A_MEMBER;
+        throw failures.of(
+                new Failure.InvalidChange(new Refusal.InvalidChange(problem, Optional.of(node))));
+    }
+
+    private Members members() {
+        return first.engineView().members();
+    }
+
+    /** The impact on each group and ring, starting with group 1. */
+    private List<KeyspaceImpact> impacts(
+            ClusterSurvey survey,
+            Function<GroupAvailability, AvailabilityImpact> onGroup,
+            Function<RingAvailability, AvailabilityImpact> onRing) {
+        Function<GroupId, AvailabilityImpact> ofGroup =
+                id -> survey.of(id).map(onGroup).orElse(UNKNOWN);
+        List<KeyspaceImpact> impacts = new ArrayList<>();
+        impacts.add(toWire(GroupId.FIRST, "", ofGroup.apply(GroupId.FIRST)));
+        for (KeyspaceLocation home : localGroups.directory().locations()) {
+            AvailabilityImpact impact =
+                    home.ring()
+                            .map(ring -> survey.of(home.group(), ring, ringPeers(home.group())))
+                            .map(onRing)
+                            .orElseGet(() -> ofGroup.apply(home.group()));
+            impacts.add(toWire(home.group(), home.keyspace().name(), impact));
+        }
+        return impacts;
+    }
+
+    private List<RingStatus.Peer> ringPeers(GroupId id) {
+        return localGroups.rings().stream()
+                .filter(ring -> ring.id().equals(id))
+                .flatMap(ring -> ring.status().get().peers().stream())
+                .toList();
+    }
+
+    private static KeyspaceImpact toWire(
+            GroupId group, String keyspace, AvailabilityImpact impact) {
+        return KeyspaceImpact.newBuilder()
+                .setGroup(group.value())
+                .setKeyspace(keyspace)
+                .setSafe(impact.isSafe())
+                .setReason(impact.reason())
+                .build();
+    }
+
+    private void respond(StreamObserver<CheckResponse> call, List<KeyspaceImpact> impacts) {
+        ReplicaPosition position = ReplicaPosition.of(first.engineView().round(), first.state());
+        Responses.send(
+                call,
+                CheckResponse.newBuilder()
+                        .setHeader(headers.ofRead(position, ReplicaInput.ReadLevel.EVENTUAL))
+                        .addAllImpacts(impacts)
+                        .build());
+    }
+}

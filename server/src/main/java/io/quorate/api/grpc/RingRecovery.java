@@ -1,0 +1,126 @@
+package io.quorate.api.grpc;
+
+import io.grpc.stub.StreamObserver;
+import io.quorate.api.group.GroupContext;
+import io.quorate.api.group.KeyspaceResolver;
+import io.quorate.call.FailureCallback;
+import io.quorate.call.GrpcErrors;
+import io.quorate.call.KeyspaceErrors;
+import io.quorate.call.Requests;
+import io.quorate.call.ResponseHeaders;
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.causal.RingChange;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.CommandCodec;
+import io.quorate.core.command.Keyspaces;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaPosition;
+import io.quorate.replica.api.WriteCallback;
+import io.quorate.transport.Responses;
+import io.quorate.v1.RecoverKeyspaceRequest;
+import io.quorate.v1.RecoverKeyspaceResponse;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Recovers a ring at an operator's request, by abandoning its leaving replicas that do not respond.
+ * No replica may decide that by itself. Runs on the event loop.
+ */
+final class RingRecovery {
+
+    private final ServedGroup first;
+    private final KeyspaceResolver names;
+    private final ClusterSurveyor surveyor;
+    private final ResponseHeaders headers;
+    private final GrpcErrors failures;
+
+    RingRecovery(GroupContext context, ServedGroup first, ClusterSurveyor surveyor) {
+        this.first = first;
+        this.names = context.names();
+        this.surveyor = surveyor;
+        this.headers = context.headers();
+        this.failures = context.failures();
+    }
+
+    /**
+     * Recovers the named keyspace's ring, after a linearizable read that brings the directory up to
+     * date. Throws a gRPC error if the request is invalid or this node does not lead.
+     */
+    void recover(RecoverKeyspaceRequest request, StreamObserver<RecoverKeyspaceResponse> call) {
+        failures.requireFirstGroup();
+        Requests.check(Keyspaces.whyInvalidName(request.getName()));
+        if (!first.engineView().leads())
+            throw failures.of(new Failure.NotLeader(first.engineView().leader()));
+        Runnable survey =
+                () -> surveyor.survey(call, it -> recover(request, it.responders(), call));
+        names.confirm(
+                Keyspaces.DEFAULT_NAME,
+                FailureCallback.of(call, failures),
+                _ -> Responses.checked(call, survey));
+    }
+
+    private void recover(
+            RecoverKeyspaceRequest request,
+            Set<NodeId> up,
+            StreamObserver<RecoverKeyspaceResponse> call) {
+        KeyspaceLocation home = locationOf(request.getName());
+        Ring ring = home.ring().orElseThrow();
+        List<NodeId> silent = absent(ring.at(Ring.Stage.LEAVING), up);
+        var response =
+                RecoverKeyspaceResponse.newBuilder()
+                        .addAllGivenUp(GroupsService.names(silent))
+                        .addAllRemaining(
+                                GroupsService.names(
+                                        ring.holders().stream().filter(up::contains).toList()))
+                        .addAllAwaited(GroupsService.names(absent(ring.replicas(), up)));
+        abandon(home, request.getAcceptDataLoss() ? silent : List.of(), response, call);
+    }
+
+    private static List<NodeId> absent(List<NodeId> nodes, Set<NodeId> up) {
+        return nodes.stream().filter(node -> !up.contains(node)).toList();
+    }
+
+    private KeyspaceLocation locationOf(String name) {
+        Optional<KeyspaceLocation> home = first.state().directory().named(name);
+        if (home.flatMap(KeyspaceLocation::ring).isPresent()) return home.orElseThrow();
+        if (first.state().keyspaces().named(name).isEmpty()) throw KeyspaceErrors.notFound(name);
+        throw GrpcErrors.invalid(
+                "'" + name + "' is no quorum keyspace, so it has no ring to recover");
+    }
+
+    private void abandon(
+            KeyspaceLocation home,
+            List<NodeId> leavers,
+            RecoverKeyspaceResponse.Builder response,
+            StreamObserver<RecoverKeyspaceResponse> call) {
+        if (leavers.isEmpty()) {
+            ReplicaPosition position =
+                    ReplicaPosition.of(first.engineView().round(), first.state());
+            Responses.send(call, response.setHeader(headers.ofChange(position)).build());
+            return;
+        }
+        int seat = home.ring().orElseThrow().seatOf(leavers.getFirst()).orElseThrow();
+        var command = new Command.ChangeRing(home.group(), new RingChange.Left(seat));
+        var next =
+                new WriteCallback() {
+                    @Override
+                    public void done(Outcome outcome, ReplicaPosition position) {
+                        abandon(home, leavers.subList(1, leavers.size()), response, call);
+                    }
+
+                    @Override
+                    public void failed(Failure failure) {
+                        boolean isFirst = leavers.size() == response.getGivenUpCount();
+                        var partly = new Failure.OutcomeUnknown("only some replicas are given up");
+                        Responses.fail(call, failures.of(isFirst ? failure : partly));
+                    }
+                };
+        first.mailbox().post(new ReplicaInput.Write(CommandCodec.encode(command), next));
+    }
+}

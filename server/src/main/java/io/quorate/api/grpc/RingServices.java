@@ -1,0 +1,63 @@
+package io.quorate.api.grpc;
+
+import io.grpc.BindableService;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.quorate.api.ring.RingKeyspaceService;
+import io.quorate.api.ring.RingKvService;
+import io.quorate.api.ring.ServedRing;
+import io.quorate.api.ring.SnapshotReplicaCheck;
+import io.quorate.call.GroupCalls;
+import io.quorate.call.GrpcErrors;
+import io.quorate.call.ResponseHeaders;
+
+import java.util.List;
+
+/** All services of one ring. Every member serves them, whether it is a replica or not. */
+final class RingServices implements GroupCalls {
+
+    private final MaintenanceService maintenance;
+    private final List<BindableService> services;
+
+    RingServices(ServiceContext node, ServedRing ring, SnapshotSource snapshots) {
+
+        var headers =
+                new ResponseHeaders(
+                        node.links().self(), ring.id(), node.localGroups()::directory, ring::epoch);
+        var failures = new GrpcErrors(node.links().directory(), ring.id());
+        HeaderSource headerSource =
+                (_, callback) -> callback.accept(headers.ofEpoch(ring.epoch()).build());
+        maintenance =
+                new MaintenanceService(
+                        node.loop(),
+                        headerSource,
+                        failures,
+                        snapshots,
+                        node.backups().another(),
+                        System::nanoTime);
+        services =
+                List.of(
+                        new RingKvService(ring, headers, failures, node.memory(), node.calls()),
+                        new RingKeyspaceService(ring, headers, failures),
+                        () ->
+                                ServerInterceptors.intercept(
+                                        maintenance, new SnapshotReplicaCheck(ring)));
+        maintenance.start();
+    }
+
+    @Override
+    public List<ServerServiceDefinition> services() {
+        return services.stream().map(BindableService::bindService).toList();
+    }
+
+    @Override
+    public List<ServerInterceptor> atClientPort() {
+        return List.of();
+    }
+
+    @Override
+    public void stop() {
+        maintenance.stop();
+    }
+}

@@ -1,0 +1,31 @@
+package io.quorate.api.grpc;
+
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.engine.EngineKind;
+import io.quorate.core.engine.EngineView;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.api.ReplicaMailbox;
+import io.quorate.replica.watch.WatchHub;
+
+import java.util.Optional;
+
+/** The parts of one consensus group that its services use. Read only on the event loop. */
+public record ServedGroup(
+        GroupId id,
+        EngineKind engine,
+        EngineView engineView,
+        ReplicaMailbox mailbox,
+        KeyValueMachine state,
+        WatchHub watches,
+        SnapshotSource snapshots,
+        GroupStorageStats storage) {
+
+    /** The keyspace with this name, if its keys are in this group. */
+    Optional<Keyspace> keyspace(String name, Directory newest) {
+        return state.keyspaces()
+                .named(name)
+                .filter(_ -> state.directory().named(name).or(() -> newest.named(name)).isEmpty());
+    }
+}

@@ -1,0 +1,36 @@
+package io.quorate.api.grpc;
+
+import io.netty.channel.EventLoop;
+import io.quorate.auth.AccessControl;
+import io.quorate.call.CallListener;
+import io.quorate.call.memory.CallMemory;
+import io.quorate.peer.GrpcPeers;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.snapshot.ByteRateLimiter;
+
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * What the services of all groups share.
+ *
+ * @param pool runs range reads; must not be the event loop
+ * @param backups the rate limit shared by all clients that save snapshots
+ * @param calls is notified of the calls that clients make
+ * @param pausedNanos how long the input now being read may have waited while the event loop was
+ *     paused
+ * @param refusal why this node refuses every request, if it does
+ */
+public record ServiceContext(
+        EventLoop loop,
+        GrpcPeers links,
+        LocalGroups localGroups,
+        CallMemory memory,
+        Executor pool,
+        ByteRateLimiter backups,
+        CallListener calls,
+        LongSupplier pausedNanos,
+        Supplier<Optional<Failure>> refusal,
+        AccessControl access) {}

@@ -1,0 +1,48 @@
+package io.quorate.api.grpc;
+
+import io.quorate.core.Bytes;
+import io.quorate.replica.snapshot.Manifest;
+import io.quorate.replica.storage.SnapshotContents;
+import io.quorate.replica.storage.StateDirectories;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Takes and reads snapshots of this node's state. Each result arrives on another thread. */
+public interface SnapshotSource {
+
+    /** The result of taking a snapshot. */
+    sealed interface Result {}
+
+    record Taken(Manifest manifest, SnapshotContents contents) implements Result {}
+
+    /** Why there is no snapshot. */
+    enum NotTaken implements Result {
+        /** The member has applied no entry. */
+        NO_STATE,
+        NO_SPACE,
+        /** The disk or the store has reported an error, which is in the log. */
+        FAILED
+    }
+
+    /** Takes a snapshot of the live state, on the thread that owns the state directories. */
+    static Result takeFrom(StateDirectories shelf) throws IOException {
+        Optional<Manifest> manifest = shelf.takeSnapshot();
+        if (manifest.isPresent())
+            return new Taken(manifest.get(), shelf.contentsOf(manifest.get()));
+        boolean isEmpty = shelf.flush() && shelf.durableApplied().index() == 0;
+        return isEmpty ? NotTaken.NO_STATE : NotTaken.NO_SPACE;
+    }
+
+    /** Takes a snapshot. */
+    void take(Consumer<Result> then);
+
+    /**
+     * Reads from a snapshot. The result is empty if the snapshot does not exist or cannot be read.
+     */
+    void read(Bytes snapshot, int file, long offset, int length, Consumer<Optional<Bytes>> then);
+
+    /** Releases a snapshot. */
+    void release(Bytes snapshot);
+}

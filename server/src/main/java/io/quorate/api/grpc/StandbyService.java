@@ -1,0 +1,212 @@
+package io.quorate.api.grpc;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
+import io.quorate.api.group.GroupContext;
+import io.quorate.call.GrpcErrors;
+import io.quorate.call.ResponseHeaders;
+import io.quorate.core.NodeId;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.engine.GroupId;
+import io.quorate.replica.api.ChangeCallback;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaPosition;
+import io.quorate.replica.standby.PromotionRequest;
+import io.quorate.replica.standby.StandbyMessage;
+import io.quorate.replica.standby.StandbyStatus;
+import io.quorate.transport.Responses;
+import io.quorate.v1.ErrorReason;
+import io.quorate.v1.GroupLag;
+import io.quorate.v1.PromoteSiteRequest;
+import io.quorate.v1.PromoteSiteResponse;
+import io.quorate.v1.ResponseHeader;
+import io.quorate.v1.Site;
+import io.quorate.v1.SiteMemberState;
+import io.quorate.v1.StandbyGrpc;
+import io.quorate.v1.StandbyStatusRequest;
+import io.quorate.v1.StandbyStatusResponse;
+import io.quorate.v1.SwitchoverRequest;
+import io.quorate.v1.SwitchoverResponse;
+
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/** Describes the sites, and starts a switchover or a promotion. Runs on the event loop. */
+final class StandbyService extends StandbyGrpc.StandbyImplBase {
+
+    private final ServedGroup first;
+    private final LocalGroups localGroups;
+    private final StatusBuilder members;
+    private final ResponseHeaders headers;
+    private final GrpcErrors failures;
+
+    StandbyService(
+            GroupContext context,
+            ServedGroup first,
+            LocalGroups localGroups,
+            StatusBuilder members) {
+        this.first = first;
+        this.localGroups = localGroups;
+        this.members = members;
+        this.headers = context.headers();
+        this.failures = context.failures();
+    }
+
+    @Override
+    public void status(
+            StandbyStatusRequest request, StreamObserver<StandbyStatusResponse> responses) {
+        StandbyStatus status = localGroups.standby().status();
+        Responses.send(
+                responses,
+                StandbyStatusResponse.newBuilder()
+                        .setHeader(header())
+                        .addAllSites(status.sites().stream().map(this::toWire).toList())
+                        .setStandbyTimeoutMs(TimeUnit.NANOSECONDS.toMillis(status.timeoutNanos()))
+                        .setFence(status.fence().orElse(""))
+                        .setSwitchingOver(status.isSwitching())
+                        .setHaveLeaders(status.haveLeaders())
+                        .addAllQuorumKeyspaces(status.rings())
+                        .addAllMovingKeyspaces(status.moving())
+                        .build());
+    }
+
+    private Site toWire(StandbyStatus.Site site) {
+        var wire = Site.newBuilder().setName(site.name()).setPrimary(site.isPrimary());
+        for (StandbyStatus.Node node : site.members()) {
+            wire.addMembersBuilder()
+                    .setId(node.id().name())
+                    .setClientAddress(members.clientAddress(node.id()))
+                    .setState(
+                            node.mode()
+                                    .map(StandbyService::state)
+                                    .orElse(SiteMemberState.SITE_MEMBER_STATE_DOWN));
+        }
+        site.lags().forEach(lag -> wire.addLags(lag(lag.group(), lag.millis())));
+        return wire.build();
+    }
+
+    private static SiteMemberState state(StandbyMessage.Mode mode) {
+        return switch (mode) {
+            case ACTIVE -> SiteMemberState.SITE_MEMBER_STATE_UP;
+            case FROZEN -> SiteMemberState.SITE_MEMBER_STATE_FROZEN;
+            case FENCED -> SiteMemberState.SITE_MEMBER_STATE_FENCED;
+        };
+    }
+
+    private GroupLag lag(GroupId group, Optional<Long> millis) {
+        var lag = GroupLag.newBuilder().setGroup(group.value()).setKeyspace(keyspaceOf(group));
+        millis.ifPresent(lag::setLagMs);
+        return lag.build();
+    }
+
+    private String keyspaceOf(GroupId group) {
+        return StandbyStatus.keyspaceOf(localGroups.directory(), group);
+    }
+
+    @Override
+    public void switchover(
+            SwitchoverRequest request, StreamObserver<SwitchoverResponse> responses) {
+        var callback =
+                new ChangeCallback() {
+                    @Override
+                    public void done(ReplicaPosition position, Optional<NodeId> leader) {
+                        Responses.send(
+                                responses,
+                                SwitchoverResponse.newBuilder()
+                                        .setHeader(headers.ofChange(position))
+                                        .build());
+                    }
+
+                    @Override
+                    public void failed(Failure failure) {
+                        Responses.fail(responses, failures.of(failure));
+                    }
+                };
+        Responses.checked(
+                responses,
+                () ->
+                        localGroups
+                                .standby()
+                                .switchOver(
+                                        site(request.getSite()),
+                                        why -> Responses.fail(responses, refusal(why)),
+                                        callback));
+    }
+
+    @Override
+    public void promote(PromoteSiteRequest request, StreamObserver<PromoteSiteResponse> responses) {
+        var callback =
+                new PromotionRequest.Callback() {
+                    @Override
+                    public void done(PromotionRequest.Result result) {
+                        Responses.send(responses, toWire(result));
+                    }
+
+                    @Override
+                    public void failed(String why, boolean hasFrozen) {
+                        Responses.fail(
+                                responses,
+                                hasFrozen
+                                        ? failures.of(
+                                                new Failure.OutcomeUnknown(
+                                                        why
+                                                                + "; members stay frozen until a"
+                                                                + " promotion is complete"))
+                                        : refusal(why));
+                    }
+                };
+        Responses.checked(
+                responses,
+                () ->
+                        localGroups
+                                .standby()
+                                .promote(
+                                        new PromotionRequest(
+                                                site(request.getSite()),
+                                                request.getAllowTorn(),
+                                                request.getDryRun(),
+                                                callback)));
+    }
+
+    private PromoteSiteResponse toWire(PromotionRequest.Result result) {
+        Set<NodeId> voters = result.plan().members().ids();
+        var response =
+                PromoteSiteResponse.newBuilder()
+                        .setHeader(header())
+                        .setEpoch(result.plan().epoch());
+        voters.forEach(voter -> response.addVoters(voter.name()));
+        result.lagMillis().forEach((group, millis) -> response.addLags(lag(group, millis)));
+        result.lastRevisions()
+                .forEach(
+                        (group, revision) ->
+                                response.putLastRevisions(keyspaceOf(group), revision));
+        result.torn().forEach(group -> response.addTornKeyspaces(keyspaceOf(group)));
+        for (KeyspaceLocation location : localGroups.directory().locations()) {
+            if (location.isLostWithAllBut(voters))
+                response.addEmptiedKeyspaces(location.keyspace().name());
+        }
+        return response.build();
+    }
+
+    private static String site(String name) {
+        if (NodeId.isValid(name)) return name;
+        throw GrpcErrors.invalid(
+                "a site's name has 1 to 64 characters: letters, digits, '.', '_' and '-'");
+    }
+
+    private static StatusRuntimeException refusal(String why) {
+        return GrpcErrors.status(
+                Status.Code.FAILED_PRECONDITION,
+                why + "; not done",
+                GrpcErrors.notDone(ErrorReason.UNFIT_CHANGE));
+    }
+
+    private ResponseHeader header() {
+        return headers.ofRead(
+                ReplicaPosition.of(first.engineView().round(), first.state()),
+                ReplicaInput.ReadLevel.EVENTUAL);
+    }
+}

@@ -1,0 +1,191 @@
+package io.quorate.api.grpc;
+
+import com.google.protobuf.ByteString;
+
+import io.quorate.call.ResponseHeaders;
+import io.quorate.core.NodeId;
+import io.quorate.core.command.ClusterVersion;
+import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.Members;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.swim.MemberLiveness;
+import io.quorate.core.vote.Quorums;
+import io.quorate.peer.GrpcPeers;
+import io.quorate.peer.LocalNodeInfo;
+import io.quorate.peer.PeerClocks;
+import io.quorate.peer.PeerDirectory;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaStatus;
+import io.quorate.v1.Liveness;
+import io.quorate.v1.Member;
+import io.quorate.v1.MembershipPhase;
+import io.quorate.v1.Role;
+import io.quorate.v1.Standing;
+import io.quorate.v1.StatusResponse;
+import io.quorate.wire.BuildCommit;
+
+import java.util.List;
+
+/** Builds the status response, which describes this node and its cluster. */
+final class StatusBuilder {
+
+    private final LocalNodeInfo self;
+    private final ResponseHeaders headers;
+    private final PeerDirectory directory;
+    private final ServedGroup group;
+    private final LocalGroups localGroups;
+
+    StatusBuilder(
+            GrpcPeers links, ResponseHeaders headers, ServedGroup group, LocalGroups localGroups) {
+        this.self = links.self();
+        this.headers = headers;
+        this.directory = links.directory();
+        this.group = group;
+        this.localGroups = localGroups;
+    }
+
+    StatusResponse of(
+            ReplicaStatus replica,
+            KeyValueMachine state,
+            io.quorate.replica.api.ReplicaPosition standing) {
+        EngineStatus engine = replica.engine();
+        GroupStorageStats storage = group.storage();
+        var response =
+                StatusResponse.newBuilder()
+                        .setHeader(headers.ofRead(standing, ReplicaInput.ReadLevel.EVENTUAL))
+                        .setVersion(self.version())
+                        .setBuildCommit(BuildCommit.current().orElse(""))
+                        .setEngine(group.engine().word())
+                        .setRole(role(engine.role()))
+                        .setLeader(engine.leader().map(NodeId::name).orElse(""))
+                        .setCommitIndex(engine.commitIndex())
+                        .setAppliedIndex(state.applied().index())
+                        .setLastIndex(engine.lastIndex())
+                        .setLastTerm(engine.lastTerm())
+                        .setFirstIndex(storage.journalFirstIndex())
+                        .setJournalBytes(storage.journalBytes())
+                        .setStoreBytes(storage.storeBytes())
+                        .setPhase(phase(engine.members()))
+                        .setWriteQuorum(
+                                Quorums.isFlexible(engine.members())
+                                        ? engine.members().writeQuorum()
+                                        : Members.MAJORITY)
+                        .setCompactedRevision(replica.history().compacted())
+                        .setRemovedRevision(replica.history().removed())
+                        .setJournalSyncUs(storage.journalSyncMicros())
+                        .setClusterVersion(state.clusterVersion())
+                        .setDigest(ByteString.copyFrom(state.digest().encode().toArray()));
+        for (var member : engine.members().members()) {
+            response.addMembers(describe(member, engine));
+        }
+        for (NodeId removed : engine.members().removed()) response.addRemovedIds(removed.name());
+        if (group.id().isFirst()) response.addAllProblems(localGroups.problems());
+        return response.build();
+    }
+
+    /**
+     * The status for a user without the observe right. It omits the digest, which would let one
+     * test guesses of a value, and the problems, which name keyspaces.
+     */
+    static StatusResponse withoutDetails(StatusResponse status) {
+        StatusResponse.Builder plain = status.toBuilder().clearDigest().clearProblems();
+        if (status.getProblemsCount() > 0)
+            plain.addProblems("has a problem, which a user with the right observe can see");
+        return plain.build();
+    }
+
+    /** The members' names and client addresses, and nothing else. */
+    List<Member> clientAddresses() {
+        return group.engineView().members().members().stream()
+                .map(
+                        member ->
+                                Member.newBuilder()
+                                        .setId(member.id().name())
+                                        .setClientAddress(clientAddress(member.id()))
+                                        .build())
+                .toList();
+    }
+
+    String clientAddress(NodeId id) {
+        return id.equals(self.node())
+                ? self.clientAddress()
+                : directory.clientAddress(id).orElse("");
+    }
+
+    private Member describe(io.quorate.core.engine.Member member, EngineStatus engine) {
+        NodeId id = member.id();
+        var description =
+                Member.newBuilder()
+                        .setId(id.name())
+                        .setPeerAddress(member.address())
+                        .setClientAddress(clientAddress(id))
+                        .setZone(localGroups.zones().of(id))
+                        .setLearner(engine.members().learners().contains(id))
+                        .setStanding(standing(member.now()))
+                        .setNext(standing(member.next()));
+        if (id.equals(self.node())) {
+            description
+                    .setConnected(true)
+                    .setLiveness(Liveness.LIVENESS_ALIVE)
+                    .setMatchIndex(engine.lastIndex())
+                    .setIncarnation(self.incarnation())
+                    .setClusterVersionMax(ClusterVersion.NEWEST);
+        } else {
+            description
+                    .setConnected(directory.isConnected(id))
+                    .setLiveness(liveness(directory.probes().on(id)))
+                    .setMatchIndex(engine.matchIndexes().getOrDefault(id, 0L))
+                    .setIncarnation(member.incarnation().orElse(directory.incarnation(id)))
+                    .setClusterVersionMax(directory.clusterVersion(id));
+        }
+        PeerClocks clocks = directory.clocks();
+        (id.equals(self.node()) ? clocks.ownOffset() : clocks.offset(id))
+                .ifPresent(
+                        offset ->
+                                description
+                                        .getClockBuilder()
+                                        .setOffsetMicros(offset.middle())
+                                        .setErrorMicros(offset.error()));
+        return description.build();
+    }
+
+    private static Liveness liveness(MemberLiveness verdict) {
+        return switch (verdict) {
+            case UNKNOWN -> Liveness.LIVENESS_UNSPECIFIED;
+            case ALIVE -> Liveness.LIVENESS_ALIVE;
+            case SUSPECT -> Liveness.LIVENESS_SUSPECT;
+            case DEAD -> Liveness.LIVENESS_DEAD;
+        };
+    }
+
+    static Role role(EngineStatus.Role role) {
+        return switch (role) {
+            case LEADER -> Role.LEADER;
+            case FOLLOWER -> Role.FOLLOWER;
+            case CANDIDATE -> Role.CANDIDATE;
+            case LEARNER -> Role.LEARNER;
+            case OUTSIDER -> Role.OUTSIDER;
+            case MENDING -> Role.MENDING;
+        };
+    }
+
+    private static Standing standing(io.quorate.core.engine.Member.Suffrage standing) {
+        return switch (standing) {
+            case VOTER -> Standing.STANDING_VOTER;
+            case LEARNER -> Standing.STANDING_LEARNER;
+            case GONE -> Standing.STANDING_GONE;
+        };
+    }
+
+    /** The phase of the membership change. It counts as settled only once all groups finish. */
+    private MembershipPhase phase(Members members) {
+        return switch (members.phase()) {
+            case SETTLED ->
+                    !group.id().isFirst() || localGroups.haveSyncedMembers(members)
+                            ? MembershipPhase.MEMBERSHIP_SETTLED
+                            : MembershipPhase.MEMBERSHIP_CATCHING_UP;
+            case CATCHING_UP -> MembershipPhase.MEMBERSHIP_CATCHING_UP;
+            case JOINT -> MembershipPhase.MEMBERSHIP_JOINT;
+        };
+    }
+}

@@ -1,0 +1,250 @@
+package io.quorate.api.http;
+
+import com.google.protobuf.ByteString;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.quorate.call.memory.CallMemory;
+
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * Reads the requests of one HTTP connection, within limits on their size and time. It serves one at
+ * a time: a pipelined request is dropped, and must be sent again on a new connection. Runs on the
+ * event loop.
+ */
+final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
+
+    /** How long a client may take for its first request, and for each body. */
+    private static final long REQUEST_SECONDS = 10;
+
+    private static final long IDLE_SECONDS = 60;
+
+    private static final int PIECE_BYTES = 1 << 10;
+
+    private final GrpcTunnel tunnel;
+    private final Function<String, HttpApi> apiOfUri;
+    private final Uploads uploads;
+    private final CallMemory memory;
+    private final Executor pool;
+    private ChannelHandlerContext context;
+    private Optional<Future<?>> timer = Optional.empty();
+
+    /** The request whose body arrives now. */
+    private Optional<HttpRequest> reading = Optional.empty();
+
+    private int bodyBytesMax;
+    private ByteString.Output body = ByteString.newOutput(PIECE_BYTES);
+    private Optional<Exchange> exchange = Optional.empty();
+
+    /** Whether the connection is closing, and serves no further request. */
+    private boolean isClosing;
+
+    /**
+     * Whether a refused request's body is still arriving. Closing now would reset the connection,
+     * and lose the error response.
+     */
+    private boolean isDraining;
+
+    GatewayConnection(
+            GrpcTunnel tunnel,
+            Function<String, HttpApi> apiOfUri,
+            Uploads uploads,
+            CallMemory memory,
+            Executor pool) {
+        this.tunnel = tunnel;
+        this.apiOfUri = apiOfUri;
+        this.uploads = uploads;
+        this.memory = memory;
+        this.pool = pool;
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext added) {
+        context = added;
+        setTimer(REQUEST_SECONDS);
+    }
+
+    private void setTimer(long seconds) {
+        stopTimer();
+        timer = Optional.of(context.executor().schedule(this::timeOut, seconds, TimeUnit.SECONDS));
+    }
+
+    private void stopTimer() {
+        timer.ifPresent(running -> running.cancel(false));
+    }
+
+    private void timeOut() {
+        if (reading.isEmpty()) {
+            var _ = context.close();
+            return;
+        }
+        refuse(
+                new HttpRefusal(
+                        HttpResponseStatus.REQUEST_TIMEOUT,
+                        "the body did not arrive within " + REQUEST_SECONDS + " s"),
+                false);
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext unused, HttpObject part) {
+        if (part instanceof HttpRequest request) {
+            if (exchange.isPresent()) isClosing = true;
+            if (isClosing) return;
+            reading = Optional.of(request);
+            setTimer(REQUEST_SECONDS);
+        }
+        if (reading.isPresent()) {
+            try {
+                read(reading.get(), part);
+            } catch (HttpRefusal why) {
+                refuse(why, !(part instanceof LastHttpContent) && part.decoderResult().isSuccess());
+            }
+        } else if (isDraining && part instanceof LastHttpContent) {
+            isDraining = false;
+            if (exchange.isEmpty()) afterResponse();
+        }
+    }
+
+    private void read(HttpRequest request, HttpObject part) {
+        if (part.decoderResult().isFailure())
+            throw HttpRefusal.invalid("the request is no valid HTTP, or its head is too long");
+        if (part instanceof HttpRequest) admit(request);
+        if (part instanceof HttpContent content) append(content.content());
+        if (!(part instanceof LastHttpContent)) return;
+        stopTimer();
+        ByteString whole = body.toByteString();
+        uploads.complete(whole.size());
+        body = ByteString.newOutput(PIECE_BYTES);
+        isClosing |=
+                !HttpUtil.isKeepAlive(request)
+                        || !isHttp11(request)
+                        || request.method().equals(HttpMethod.HEAD);
+        begin().call(request, whole, tunnel);
+    }
+
+    private void admit(HttpRequest request) {
+        HttpHeaders headers = request.headers();
+        if (headers.contains("origin") || !"none".equals(headers.get("sec-fetch-site", "none")))
+            throw new HttpRefusal(
+                    HttpResponseStatus.FORBIDDEN, "pages in a browser cannot use this API");
+        bodyBytesMax = apiOfUri.apply(request.uri()).bodyBytesMax();
+        checkSize(HttpUtil.getContentLength(request, 0L));
+        if (HttpUtil.is100ContinueExpected(request)) {
+            var _ =
+                    context.writeAndFlush(
+                            new DefaultFullHttpResponse(
+                                    HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
+        }
+    }
+
+    private void checkSize(long bytes) {
+        if (bytes > bodyBytesMax)
+            throw new HttpRefusal(
+                    HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
+                    "a body has at most " + bodyBytesMax + " bytes");
+    }
+
+    private void append(ByteBuf piece) {
+        byte[] bytes = ByteBufUtil.getBytes(piece);
+        body.write(bytes, 0, bytes.length);
+        boolean fits = uploads.add(bytes.length);
+        checkSize(body.size());
+        if (fits || body.size() <= PIECE_BYTES) return;
+        memory.requests().countRefusal();
+        throw new HttpRefusal(
+                HttpResponseStatus.TOO_MANY_REQUESTS,
+                "this member is overloaded (limit reached: bytes of requests)");
+    }
+
+    private static boolean isHttp11(HttpRequest request) {
+        return request.protocolVersion().equals(HttpVersion.HTTP_1_1);
+    }
+
+    private void refuse(HttpRefusal why, boolean drains) {
+        dropBody();
+        isClosing = true;
+        isDraining = drains;
+        setTimer(REQUEST_SECONDS);
+        begin().refuse(why);
+    }
+
+    private void dropBody() {
+        uploads.drop(body.size());
+        body = ByteString.newOutput(PIECE_BYTES);
+    }
+
+    private Exchange begin() {
+        HttpRequest request = reading.orElseThrow();
+        reading = Optional.empty();
+        boolean isChunked = isHttp11(request);
+        boolean hasBody = !request.method().equals(HttpMethod.HEAD);
+        exchange =
+                Optional.of(
+                        new Exchange(
+                                context,
+                                apiOfUri.apply(request.uri()),
+                                memory,
+                                pool,
+                                () -> new ResponseWriter.Framing(isChunked, !isClosing, hasBody),
+                                this::afterResponse));
+        return exchange.get();
+    }
+
+    private void afterResponse() {
+        exchange = Optional.empty();
+        if (!isClosing) {
+            setTimer(IDLE_SECONDS);
+        } else if (!isDraining) {
+            var _ = context.close();
+        }
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext unused, Object event) {
+        if (!(event instanceof GrpcTunnel.Closing)) {
+            context.fireUserEventTriggered(event);
+            return;
+        }
+        isClosing = true;
+        setTimer(REQUEST_SECONDS);
+        if (exchange.isPresent()) exchange.get().advance();
+        else if (reading.isPresent())
+            refuse(
+                    new HttpRefusal(HttpResponseStatus.SERVICE_UNAVAILABLE, TunnelCall.STOPPING),
+                    false);
+        else afterResponse();
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext unused) {
+        isClosing = true;
+        stopTimer();
+        reading = Optional.empty();
+        dropBody();
+        exchange.ifPresent(Exchange::close);
+        context.fireChannelInactive();
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext unused, Throwable cause) {
+        var _ = context.close();
+        context.fireExceptionCaught(cause);
+    }
+}

@@ -1,0 +1,333 @@
+package io.quorate.api.http;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+
+import io.grpc.MethodDescriptor;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.quorate.call.Requests;
+import io.quorate.core.command.Limits;
+import io.quorate.v1.Compare;
+import io.quorate.v1.ConsistencyLevel;
+import io.quorate.v1.DeleteRequest;
+import io.quorate.v1.GetRequest;
+import io.quorate.v1.KeyRange;
+import io.quorate.v1.KvGrpc;
+import io.quorate.v1.PutRequest;
+import io.quorate.v1.RangeContent;
+import io.quorate.v1.RangeRequest;
+import io.quorate.v1.Relation;
+import io.quorate.v1.RequestContext;
+import io.quorate.v1.Txn;
+import io.quorate.v1.TxnDelete;
+import io.quorate.v1.TxnOperation;
+import io.quorate.v1.TxnPut;
+import io.quorate.v1.TxnRequest;
+import io.quorate.v1.WatchGrpc;
+import io.quorate.v1.WatchRequest;
+import io.quorate.wire.GroupHeader;
+import io.quorate.wire.TokenText;
+
+import java.io.IOException;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Translates Quorate's HTTP API into gRPC calls. See {@code docs/users/openapi.yaml}. */
+final class KeyApi implements HttpApi {
+
+    private static final Pattern PATH =
+            Pattern.compile("/v1/(?:kv/([^/]+)/(.*)|(range|watch)/([^/]+))", Pattern.DOTALL);
+
+    private static final Map<String, ConsistencyLevel> LEVELS =
+            Map.of(
+                    "linearizable",
+                    ConsistencyLevel.LINEARIZABLE,
+                    "session",
+                    ConsistencyLevel.SESSION,
+                    "bounded",
+                    ConsistencyLevel.BOUNDED,
+                    "eventual",
+                    ConsistencyLevel.EVENTUAL);
+
+    private static final Map<String, RangeContent> CONTENTS =
+            Map.of(
+                    "values",
+                    RangeContent.RANGE_CONTENT_UNSPECIFIED,
+                    "keys",
+                    RangeContent.RANGE_CONTENT_KEYS,
+                    "count",
+                    RangeContent.RANGE_CONTENT_COUNT);
+
+    /** How often an idle watch sends a progress event, which keeps proxies from closing it. */
+    private static final long PROGRESS_MILLIS = 15_000;
+
+    /** The longest timeout, because the grpc-timeout header has at most eight digits. */
+    private static final int TIMEOUT_MILLIS_MAX = 99_999_999;
+
+    private final Predicate<String> isOwnHost;
+
+    KeyApi(Predicate<String> isOwnHost) {
+        this.isOwnHost = isOwnHost;
+    }
+
+    @Override
+    public int bodyBytesMax() {
+        return Limits.VALUE_BYTES_MAX;
+    }
+
+    @Override
+    public void refuse(HttpRefusal why, ResponseWriter out) throws IOException {
+        KeyResponses.refuse(why, out);
+    }
+
+    @Override
+    public Call translate(HttpRequest request, ByteString body) {
+        var query = new Parameters(request.uri());
+        Matcher path = PATH.matcher(query.path());
+        if (!path.matches())
+            throw new HttpRefusal(
+                    HttpResponseStatus.NOT_FOUND,
+                    "the paths are /v1/kv/KEYSPACE/KEY, /v1/range/KEYSPACE and /v1/watch/KEYSPACE");
+        if (!isOwnHost.test(request.headers().get("host", "localhost")))
+            throw new HttpRefusal(
+                    HttpResponseStatus.FORBIDDEN,
+                    "without TLS, the Host header must be an IP address,"
+                            + " localhost, this member's name, or one of its --http-hosts");
+        UnsupportedHeaders.refuse(request);
+        boolean isOfKey = path.group(1) != null;
+        var translation = new Translation(request, query, isOfKey ? path.group(1) : path.group(4));
+        Call call =
+                switch (request.method().name() + " " + (isOfKey ? "kv" : path.group(3))) {
+                    case "GET kv" -> translation.get(Parameters.bytes(path.group(2)));
+                    case "PUT kv" -> translation.put(Parameters.bytes(path.group(2)), body);
+                    case "DELETE kv" -> translation.delete(Parameters.bytes(path.group(2)));
+                    case "GET range" -> translation.range();
+                    case "GET watch" -> translation.watch();
+                    default -> throw HttpRefusal.wrongMethod(isOfKey ? "GET, PUT, DELETE" : "GET");
+                };
+        query.refuseRest();
+        return call;
+    }
+
+    private record Translation(HttpRequest request, Parameters query, String keyspace) {
+
+        Call get(ByteString key) {
+            return call(
+                    KvGrpc.getGetMethod(),
+                    GetRequest.newBuilder().setContext(ofRead()).setKey(key),
+                    new KeyResponses.Value());
+        }
+
+        Call put(ByteString key, ByteString value) {
+            long ttlMs = query.number("ttl_ms").orElse(0L);
+            List<Compare> conditions = conditions(key);
+            if (!conditions.isEmpty())
+                return conditional(
+                        conditions,
+                        TxnOperation.newBuilder()
+                                .setPut(
+                                        TxnPut.newBuilder()
+                                                .setKey(key)
+                                                .setValue(value)
+                                                .setTtlMs(ttlMs)));
+            return call(
+                    KvGrpc.getPutMethod(),
+                    PutRequest.newBuilder()
+                            .setContext(ofWrite())
+                            .setKey(key)
+                            .setValue(value)
+                            .setTtlMs(ttlMs),
+                    KeyResponses.Write.PUT);
+        }
+
+        Call delete(ByteString key) {
+            List<Compare> conditions = conditions(key);
+            if (!conditions.isEmpty())
+                return conditional(
+                        conditions,
+                        TxnOperation.newBuilder().setDelete(TxnDelete.newBuilder().setKey(key)));
+            return call(
+                    KvGrpc.getDeleteMethod(),
+                    DeleteRequest.newBuilder().setContext(ofWrite()).setKey(key),
+                    KeyResponses.Write.DELETE);
+        }
+
+        private Call conditional(List<Compare> conditions, TxnOperation.Builder write) {
+            return call(
+                    KvGrpc.getTxnMethod(),
+                    TxnRequest.newBuilder()
+                            .setContext(ofWrite())
+                            .setTxn(Txn.newBuilder().addAllCompares(conditions).addSuccess(write)),
+                    KeyResponses.Write.CONDITIONAL);
+        }
+
+        /** The compares for If-Match and If-None-Match. A key's ETag is its mod revision. */
+        private List<Compare> conditions(ByteString key) {
+            return Stream.concat(
+                            header("If-Match").map(Translation::matching).stream(),
+                            header("If-None-Match").map(Translation::absent).stream())
+                    .map(compare -> compare.setKey(key).build())
+                    .toList();
+        }
+
+        private static Compare.Builder matching(String tag) {
+            if (tag.equals("*")) return modRevision(Relation.GREATER, 0);
+            String unquoted = tag.replaceFirst("^\"(.*)\"$", "$1");
+            return modRevision(Relation.EQUAL, Parameters.number("If-Match", unquoted));
+        }
+
+        private static Compare.Builder absent(String tag) {
+            if (!tag.equals("*")) throw HttpRefusal.invalid("If-None-Match takes only *");
+            return modRevision(Relation.EQUAL, 0);
+        }
+
+        private static Compare.Builder modRevision(Relation relation, long revision) {
+            return Compare.newBuilder().setRelation(relation).setModRevision(revision);
+        }
+
+        Call range() {
+            KeyRange keys = keys();
+            return call(
+                    KvGrpc.getRangeMethod(),
+                    RangeRequest.newBuilder()
+                            .setContext(ofRead())
+                            .setStart(keys.getStart())
+                            .setEnd(keys.getEnd())
+                            .setLimit(query.number("limit").orElse(0L))
+                            .setContent(
+                                    query.choice("content", CONTENTS)
+                                            .orElse(RangeContent.RANGE_CONTENT_UNSPECIFIED)),
+                    new KeyResponses.Pages());
+        }
+
+        Call watch() {
+            var watch =
+                    WatchRequest.newBuilder()
+                            .setContext(ofRead())
+                            .setProgressMs(PROGRESS_MILLIS)
+                            .setFromRevision(query.number("from_revision").orElse(0L))
+                            .setPrevious(
+                                    query.choice("previous", Map.of("true", true, "false", false))
+                                            .orElse(false));
+            header("Last-Event-ID")
+                    .ifPresent(
+                            id ->
+                                    watch.setFromRevision(
+                                            Parameters.number("Last-Event-ID", id) + 1));
+            query.key("key").ifPresentOrElse(watch::setKey, () -> watch.setRange(keys()));
+            return call(WatchGrpc.getWatchMethod(), watch, new KeyResponses.Events());
+        }
+
+        private KeyRange keys() {
+            var range = KeyRange.newBuilder();
+            query.key("prefix")
+                    .ifPresentOrElse(
+                            prefix -> range.setStart(prefix).setEnd(endOf(prefix)),
+                            () -> query.key("end").ifPresent(range::setEnd));
+            // Together with a prefix, a start key selects the next page.
+            query.key("start")
+                    .filter(
+                            start ->
+                                    Requests.bytes(start)
+                                                    .compareTo(Requests.bytes(range.getStart()))
+                                            > 0)
+                    .ifPresent(range::setStart);
+            return range.build();
+        }
+
+        /** The exclusive end of a prefix's range; empty if the range has no end. */
+        private static ByteString endOf(ByteString prefix) {
+            int length = prefix.size();
+            while (length > 0 && prefix.byteAt(length - 1) == (byte) 0xff) length--;
+            byte[] end = prefix.substring(0, length).toByteArray();
+            if (length > 0) end[length - 1]++;
+            return ByteString.copyFrom(end);
+        }
+
+        private RequestContext.Builder ofRead() {
+            RequestContext.Builder context = context();
+            query.number("max_staleness_ms")
+                    .ifPresent(
+                            ms -> context.setMaxStalenessMs(ms).setLevel(ConsistencyLevel.BOUNDED));
+            query.choice("level", LEVELS).ifPresent(context::setLevel);
+            query.number("revision")
+                    .ifPresent(
+                            its ->
+                                    context.setAtRevision(its)
+                                            .setLevel(ConsistencyLevel.AT_REVISION)
+                                            .clearSessionToken());
+            return context;
+        }
+
+        private RequestContext.Builder ofWrite() {
+            RequestContext.Builder context = context();
+            replicas("w").ifPresent(w -> context.getQuorumBuilder().setW(w));
+            header(KeyResponses.CONTEXT)
+                    .ifPresent(
+                            text -> {
+                                try {
+                                    context.getQuorumBuilder()
+                                            .setContext(
+                                                    ByteString.copyFrom(
+                                                            Base64.getDecoder().decode(text)));
+                                } catch (IllegalArgumentException malformed) {
+                                    throw HttpRefusal.invalid(
+                                            KeyResponses.CONTEXT + " is no valid base64");
+                                }
+                            });
+            return context;
+        }
+
+        private RequestContext.Builder context() {
+            var context =
+                    RequestContext.newBuilder()
+                            .setKeyspace(Parameters.bytes(keyspace).toStringUtf8());
+            replicas("r").ifPresent(r -> context.getQuorumBuilder().setR(r));
+            header(KeyResponses.SESSION)
+                    .ifPresent(
+                            text -> {
+                                context.setLevel(ConsistencyLevel.SESSION);
+                                if (text.equals("new")) return;
+                                try {
+                                    context.setSessionToken(TokenText.decode(text));
+                                } catch (IllegalArgumentException malformed) {
+                                    throw HttpRefusal.invalid(
+                                            KeyResponses.SESSION
+                                                    + " is neither 'new' nor a token: "
+                                                    + malformed.getMessage());
+                                }
+                            });
+            return context;
+        }
+
+        private Optional<Integer> replicas(String name) {
+            return query.number(name).map(count -> (int) Math.min(count, Integer.MAX_VALUE));
+        }
+
+        private Optional<String> header(String name) {
+            return Optional.ofNullable(request.headers().get(name));
+        }
+
+        private Call call(
+                MethodDescriptor<?, ?> method, Message.Builder only, Responder responder) {
+            Map<String, String> metadata =
+                    new HashMap<>(Map.of(GroupHeader.KEY.name(), GroupHeader.AUTO));
+            HttpApi.copy(request, "authorization", metadata, "authorization");
+            query.number("timeout_ms")
+                    .ifPresent(
+                            ms ->
+                                    metadata.put(
+                                            "grpc-timeout",
+                                            Math.clamp(ms, 1, TIMEOUT_MILLIS_MAX) + "m"));
+            return new Call(method, List.of(only.build()), metadata, responder);
+        }
+    }
+}

@@ -1,0 +1,255 @@
+package io.quorate.api.http;
+
+import com.google.protobuf.Message;
+import com.google.rpc.Code;
+import com.google.rpc.Status;
+
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.quorate.call.GrpcErrors;
+import io.quorate.v1.DeleteResponse;
+import io.quorate.v1.ErrorDetail;
+import io.quorate.v1.ErrorReason;
+import io.quorate.v1.GetResponse;
+import io.quorate.v1.KeyValue;
+import io.quorate.v1.OperationOutcome;
+import io.quorate.v1.PutResponse;
+import io.quorate.v1.RangeResponse;
+import io.quorate.v1.ResponseHeader;
+import io.quorate.v1.TxnResponse;
+import io.quorate.v1.WatchResponse;
+import io.quorate.wire.TokenText;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Base64;
+
+/** Writes the responses of Quorate's HTTP API. */
+final class KeyResponses {
+
+    static final String SESSION = "Quorate-Session";
+    static final String CONTEXT = "Quorate-Context";
+
+    private static final ErrorDetail NOT_DONE =
+            ErrorDetail.newBuilder().setOutcome(OperationOutcome.NOT_DONE).build();
+
+    private KeyResponses() {}
+
+    private static HttpHeaders describe(HttpHeaders headers, ResponseHeader header) {
+        if (!header.hasQuorum()) headers.set("Quorate-Revision", header.getRevision());
+        if (!header.getSessionToken().isEmpty())
+            headers.set(SESSION, TokenText.encode(header.getSessionToken()));
+        if (!header.getQuorum().getContext().isEmpty())
+            headers.set(
+                    CONTEXT,
+                    Base64.getEncoder()
+                            .encodeToString(header.getQuorum().getContext().toByteArray()));
+        return headers;
+    }
+
+    private static void tag(HttpHeaders headers, long modRevision) {
+        if (modRevision > 0) headers.set("ETag", "\"" + modRevision + "\"");
+    }
+
+    static void refuse(HttpRefusal why, ResponseWriter out) throws IOException {
+        ErrorReason reason =
+                switch (why.status().code()) {
+                    case 429 -> ErrorReason.OVERLOADED;
+                    case 503 -> ErrorReason.SHUTTING_DOWN;
+                    default -> ErrorReason.ERROR_REASON_UNSPECIFIED;
+                };
+        why.addTo(error(why.status(), why.getMessage(), GrpcErrors.notDone(reason).build(), out));
+    }
+
+    private static HttpHeaders error(
+            HttpResponseStatus status, String message, ErrorDetail detail, ResponseWriter out)
+            throws IOException {
+        HttpHeaders headers = out.begin(status, ResponseWriter.JSON);
+        if (status.code() == 429 || status.code() == 503)
+            headers.set("Retry-After", 1 + detail.getRetryAfterMs() / 1_000);
+        if (status.code() == 401) headers.set("WWW-Authenticate", "Bearer");
+        error(message, detail, out);
+        return headers;
+    }
+
+    private static void error(String message, ErrorDetail detail, ResponseWriter out)
+            throws IOException {
+        out.text("{\"message\":").string(message).text(",\"detail\":").json(detail).text("}\n");
+    }
+
+    /** Writes an error response. Only status 504 means that a write may have been done. */
+    private static void fail(Status status, boolean isWrite, ResponseWriter out)
+            throws IOException {
+        ErrorDetail detail = detail(status, isWrite);
+        int code =
+                detail.getOutcome() != OperationOutcome.NOT_DONE
+                        ? 504
+                        : switch (detail.getReason()) {
+                            case COMPACTED -> 410;
+                            case TOO_LARGE -> 413;
+                            case NO_SPACE, KEYSPACE_FULL -> 507;
+                            default ->
+                                    switch (Code.forNumber(status.getCode())) {
+                                        case INVALID_ARGUMENT, OUT_OF_RANGE, UNIMPLEMENTED -> 400;
+                                        case UNAUTHENTICATED -> 401;
+                                        case PERMISSION_DENIED -> 403;
+                                        case NOT_FOUND -> 404;
+                                        case FAILED_PRECONDITION -> 409;
+                                        case RESOURCE_EXHAUSTED -> 429;
+                                        default -> 503;
+                                    };
+                        };
+        error(HttpResponseStatus.valueOf(code), status.getMessage(), detail, out);
+    }
+
+    private static ErrorDetail detail(Status status, boolean isWrite) {
+        if (status.getDetailsCount() > 0) return GrpcErrors.detail(status);
+        return isWrite
+                ? ErrorDetail.newBuilder().setOutcome(OperationOutcome.UNKNOWN).build()
+                : NOT_DONE;
+    }
+
+    interface Read extends HttpApi.Responder {
+
+        @Override
+        default void fail(Status status, ResponseWriter out) throws IOException {
+            if (out.isStreaming()) out.abort();
+            else KeyResponses.fail(status, false, out);
+        }
+    }
+
+    /** Writes a key's value as raw bytes, or its siblings as JSON. */
+    static final class Value implements Read {
+
+        @Override
+        public void respond(InputStream message, ResponseWriter out) throws IOException {
+            GetResponse found = GetResponse.parseFrom(message);
+            HttpHeaders headers;
+            if (found.hasKv()) {
+                headers = out.begin(HttpResponseStatus.OK, "application/octet-stream");
+                tag(headers, found.getKv().getModRevision());
+                out.bytes(found.getKv().getValue());
+            } else if (found.getSiblingsCount() > 0) {
+                headers = out.begin(HttpResponseStatus.MULTIPLE_CHOICES, ResponseWriter.JSON);
+                out.json(found).text("\n");
+            } else {
+                headers =
+                        error(
+                                HttpResponseStatus.NOT_FOUND,
+                                "the key does not exist",
+                                NOT_DONE,
+                                out);
+            }
+            describe(headers, found.getHeader());
+        }
+    }
+
+    /** Writes the pages of a range as one JSON object. */
+    static final class Pages implements Read {
+
+        private String separator = "";
+
+        @Override
+        public void respond(InputStream message, ResponseWriter out) throws IOException {
+            RangeResponse page = RangeResponse.parseFrom(message);
+            if (!out.isStreaming()) {
+                out.begin(HttpResponseStatus.OK, ResponseWriter.JSON);
+                out.text("{\"kvs\":[");
+            }
+            for (KeyValue kv : page.getKvsList()) {
+                out.text(separator).json(kv);
+                separator = ",";
+            }
+            if (!page.getLast()) {
+                out.stream();
+                return;
+            }
+            ResponseHeader header = page.getHeader();
+            out.text("],\"header\":").json(header);
+            if (page.getMore()) out.text(",\"more\":true");
+            if (page.getCount() > 0) out.text(",\"count\":\"" + page.getCount() + "\"");
+            if (!header.getSessionToken().isEmpty())
+                out.text(",\"session\":").string(TokenText.encode(header.getSessionToken()));
+            out.text("}\n");
+        }
+    }
+
+    /** Writes a watch as server-sent events. */
+    static final class Events implements Read {
+
+        @Override
+        public void respond(InputStream message, ResponseWriter out) throws IOException {
+            WatchResponse batch = WatchResponse.parseFrom(message);
+            if (!out.isStreaming()) out.begin(HttpResponseStatus.OK, "text/event-stream");
+            out.text("id: " + batch.getThrough() + "\ndata: ").json(batch).text("\n\n").stream();
+        }
+
+        @Override
+        public void fail(Status status, ResponseWriter out) throws IOException {
+            if (!out.isStreaming()) {
+                KeyResponses.fail(status, false, out);
+                return;
+            }
+            error(status.getMessage(), detail(status, false), out.text("event: error\ndata: "));
+            out.text("\n");
+        }
+    }
+
+    /** Writes the response to a write. A conditional write responds like the plain one. */
+    enum Write implements HttpApi.Responder {
+        PUT,
+        DELETE,
+        CONDITIONAL;
+
+        @Override
+        public void respond(InputStream message, ResponseWriter out) throws IOException {
+            switch (this) {
+                case PUT -> put(PutResponse.parseFrom(message), out);
+                case DELETE -> delete(DeleteResponse.parseFrom(message), out);
+                case CONDITIONAL -> conditional(TxnResponse.parseFrom(message), out);
+            }
+        }
+
+        private static void put(PutResponse done, ResponseWriter out) throws IOException {
+            tag(done(done, done.getHeader(), out), done.getHeader().getRevision());
+        }
+
+        private static void delete(DeleteResponse done, ResponseWriter out) throws IOException {
+            done(done, done.getHeader(), out);
+        }
+
+        private static void conditional(TxnResponse txn, ResponseWriter out) throws IOException {
+            ResponseHeader header = txn.getHeader();
+            if (!txn.getResult().getSucceeded()) {
+                describe(
+                        error(
+                                HttpResponseStatus.PRECONDITION_FAILED,
+                                "the key is not as the condition says; not done",
+                                NOT_DONE,
+                                out),
+                        header);
+            } else if (txn.getResult().getResults(0).hasPut()) {
+                put(PutResponse.newBuilder().setHeader(header).build(), out);
+            } else {
+                delete(
+                        DeleteResponse.newBuilder()
+                                .setHeader(header)
+                                .setDeleted(txn.getResult().getResults(0).getDelete().getDeleted())
+                                .build(),
+                        out);
+            }
+        }
+
+        private static HttpHeaders done(Message response, ResponseHeader header, ResponseWriter out)
+                throws IOException {
+            HttpHeaders headers = out.begin(HttpResponseStatus.OK, ResponseWriter.JSON);
+            out.json(response).text("\n");
+            return describe(headers, header);
+        }
+
+        @Override
+        public void fail(Status status, ResponseWriter out) throws IOException {
+            KeyResponses.fail(status, true, out);
+        }
+    }
+}

@@ -1,0 +1,158 @@
+package io.quorate.api.http;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.handler.codec.http2.DefaultHttp2GoAwayFrame;
+import io.netty.handler.codec.http2.DefaultHttp2ResetFrame;
+import io.netty.handler.codec.http2.DefaultHttp2WindowUpdateFrame;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2FrameCodec;
+import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
+import io.netty.handler.codec.http2.Http2HeadersFrame;
+import io.netty.handler.codec.http2.Http2MultiplexHandler;
+import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.handler.codec.http2.Http2StreamFrameToHttpObjectCodec;
+import io.netty.util.ReferenceCountUtil;
+import io.quorate.adapter.tls.Negotiated;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * An HTTP/2 connection on which each stream is either a gRPC call or a request to the HTTP API.
+ * gRPC calls pass through the tunnel unchanged, and HTTP requests are translated. Runs on the event
+ * loop.
+ */
+final class MixedConnection extends ChannelInboundHandlerAdapter {
+
+    /** The limit on concurrent streams. A proxy opens another connection for more. */
+    static final int STREAMS_MAX = 256;
+
+    /** The limit on headers. It fits an 8 KiB key with each byte escaped, and a session token. */
+    private static final int HEADER_BYTES_MAX = 96 << 10;
+
+    private static final long IDLE_SECONDS = 60;
+    private static final long CLOSE_MILLIS_MAX = 10_000;
+
+    private final GrpcTunnel tunnel;
+    private final Supplier<GatewayConnection> translations;
+    private final GatewaySlots slots;
+    private final Http2FrameCodec codec =
+            Http2FrameCodecBuilder.forServer()
+                    .initialSettings(
+                            Http2Settings.defaultSettings()
+                                    .maxConcurrentStreams(STREAMS_MAX)
+                                    .maxHeaderListSize(HEADER_BYTES_MAX))
+                    .gracefulShutdownTimeoutMillis(CLOSE_MILLIS_MAX)
+                    // No limit on stream resets, because a proxy passes on those of all its
+                    // clients.
+                    .decoderEnforceMaxRstFramesPerWindow(0, 0)
+                    .encoderEnforceMaxRstFramesPerWindow(0, 0)
+                    .build();
+
+    private boolean wasUsed = true;
+
+    MixedConnection(
+            GrpcTunnel tunnel, Supplier<GatewayConnection> translations, GatewaySlots slots) {
+        this.tunnel = tunnel;
+        this.translations = translations;
+        this.slots = slots;
+    }
+
+    /** The Netty handlers between the socket and the tunnel, in order. */
+    List<ChannelHandler> handlers() {
+        var streams =
+                new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel stream) {
+                        wasUsed = true;
+                        stream.pipeline().addLast(new StreamRouter());
+                    }
+                };
+        return List.of(codec, new Http2MultiplexHandler(streams), this);
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        // Enlarge the connection's flow-control window, since a stalled stream keeps its share.
+        var _ =
+                context.writeAndFlush(
+                        new DefaultHttp2WindowUpdateFrame(
+                                2 * STREAMS_MAX * Http2CodecUtil.DEFAULT_WINDOW_SIZE));
+        tunnel.onGoAway(
+                () -> {
+                    if (codec.connection().goAwaySent()) return;
+                    var _ = context.writeAndFlush(new DefaultHttp2GoAwayFrame(Http2Error.NO_ERROR));
+                });
+        var check =
+                context.executor()
+                        .scheduleWithFixedDelay(
+                                () -> closeIfIdle(context),
+                                IDLE_SECONDS / 2,
+                                IDLE_SECONDS / 2,
+                                TimeUnit.SECONDS);
+        context.channel().closeFuture().addListener(_ -> check.cancel(false));
+    }
+
+    private void closeIfIdle(ChannelHandlerContext context) {
+        if (!wasUsed) {
+            var _ = context.close();
+        }
+        wasUsed = codec.connection().numActiveStreams() > 0;
+    }
+
+    /** Discards connection-level frames, which the codec has already handled. */
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object frame) {
+        ReferenceCountUtil.release(frame);
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event instanceof GrpcTunnel.Closing) {
+            var _ = context.close();
+        } else if (event instanceof Negotiated) {
+            context.fireUserEventTriggered(event);
+        } else {
+            ReferenceCountUtil.release(event);
+        }
+    }
+
+    /** Closes the connection, except on an HTTP/2 error, which the codec answers itself. */
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        if (Http2CodecUtil.getEmbeddedHttp2Exception(cause) != null) return;
+        var _ = context.close();
+    }
+
+    /** Chooses a stream's handlers, gRPC or HTTP, from its first frame. */
+    private final class StreamRouter extends ChannelInboundHandlerAdapter {
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object frame) {
+            Channel stream = context.channel();
+            if (!(frame instanceof Http2HeadersFrame request) || !slots.take(stream)) {
+                ReferenceCountUtil.release(frame);
+                context.writeAndFlush(new DefaultHttp2ResetFrame(Http2Error.REFUSED_STREAM))
+                        .addListener(ChannelFutureListener.CLOSE);
+                return;
+            }
+            if (request.headers().get("content-type", "").toString().startsWith("application/grpc"))
+                stream.pipeline()
+                        .addLast(
+                                tunnel.<GrpcRelay>open(
+                                        (server, its) -> new GrpcRelay(stream, server, its)));
+            else
+                stream.pipeline()
+                        .addLast(new Http2StreamFrameToHttpObjectCodec(true), translations.get());
+            context.fireChannelRead(frame);
+            if (!context.isRemoved()) context.pipeline().remove(this);
+        }
+    }
+}

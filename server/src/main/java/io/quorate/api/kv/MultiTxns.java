@@ -1,0 +1,180 @@
+package io.quorate.api.kv;
+
+import io.grpc.Context;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
+import io.quorate.api.group.ClientWrite;
+import io.quorate.api.group.WriteSubmitter;
+import io.quorate.auth.Permit;
+import io.quorate.auth.RightsSync;
+import io.quorate.call.GrpcErrors;
+import io.quorate.call.KeyspaceErrors;
+import io.quorate.call.Requests;
+import io.quorate.call.ResponseHeaders;
+import io.quorate.call.SessionTokenState;
+import io.quorate.core.command.ClusterVersion;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Keyspaces;
+import io.quorate.core.command.Limits;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.api.Failure;
+import io.quorate.transport.Responses;
+import io.quorate.v1.MultiTxnPart;
+import io.quorate.v1.MultiTxnRequest;
+import io.quorate.v1.MultiTxnResponse;
+import io.quorate.v1.Txn;
+
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** Serves transactions across keyspaces, in the coordinating group. Runs on the event loop. */
+public final class MultiTxns {
+
+    private final KeyValueMachine first;
+    private final Supplier<Directory> directory;
+    private final RightsSync sync;
+    private final WriteSubmitter writes;
+    private final ResponseHeaders headers;
+    private final GrpcErrors failures;
+
+    /**
+     * @param first the state of group 1, which has the names of all keyspaces
+     * @param directory the newest keyspace directory that this node has seen
+     * @param writes responds when a transaction is complete
+     */
+    public MultiTxns(
+            KeyValueMachine first,
+            Supplier<Directory> directory,
+            RightsSync sync,
+            WriteSubmitter writes,
+            ResponseHeaders headers,
+            GrpcErrors failures) {
+        this.first = first;
+        this.directory = directory;
+        this.sync = sync;
+        this.writes = writes;
+        this.headers = headers;
+        this.failures = failures;
+    }
+
+    static String keyspace(MultiTxnPart part) {
+        return part.getKeyspace().isEmpty() ? Keyspaces.DEFAULT_NAME : part.getKeyspace();
+    }
+
+    /** Runs a transaction. Before refusing it based on group 1's state, catches up with group 1. */
+    void run(Permit permit, MultiTxnRequest request, StreamObserver<MultiTxnResponse> responses) {
+        Responses.checked(
+                responses,
+                () -> {
+                    check(request);
+                    if (whyNotHere(request).isEmpty()) submit(permit, request, responses);
+                    else {
+                        Context call = Context.current();
+                        sync.catchUp(
+                                isCurrent ->
+                                        call.run(
+                                                () ->
+                                                        submitOnceConfirmed(
+                                                                isCurrent, permit, request,
+                                                                responses)));
+                    }
+                });
+    }
+
+    private void submitOnceConfirmed(
+            boolean isCurrent,
+            Permit permit,
+            MultiTxnRequest request,
+            StreamObserver<MultiTxnResponse> responses) {
+        Optional<StatusRuntimeException> refusal = whyNotHere(request);
+        if (refusal.isEmpty())
+            Responses.checked(responses, () -> submit(permit, request, responses));
+        else
+            Responses.fail(
+                    responses, isCurrent ? refusal.get() : failures.of(new Failure.NotConfirmed()));
+    }
+
+    private static void check(MultiTxnRequest request) {
+        if (request.getPartsCount() < 1 || request.getPartsCount() > Limits.TXN_TOTAL_MAX)
+            throw GrpcErrors.invalid("a transaction has 1 to " + Limits.TXN_TOTAL_MAX + " parts");
+        if (request.getContext().hasFence())
+            throw GrpcErrors.invalid(
+                    "a transaction across keyspaces has no fence:"
+                            + " compare the create revision of the lock's key");
+        if (request.getContext().hasQuorum())
+            throw GrpcErrors.invalid("R, W and contexts are only for quorum keyspaces");
+        Set<String> names = new HashSet<>();
+        for (MultiTxnPart part : request.getPartsList()) {
+            if (!names.add(keyspace(part)))
+                throw GrpcErrors.invalid("keyspace '" + keyspace(part) + "' has two parts");
+            Txn txn = part.getTxn();
+            if (txn.getComparesCount() + txn.getSuccessCount() + txn.getFailureCount() == 0)
+                throw GrpcErrors.invalid("the part in keyspace '" + keyspace(part) + "' is empty");
+        }
+    }
+
+    private Optional<StatusRuntimeException> whyNotHere(MultiTxnRequest request) {
+        if (first.clusterVersion() < ClusterVersion.WITH_MULTI_TXNS) {
+            return Optional.of(
+                    GrpcErrors.unsupported(
+                            "transactions across keyspaces need cluster version "
+                                    + ClusterVersion.WITH_MULTI_TXNS
+                                    + ": finish the upgrade; not done"));
+        }
+        for (MultiTxnPart part : request.getPartsList()) {
+            String name = keyspace(part);
+            if (directory.get().named(name).flatMap(KeyspaceLocation::ring).isPresent())
+                return Optional.of(
+                        KeyspaceErrors.needsConsensus(
+                                "part in a transaction, as '" + name + "' would have"));
+            if (place(name).isEmpty()) return Optional.of(KeyspaceErrors.notFound(name));
+        }
+        MultiTxnParts parts = parts(request);
+        return parts.coordinator().equals(failures.group())
+                ? Optional.empty()
+                : Optional.of(
+                        KeyspaceErrors.coordinatedBy(parts.coordinator(), parts.firstKeyspace()));
+    }
+
+    /**
+     * Finds a keyspace's group and id. Skips those of deleted groups, which reappear while group 1
+     * replays its log after a restart.
+     */
+    private Optional<MultiTxnParts.Place> place(String name) {
+        Optional<KeyspaceLocation> elsewhere = directory.get().named(name);
+        if (elsewhere.isPresent())
+            return elsewhere.map(its -> new MultiTxnParts.Place(its.group(), its.keyspace().id()));
+        return first.keyspaces()
+                .named(name)
+                .filter(_ -> first.directory().named(name).isEmpty())
+                .map(its -> new MultiTxnParts.Place(GroupId.FIRST, its.id()));
+    }
+
+    private MultiTxnParts parts(MultiTxnRequest request) {
+        return new MultiTxnParts(
+                request,
+                request.getPartsList().stream()
+                        .map(part -> place(keyspace(part)).orElseThrow())
+                        .toList());
+    }
+
+    private void submit(
+            Permit permit, MultiTxnRequest request, StreamObserver<MultiTxnResponse> responses) {
+        Optional<SessionTokenState> session = headers.session(request.getContext());
+        MultiTxnParts parts = parts(request);
+        Command.MultiTxn command = parts.command();
+        Requests.check(Limits.whyInvalid(command));
+        var write =
+                new ClientWrite<>(
+                        KvRequests.numbered(command, request.getContext()),
+                        parts::matches,
+                        (outcome, position) -> parts.response(outcome, position, headers, session),
+                        headers::ofChange);
+        writes.write(permit, write, responses);
+    }
+}

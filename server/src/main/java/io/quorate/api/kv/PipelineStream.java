@@ -1,0 +1,409 @@
+package io.quorate.api.kv;
+
+import io.grpc.Context;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.quorate.auth.Permit;
+import io.quorate.call.memory.CallMeter;
+import io.quorate.call.memory.MemoryLimiter;
+import io.quorate.call.memory.RequestBudget;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.api.ReplicaPosition;
+import io.quorate.v1.PipelineOperation;
+import io.quorate.v1.PipelineRequest;
+import io.quorate.v1.PipelineResponse;
+
+import java.util.ArrayDeque;
+import java.util.Optional;
+
+/**
+ * One pipeline: a stream of batches, whose operations go to the replica in the order sent. A read
+ * waits until the writes before it are done, and a write until the reads before it are done, so
+ * each takes effect in order. All operations that finish in one event loop iteration are answered
+ * together. Runs on the event loop.
+ */
+final class PipelineStream implements StreamObserver<PipelineRequest> {
+
+    /** The stream is not read while this many operations are pending. */
+    static final int PENDING_OPERATIONS_MAX = 4_096;
+
+    /** The stream is not read while this many bytes of requests are pending. */
+    static final int PENDING_BYTES_MAX = 4 << 20;
+
+    /**
+     * The lower limit on pending bytes once half the request budget is used, so that pipelines slow
+     * down before other calls fail.
+     */
+    private static final int OVERLOADED_PENDING_BYTES_MAX = 8 << 10;
+
+    /** Gets wait while the client has not read this many bytes of results. */
+    private static final int RESULT_BYTES_MAX = 4 << 20;
+
+    /** How many operations with large results may be in flight at once. */
+    private static final int LARGE_MAX = 16;
+
+    /**
+     * How many bytes of transactions one task turns into steps: about 4,000 of their operations.
+     * The rest of a batch waits until the event loop has served its sockets.
+     */
+    static final int TXN_BYTES_PER_TASK = 32 << 10;
+
+    /** An operation not yet validated and turned into a step, and the memory charged for it. */
+    private record Unchecked(PipelineOperation operation, int bytes) {}
+
+    private final Pipelines pipelines;
+    private final Permit permit = Permit.ofCall();
+    private final CallMeter meter = CallMeter.ofCall();
+    private final Context context = Context.current();
+    private final ServerCallStreamObserver<PipelineResponse> call;
+
+    /** The operations of the last batch that a later task still has to validate. */
+    private final ArrayDeque<Unchecked> unchecked = new ArrayDeque<>();
+
+    /** The operations that have not begun, in the order sent. */
+    private final ArrayDeque<PipelineStep> waiting = new ArrayDeque<>();
+
+    /** The operations that have begun and are not answered, in the order sent. */
+    private final ArrayDeque<PipelineStep> started = new ArrayDeque<>();
+
+    /**
+     * The gets that have begun and can wait for memory, in the order sent. They read in this order,
+     * so that a later result, which cannot be sent first, never starves an earlier one of memory.
+     */
+    private final ArrayDeque<PipelineGet> held = new ArrayDeque<>();
+
+    private long nextPosition;
+
+    /** The position of the last operation that is still allowed to take effect. */
+    private long lastPosition = Long.MAX_VALUE;
+
+    private int reads;
+    private int writes;
+    private int large;
+    private int pendingBytes;
+    private long resultBytes;
+    private long sentBytes;
+    private boolean isBatchRequested;
+    private boolean isResuming;
+    private boolean isFlushDue;
+    private boolean isWaitingForCapacity;
+    private boolean hasClientEnded;
+    private boolean isClosed;
+    private Optional<StatusRuntimeException> end = Optional.empty();
+
+    PipelineStream(Pipelines pipelines, ServerCallStreamObserver<PipelineResponse> call) {
+        this.pipelines = pipelines;
+        this.call = call;
+    }
+
+    Permit permit() {
+        return permit;
+    }
+
+    Pipelines pipelines() {
+        return pipelines;
+    }
+
+    /** Begins to read the stream. */
+    void begin() {
+        meter.onOverload(() -> endWith(pipelines.status(MemoryLimiter.TOO_MANY_REQUESTS)));
+        call.disableAutoRequest();
+        call.setOnReadyHandler(this::proceed);
+        call.setOnCancelHandler(this::close);
+        requestBatch();
+    }
+
+    /** Ends a stream that never began. */
+    void refuse(StatusRuntimeException why) {
+        isClosed = true;
+        call.onError(why);
+    }
+
+    @Override
+    public void onNext(PipelineRequest batch) {
+        isBatchRequested = false;
+        if (isClosed || end.isPresent()) return;
+        Optional<StatusRuntimeException> invalid = PipelineLimits.whyInvalid(batch);
+        if (invalid.isPresent()) {
+            endWith(invalid.get());
+            return;
+        }
+        int left = batch.getOperationsCount();
+        for (PipelineOperation operation : batch.getOperationsList()) {
+            int bytes = operation.getSerializedSize() + CallMeter.OPERATION_BYTES;
+            // Charge the parsed batch's memory to its last operation, which is answered last.
+            if (--left == 0) bytes += meter.parsedBytes();
+            addPendingBytes(bytes);
+            unchecked.add(new Unchecked(operation, bytes));
+        }
+        checkSome();
+    }
+
+    private void checkSome() {
+        for (int work = 0; work < TXN_BYTES_PER_TASK && !unchecked.isEmpty(); ) {
+            Unchecked next = unchecked.poll();
+            PipelineStep step = pipelines.step(this, next.bytes(), next.operation());
+            addPendingBytes(step.requestBytes() - next.bytes());
+            waiting.add(step);
+            if (next.operation().hasTxn()) work += next.operation().getSerializedSize();
+        }
+        if (!unchecked.isEmpty()) pipelines.afterSockets().execute(context.wrap(this::checkSome));
+        proceed();
+    }
+
+    /** The client is gone. gRPC also calls the handler for cancelled calls. */
+    @Override
+    public void onError(Throwable gone) {
+        close();
+    }
+
+    @Override
+    public void onCompleted() {
+        hasClientEnded = true;
+        flushLater();
+    }
+
+    /** Begins the operations that may begin, and continues to read if there is capacity. */
+    private void proceed() {
+        if (isClosed) return;
+        resume();
+        while (end.isEmpty()
+                && !waiting.isEmpty()
+                && isResolved(waiting.peek())
+                && mayBegin(waiting.peek())) {
+            begin(waiting.poll());
+        }
+        requestBatch();
+    }
+
+    /** Whether the keyspace of the next operation is known. If not, this starts its lookup. */
+    private static boolean isResolved(PipelineStep next) {
+        if (!(next instanceof PipelineLookup lookup)) return true;
+        lookup.begin();
+        return false;
+    }
+
+    /** Replaces the waiting keyspace lookup with the real step, or with a refusal. */
+    void resolved(PipelineStep next) {
+        if (isClosed || end.isPresent()) return;
+        addPendingBytes(next.requestBytes() - waiting.remove().requestBytes());
+        waiting.addFirst(next);
+        proceed();
+    }
+
+    private boolean mayBegin(PipelineStep next) {
+        boolean hasItsTurn =
+                switch (next.effect()) {
+                    case READS -> writes == 0;
+                    case WRITES -> reads == 0;
+                    case NONE -> true;
+                };
+        return hasItsTurn
+                && (!next.mayHaveLargeResult()
+                        || (large < LARGE_MAX && held.isEmpty() && hasCapacity()));
+    }
+
+    private void begin(PipelineStep step) {
+        count(step, 1);
+        started.add(step);
+        if (step instanceof PipelineGet get && get.mayBeHeld()) held.add(get);
+        step.setPosition(nextPosition++);
+        step.begin();
+    }
+
+    private void count(PipelineStep step, int change) {
+        switch (step.effect()) {
+            case READS -> reads += change;
+            case WRITES -> writes += change;
+            case NONE -> {}
+        }
+        if (step.mayHaveLargeResult()) large += change;
+    }
+
+    private void requestBatch() {
+        boolean canAcceptMore =
+                unchecked.isEmpty()
+                        && started.size() + waiting.size() < PENDING_OPERATIONS_MAX
+                        && pendingBytes < pendingBytesMax()
+                        && call.isReady();
+        if (isBatchRequested || isClosed || end.isPresent() || hasClientEnded || !canAcceptMore)
+            return;
+        isBatchRequested = true;
+        call.request(1);
+    }
+
+    private int pendingBytesMax() {
+        RequestBudget budget = pipelines.memory().requests();
+        return budget.held() <= budget.bytesMax() / 2
+                ? PENDING_BYTES_MAX
+                : OVERLOADED_PENDING_BYTES_MAX;
+    }
+
+    /** Whether there is memory for another result. */
+    private boolean hasCapacity() {
+        if (call.isReady()) sentBytes = 0;
+        if (sentBytes + resultBytes >= RESULT_BYTES_MAX) return false;
+        if (pipelines.memory().responses().hasCapacity()) return true;
+        waitForCapacity();
+        return false;
+    }
+
+    /** Waits because the responses of other calls use up the response budget. */
+    private void waitForCapacity() {
+        if (isWaitingForCapacity) return;
+        isWaitingForCapacity = true;
+        pipelines
+                .memory()
+                .responses()
+                .whenAvailable(
+                        () -> {
+                            isWaitingForCapacity = false;
+                            proceed();
+                        });
+    }
+
+    private void addPendingBytes(int change) {
+        pendingBytes += change;
+        pipelines.memory().requests().acquire(change);
+    }
+
+    private void addResultBytes(long change) {
+        resultBytes += change;
+        pipelines.memory().responses().pending(change);
+    }
+
+    /**
+     * Called when a get's consistency level is satisfied. Earlier waiting gets read first, because
+     * a later read must not show an older state.
+     */
+    void served(PipelineGet get, KeyValueMachine state, ReplicaPosition position) {
+        if (isClosed) return;
+        if (!get.mayBeHeld()) {
+            get.read(state, position);
+            return;
+        }
+        if (held.peek() == get) isResuming = false;
+        while (mayFirstRead()) held.peek().read(state, position);
+    }
+
+    private void resume() {
+        if (!mayFirstRead()) return;
+        isResuming = true;
+        held.peek().resume();
+    }
+
+    private boolean mayFirstRead() {
+        return !isResuming && !held.isEmpty() && held.peek().isServed() && hasCapacity();
+    }
+
+    /** A step has its result. */
+    void done(PipelineStep step) {
+        if (isClosed) {
+            if (holdsMemoryAfterClose(step))
+                pipelines.memory().requests().release(step.requestBytes());
+            return;
+        }
+        if (held.peek() == step) isResuming = false;
+        while (!held.isEmpty() && held.peek().isDone()) held.poll();
+        count(step, -1);
+        addResultBytes(step.result().getSerializedSize());
+        flushLater();
+    }
+
+    /**
+     * Begins no more operations, and ends the stream after the responses to those that have begun.
+     */
+    void endWith(StatusRuntimeException why) {
+        if (end.isPresent()) return;
+        end = Optional.of(why);
+        waiting.clear();
+        unchecked.clear();
+        flushLater();
+    }
+
+    /**
+     * Ends the stream after an operation that was not done, because all later operations have to
+     * come after it. Later writes may be on their way to the log, and none of them may reach it.
+     */
+    void endAfter(PipelineStep last, StatusRuntimeException why) {
+        lastPosition = Math.min(lastPosition, last.position());
+        endWith(why);
+    }
+
+    /**
+     * Whether a write that has begun may still reach the log. None does after the stream has ended.
+     */
+    boolean mayBeDone(PipelineStep write) {
+        return !isClosed && write.position() <= lastPosition;
+    }
+
+    private void flushLater() {
+        if (isFlushDue || isClosed) return;
+        isFlushDue = true;
+        pipelines.loop().execute(this::flush);
+    }
+
+    private void flush() {
+        isFlushDue = false;
+        if (isClosed) return;
+        var response = PipelineResponse.newBuilder();
+        long bytes = 0;
+        var metrics = new PipelineMetricsBatch();
+        while (!started.isEmpty() && started.peek().isDone()) {
+            PipelineStep step = started.poll();
+            addPendingBytes(-step.requestBytes());
+            response.addResults(step.result());
+            metrics.add(step);
+            bytes += step.result().getSerializedSize();
+            if (bytes >= PipelineLimits.RESPONSE_BYTES) {
+                send(response.build(), bytes);
+                response.clear();
+                bytes = 0;
+            }
+        }
+        if (response.getResultsCount() > 0) send(response.build(), bytes);
+        metrics.report(pipelines.calls());
+        proceed();
+        if (started.isEmpty() && waiting.isEmpty() && unchecked.isEmpty()) endIfDue();
+    }
+
+    private void send(PipelineResponse response, long bytes) {
+        if (call.isReady()) sentBytes = 0;
+        addResultBytes(-bytes);
+        sentBytes += bytes;
+        call.onNext(response);
+    }
+
+    private void endIfDue() {
+        if (isClosed) return;
+        if (end.isPresent()) {
+            call.onError(PipelineFailures.endingWith(end.get()));
+            close();
+        } else if (hasClientEnded) {
+            call.onCompleted();
+            close();
+        }
+    }
+
+    private void close() {
+        if (isClosed) return;
+        isClosed = true;
+        unchecked.clear();
+        waiting.clear();
+        held.clear();
+        int kept =
+                started.stream()
+                        .filter(step -> !step.isDone() && holdsMemoryAfterClose(step))
+                        .mapToInt(PipelineStep::requestBytes)
+                        .sum();
+        addPendingBytes(kept - pendingBytes);
+        addResultBytes(-resultBytes);
+        pipelines.ended(this);
+    }
+
+    /** Whether a started step keeps its memory until it is done, even after the stream closes. */
+    private static boolean holdsMemoryAfterClose(PipelineStep step) {
+        return step.effect() == PipelineStep.Effect.WRITES;
+    }
+}

@@ -1,0 +1,87 @@
+package io.quorate.api.kv;
+
+import io.quorate.call.GrpcErrors;
+import io.quorate.core.command.Selection;
+import io.quorate.core.command.Selection.Direction;
+import io.quorate.core.command.Selection.Filter;
+import io.quorate.core.command.Selection.Order;
+import io.quorate.core.command.Selection.Retained;
+import io.quorate.core.command.Selection.SortBy;
+import io.quorate.v1.RangeContent;
+import io.quorate.v1.RangeOrder;
+import io.quorate.v1.RangeRequest;
+import io.quorate.v1.RangeSort;
+
+import java.util.function.BooleanSupplier;
+
+/** Translates a request's filter and order of keys. */
+final class RangeSelection {
+
+    private RangeSelection() {}
+
+    /** The filter, order and limit of a request. Throws a gRPC error if they are invalid. */
+    static Selection of(RangeRequest request, BooleanSupplier isWanted) {
+        if (request.getLimit() < 0) throw GrpcErrors.invalid("the limit is over 2^63");
+        long limit = request.getLimit() == 0 ? Long.MAX_VALUE : request.getLimit();
+        boolean isWhole = request.getContent() == RangeContent.RANGE_CONTENT_UNSPECIFIED;
+        return new Selection(
+                filter(request),
+                order(request),
+                limit,
+                isWhole ? Retained.WHOLE : Retained.WITHOUT_VALUE,
+                isWanted);
+    }
+
+    private static Filter filter(RangeRequest request) {
+        return filter(
+                request.getMinModRevision(),
+                request.getMaxModRevision(),
+                request.getMinCreateRevision(),
+                request.getMaxCreateRevision());
+    }
+
+    /** A filter from a request's revision bounds; 0 means none. Throws a gRPC error if invalid. */
+    static Filter filter(long minMod, long maxMod, long minCreate, long maxCreate) {
+        return new Filter(
+                bound(minMod, 0),
+                bound(maxMod, Long.MAX_VALUE),
+                bound(minCreate, 0),
+                bound(maxCreate, Long.MAX_VALUE));
+    }
+
+    private static long bound(long requested, long none) {
+        if (requested < 0) throw GrpcErrors.invalid("a bound on revisions is over 2^63");
+        return requested == 0 ? none : requested;
+    }
+
+    /** The requested order, or the natural one if the keys are only counted. */
+    private static Order order(RangeRequest request) {
+        Order requested =
+                new Order(
+                        by(request.getSort(), request.getSortValue()),
+                        direction(request.getOrder(), request.getOrderValue()));
+        boolean isCounted = request.getContent() == RangeContent.RANGE_CONTENT_COUNT;
+        return isCounted ? Order.NATURAL : requested;
+    }
+
+    /** Decodes the sort field. Throws a gRPC error for an unknown value. */
+    static SortBy by(RangeSort sort, int number) {
+        return switch (sort) {
+            case RANGE_SORT_BY_KEY -> SortBy.KEY;
+            case RANGE_SORT_BY_VERSION -> SortBy.VERSION;
+            case RANGE_SORT_BY_CREATE_REVISION -> SortBy.CREATE_REVISION;
+            case RANGE_SORT_BY_MOD_REVISION -> SortBy.MOD_REVISION;
+            case RANGE_SORT_BY_VALUE -> SortBy.VALUE;
+            case UNRECOGNIZED -> throw GrpcErrors.invalid("unknown sort " + number);
+        };
+    }
+
+    /** Decodes the sort direction. Throws a gRPC error for an unknown value. */
+    static Direction direction(RangeOrder order, int number) {
+        return switch (order) {
+            case RANGE_ORDER_ASCENDING -> Direction.ASCENDING;
+            case RANGE_ORDER_DESCENDING -> Direction.DESCENDING;
+            case UNRECOGNIZED -> throw GrpcErrors.invalid("unknown order " + number);
+        };
+    }
+}

@@ -1,0 +1,111 @@
+package io.quorate.api.lock;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.quorate.auth.Permit;
+import io.quorate.auth.ReadGuard;
+import io.quorate.core.command.KeyVersion;
+import io.quorate.core.state.mvcc.KeySpan;
+import io.quorate.core.state.mvcc.WatchSelector;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.watch.WatchEnd;
+import io.quorate.transport.Responses;
+import io.quorate.v1.LeaderResponse;
+import io.quorate.v1.ResponseHeader;
+
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Streams the current leader of an election to one client. It reads the queue, responds, and
+ * watches the leader's key until that changes, or the whole queue while there is no leader. If the
+ * client stops reading, this reads the queue only once more and then waits. Runs on the event loop,
+ * except for the reads of the queue.
+ */
+final class ElectionObserver implements OneShotWatch.Listener {
+
+    /** The watch's progress interval. It is long, because an observer needs no progress reports. */
+    private static final long IDLE_NANOS = TimeUnit.HOURS.toNanos(1);
+
+    private LockQueue queue;
+    private final ServerCallStreamObserver<LeaderResponse> call;
+    private final LockContext context;
+    private final ReadGuard guard;
+    private Optional<OneShotWatch> watch = Optional.empty();
+    private long publishedRevision = -1;
+    private boolean isDue;
+
+    ElectionObserver(
+            LockQueue queue, ServerCallStreamObserver<LeaderResponse> call, LockContext context) {
+        this.queue = queue;
+        this.call = call;
+        this.context = context;
+        this.guard = Permit.ofCall().reading(queue::keysIn);
+        call.setOnCancelHandler(() -> watch.ifPresent(OneShotWatch::cancel));
+        call.setOnReadyHandler(
+                () -> {
+                    if (isDue) changed();
+                });
+    }
+
+    /** Finds the keyspace, and starts the first check. */
+    void begin(String keyspace) {
+        context.group()
+                .names()
+                .resolve(
+                        keyspace,
+                        call,
+                        found -> {
+                            queue = queue.in(found);
+                            checkLeader();
+                        });
+    }
+
+    /** Finds the current leader, and responds if it has changed. */
+    private void checkLeader() {
+        isDue = false;
+        if (call.isCancelled()) return;
+        context.group()
+                .reads()
+                .query(
+                        queue.keyspace(),
+                        guard,
+                        call,
+                        queue::first,
+                        (seen, first) -> context.onLoop(call, () -> publish(seen, first)));
+    }
+
+    private void publish(ResponseHeader seen, Optional<KeyVersion> first) {
+        if (call.isCancelled()) return;
+        long now = first.map(place -> place.version().modRevision()).orElse(0L);
+        if (now != publishedRevision) call.onNext(ElectionsService.response(seen, first));
+        publishedRevision = now;
+        KeySpan span =
+                first.map(place -> KeySpan.ofKey(queue.keyspace(), place.key()))
+                        .orElseGet(queue::span);
+        var next =
+                context.nextChange(
+                        WatchSelector.allOf(span), seen.getRevision() + 1, IDLE_NANOS, this);
+        watch = Optional.of(next);
+        next.begin();
+    }
+
+    @Override
+    public void changed() {
+        if (call.isReady()) checkLeader();
+        else isDue = true;
+    }
+
+    @Override
+    public void idle() {}
+
+    @Override
+    public void ended(WatchEnd why) {
+        if (why instanceof WatchEnd.Compacted) checkLeader();
+        else Responses.fail(call, context.group().failures().of(why));
+    }
+
+    @Override
+    public void failed(Failure why) {
+        Responses.fail(call, context.group().failures().of(why));
+    }
+}

@@ -1,0 +1,144 @@
+package io.quorate.api.lock;
+
+import io.quorate.call.GrpcErrors;
+import io.quorate.call.Requests;
+import io.quorate.core.Bytes;
+import io.quorate.core.InvariantViolation;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Compare;
+import io.quorate.core.command.Fence;
+import io.quorate.core.command.KeyVersion;
+import io.quorate.core.command.Keys;
+import io.quorate.core.command.Operation;
+import io.quorate.core.command.Outcome;
+import io.quorate.core.command.Previous;
+import io.quorate.core.command.Query;
+import io.quorate.core.command.Rejection;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** The commands of locks and elections. Each is idempotent. */
+final class LockCommands {
+
+    /** A lease id that is never granted. */
+    private static final long NO_LEASE = Long.MAX_VALUE;
+
+    private LockCommands() {}
+
+    /**
+     * The command that adds a lease's entry to a queue, or finds the existing one.
+     *
+     * @param value the value of the entry's key. If absent, a new key gets an empty value, and an
+     *     existing key keeps its value
+     */
+    static Command enqueue(LockQueue queue, long lease, Optional<Bytes> value) {
+        Keys.One key = new Keys.One(queue.keyspace(), queue.key(lease));
+        var put =
+                new Command.Put(
+                        key.keyspace(),
+                        key.key(),
+                        value.orElse(Bytes.EMPTY),
+                        lease,
+                        Previous.LEFT_OUT);
+        var read = new Query(key, 1, Query.Content.KEYS);
+        List<Operation> again =
+                value.isEmpty() ? List.of(read) : List.of(putIfChanged(key, put), read);
+        return new Command.Txn(List.of(created(key, 0)), List.of(put, read), again);
+    }
+
+    /** Puts the value, unless the key already has it or is not a queue entry. */
+    private static Operation putIfChanged(Keys.One key, Command.Put put) {
+        var holds = new Compare(key, new Compare.Test.Value(Compare.Relation.EQUAL, put.value()));
+        var unlessSo = new Command.Txn(List.of(holds), List.of(), List.of(put));
+        return new Command.Txn(List.of(attached(key, put.lease())), List.of(unlessSo), List.of());
+    }
+
+    /**
+     * The create revision of the entry that {@link #enqueue} added or found; empty if an ordinary
+     * key has its name.
+     */
+    static OptionalLong enqueued(Outcome outcome) {
+        if (outcome instanceof Outcome.Txn txn
+                && txn.results().getLast() instanceof Outcome.Read read) {
+            KeyVersion live = read.found().getFirst();
+            return LockQueue.isStillEntry(live.key(), live.version())
+                    ? OptionalLong.of(live.version().createRevision())
+                    : OptionalLong.empty();
+        }
+        throw new InvariantViolation("a place in a queue came out as " + outcome);
+    }
+
+    /**
+     * The command that removes a queue entry if it still exists. Throws a gRPC error if the fence
+     * is invalid.
+     */
+    static Command dequeue(int keyspace, io.quorate.v1.Fence wireFence) {
+        Fence place = fence(keyspace, wireFence);
+        var key = new Keys.One(place.keyspace(), place.key());
+        var delete = new Command.Delete(key, Previous.LEFT_OUT);
+        long lease = LockQueue.lease(place.key()).orElse(NO_LEASE);
+        return new Command.Txn(
+                List.of(created(key, place.createRevision()), attached(key, lease)),
+                List.of(delete),
+                List.of());
+    }
+
+    /** Whether {@link #dequeue} found the queue entry. */
+    static boolean dequeued(Outcome outcome) {
+        if (outcome instanceof Outcome.Txn txn) return txn.branch() == Outcome.Branch.SUCCESS;
+        throw new InvariantViolation("a place in a queue went as " + outcome);
+    }
+
+    /** The revision that a queue command created, or the current one if it changed nothing. */
+    static long revision(Outcome outcome) {
+        if (outcome instanceof Outcome.Txn txn) return txn.revision();
+        throw new InvariantViolation("a place in a queue came out as " + outcome);
+    }
+
+    /**
+     * The command that changes a queue entry's value. Throws a gRPC error if the fence is invalid.
+     */
+    static Command proclaim(int keyspace, io.quorate.v1.Fence wireFence, Bytes value) {
+        Fence place = fence(keyspace, wireFence);
+        long lease =
+                LockQueue.lease(place.key())
+                        .orElseThrow(
+                                () ->
+                                        GrpcErrors.invalid(
+                                                "the fence's key belongs to no candidate"));
+        var put = new Command.Put(place.keyspace(), place.key(), value, lease, Previous.LEFT_OUT);
+        // An ordinary key may be named like an entry, and the right to lock must not change it.
+        Compare isPlace = attached(new Keys.One(place.keyspace(), place.key()), lease);
+        return new Command.Fenced(
+                place, new Command.Txn(List.of(isPlace), List.of(put), List.of()));
+    }
+
+    /** Rejects a proclaim on an ordinary key as a stale fence, as if the entry were gone. */
+    static Outcome refuseUnlessProclaimed(io.quorate.v1.Fence place, Outcome outcome) {
+        return outcome instanceof Outcome.Txn txn && txn.branch() != Outcome.Branch.SUCCESS
+                ? new Outcome.Refused(new Rejection.StaleFence(place.getCreateRevision(), 0))
+                : outcome;
+    }
+
+    private static Fence fence(int keyspace, io.quorate.v1.Fence wireFence) {
+        if (wireFence.getCreateRevision() < 1) {
+            throw GrpcErrors.invalid("a fence's revision is 1 to 2^63 - 1");
+        }
+        return new Fence(
+                keyspace, Requests.bytes(wireFence.getKey()), wireFence.getCreateRevision());
+    }
+
+    private static Compare created(Keys.One key, long revision) {
+        return equal(key, Compare.Field.CREATE_REVISION, revision);
+    }
+
+    private static Compare attached(Keys.One key, long lease) {
+        return equal(key, Compare.Field.LEASE, lease);
+    }
+
+    private static Compare equal(Keys.One key, Compare.Field field, long number) {
+        return new Compare(key, new Compare.Test.Number(field, Compare.Relation.EQUAL, number));
+    }
+}

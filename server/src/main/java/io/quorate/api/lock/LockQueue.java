@@ -1,0 +1,182 @@
+package io.quorate.api.lock;
+
+import com.google.protobuf.ByteString;
+
+import io.quorate.call.GrpcErrors;
+import io.quorate.call.Requests;
+import io.quorate.core.Bytes;
+import io.quorate.core.command.KeyVersion;
+import io.quorate.core.command.Keys;
+import io.quorate.core.command.Keyspaces;
+import io.quorate.core.command.Limits;
+import io.quorate.core.command.Version;
+import io.quorate.core.state.mvcc.KeyPage;
+import io.quorate.core.state.mvcc.KeySpan;
+import io.quorate.core.state.mvcc.KeyValueView;
+import io.quorate.core.state.mvcc.RangeCursor;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+
+/**
+ * The queue of a lock or an election. Its entries ("places") are the live keys NAME/LEASE that are
+ * attached to the lease that they name (in lower-case hexadecimal), in the order of their create
+ * revisions. etcd uses the same keys. A key with another slash after the name belongs to another
+ * lock. A key that is attached to no lease or to another one is not an entry.
+ */
+record LockQueue(int keyspace, Bytes name) {
+
+    private static final byte SLASH = '/';
+    private static final int DIGITS_MAX = 2 * Long.BYTES;
+
+    /** The longest lock name for which the keys of its queue entries are still valid. */
+    private static final int NAME_BYTES_MAX = Limits.KEY_BYTES_MAX - 1 - DIGITS_MAX;
+
+    private static final int PAGE_KEYS = 1_000;
+    private static final int PAGE_BYTES = 1 << 20;
+
+    /** The position of an entry in the queue. */
+    sealed interface Rank {
+
+        /** The entry does not exist, or not any more. */
+        record Gone() implements Rank {}
+
+        /** The entry is first in the queue, so its client holds the lock. */
+        record First() implements Rank {}
+
+        /** The entry waits directly behind the one with this key. */
+        record Behind(Bytes key) implements Rank {}
+    }
+
+    /**
+     * The queue with this name, in the default keyspace until the request's keyspace is resolved.
+     * Throws a gRPC error if the name is invalid.
+     */
+    static LockQueue of(ByteString name) {
+        if (name.isEmpty() || name.size() > NAME_BYTES_MAX) {
+            throw GrpcErrors.invalid(
+                    "the name of a lock or an election has 1 to " + NAME_BYTES_MAX + " bytes");
+        }
+        return new LockQueue(Keyspaces.DEFAULT, Requests.bytes(name));
+    }
+
+    /** The queue of the same name in another keyspace. */
+    LockQueue in(int other) {
+        return new LockQueue(other, name);
+    }
+
+    /** The key of a lease's entry in this queue. */
+    Bytes key(long lease) {
+        byte[] digits = Long.toHexString(lease).getBytes(StandardCharsets.US_ASCII);
+        return joined(SLASH, digits);
+    }
+
+    /** The range of keys that contains all entries. */
+    KeySpan span() {
+        return KeySpan.ofRange(keyspace, start(), end());
+    }
+
+    /** The queue's key range in the given keyspace, for authorizing a read. */
+    Keys keysIn(int other) {
+        return new Keys.Range(other, start(), end());
+    }
+
+    private Bytes start() {
+        return joined(SLASH, new byte[0]);
+    }
+
+    private Bytes end() {
+        return joined((byte) (SLASH + 1), new byte[0]);
+    }
+
+    private Bytes joined(byte next, byte[] rest) {
+        byte[] key = new byte[name.size() + 1 + rest.length];
+        System.arraycopy(name.array(), name.arrayOffset(), key, 0, name.size());
+        key[name.size()] = next;
+        System.arraycopy(rest, 0, key, name.size() + 1, rest.length);
+        return Bytes.wrap(key);
+    }
+
+    /** The lease that an entry's key names; empty if the key cannot be an entry of any queue. */
+    static OptionalLong lease(Bytes key) {
+        int slash = key.size() - 1;
+        while (slash >= 0 && key.at(slash) != SLASH) slash--;
+        int digits = key.size() - slash - 1;
+        if (slash < 1 || digits < 1 || digits > DIGITS_MAX) return OptionalLong.empty();
+        long lease = 0;
+        for (int i = slash + 1; i < key.size(); i++) {
+            byte digit = key.at(i);
+            boolean isDigit = digit >= '0' && digit <= '9' || digit >= 'a' && digit <= 'f';
+            if (!isDigit) return OptionalLong.empty();
+            lease = lease << 4 | Character.digit(digit, 16);
+        }
+        // Reject 0, which would match every key that has no lease.
+        return lease == 0 ? OptionalLong.empty() : OptionalLong.of(lease);
+    }
+
+    private boolean isEntry(KeyVersion live) {
+        OptionalLong lease = lease(live.key());
+        return lease.isPresent()
+                && live.version().lease() == lease.getAsLong()
+                && live.key().equals(key(lease.getAsLong()));
+    }
+
+    /** Whether this version of an entry's key is still attached to the lease that it names. */
+    static boolean isStillEntry(Bytes key, Version live) {
+        return live.lease() == lease(key).orElse(0);
+    }
+
+    /** Finds an entry's position in the queue. Reads the disk. */
+    Rank rank(KeyValueView view, Bytes key, long createRevision) {
+        boolean isThere =
+                view.get(keyspace, key)
+                        .filter(live -> live.createRevision() == createRevision)
+                        .filter(live -> isStillEntry(key, live))
+                        .isPresent();
+        if (!isThere) return new Rank.Gone();
+        return last(view, createRevision)
+                .<Rank>map(before -> new Rank.Behind(before.key()))
+                .orElseGet(Rank.First::new);
+    }
+
+    /** The last entry that was created before a revision. */
+    private Optional<KeyVersion> last(KeyValueView view, long before) {
+        return best(view, place -> created(place) < before, (one, other) -> one > other);
+    }
+
+    /** The first entry, whose client holds the lock. Reads the disk. */
+    Optional<KeyVersion> first(KeyValueView view) {
+        return best(view, _ -> true, (one, other) -> one < other);
+    }
+
+    private static long created(KeyVersion place) {
+        return place.version().createRevision();
+    }
+
+    /** Chooses one of two create revisions. */
+    private interface Preference {
+        boolean isBetter(long one, long other);
+    }
+
+    private Optional<KeyVersion> best(
+            KeyValueView view, Predicate<KeyVersion> wanted, Preference preference) {
+        Optional<KeyVersion> best = Optional.empty();
+        try (RangeCursor cursor = view.range(keyspace, start(), end())) {
+            boolean isLast = false;
+            while (!isLast) {
+                KeyPage page = cursor.next(PAGE_KEYS, PAGE_BYTES);
+                for (KeyVersion live : page.versions()) {
+                    if (!isEntry(live) || !wanted.test(live)) continue;
+                    boolean isBetter =
+                            best.isEmpty()
+                                    || preference.isBetter(created(live), created(best.get()));
+                    if (isBetter) best = Optional.of(live);
+                }
+                isLast = page.last();
+            }
+        }
+        return best;
+    }
+}

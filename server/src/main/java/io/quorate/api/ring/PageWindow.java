@@ -1,0 +1,61 @@
+package io.quorate.api.ring;
+
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.function.Consumer;
+
+/**
+ * Limits how many bytes of pages the range reads of one ring request at a time, so that excess
+ * reads wait instead of being refused. Each page is estimated to be as large as the one before.
+ * Used on the event loop.
+ */
+final class PageWindow {
+
+    /** The limit on page bytes in flight. Three replicas' responses still fit request memory. */
+    static final long BYTES_MAX = 12 << 20;
+
+    /** Each page is charged at least this much, which caps the number of pages in flight. */
+    static final long PAGE_BYTES_MIN = 64 << 10;
+
+    private record Waiting(long lastPageBytes, Consumer<Runnable> read) {}
+
+    private final Queue<Waiting> waiting = new ArrayDeque<>();
+    private long expectedBytes;
+    private long latestPageBytes = 1 << 20;
+    private boolean isAdmitting;
+
+    /**
+     * Queues a page read until the window has room.
+     *
+     * @param lastPageBytes the size of the same range's previous page; 0 for its first
+     * @param read gets a callback, which it must run once when it ends
+     */
+    void submit(long lastPageBytes, Consumer<Runnable> read) {
+        waiting.add(new Waiting(lastPageBytes, read));
+        admit();
+    }
+
+    /** Records the size of the latest page of any range, as the estimate for the next. */
+    void onPage(long pageBytes) {
+        latestPageBytes = pageBytes;
+    }
+
+    /**
+     * Starts waiting reads while there is room. Guards against reentry by one that ends at once.
+     */
+    private void admit() {
+        if (isAdmitting) return;
+        isAdmitting = true;
+        while (!waiting.isEmpty() && expectedBytes < BYTES_MAX) {
+            Waiting next = waiting.remove();
+            long bytes = Math.max(PAGE_BYTES_MIN, Math.max(next.lastPageBytes, latestPageBytes));
+            expectedBytes += bytes;
+            next.read.accept(
+                    () -> {
+                        expectedBytes -= bytes;
+                        admit();
+                    });
+        }
+        isAdmitting = false;
+    }
+}

@@ -1,0 +1,162 @@
+package io.quorate.api.ring;
+
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.StreamObserver;
+import io.quorate.call.GrpcErrors;
+import io.quorate.call.ResponseHeaders;
+import io.quorate.call.WireKeys;
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.causal.RingSettings;
+import io.quorate.core.dynamo.api.ReplicaCondition;
+import io.quorate.core.dynamo.api.RingReply;
+import io.quorate.core.dynamo.api.RingRequest;
+import io.quorate.core.dynamo.api.RingSession;
+import io.quorate.core.dynamo.api.RingStatus;
+import io.quorate.transport.Responses;
+import io.quorate.v1.DataType;
+import io.quorate.v1.DescribeKeyspaceRequest;
+import io.quorate.v1.Keyspace;
+import io.quorate.v1.KeyspaceResponse;
+import io.quorate.v1.KeyspacesGrpc;
+import io.quorate.v1.QuorumSettings;
+import io.quorate.v1.RepairKeyspaceRequest;
+import io.quorate.v1.RepairKeyspaceResponse;
+import io.quorate.v1.RingDescription;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Describes and repairs a quorum keyspace. The ring serves both, so group 1 needs no majority. */
+public final class RingKeyspaceService implements BindableService {
+
+    private final ServedRing ring;
+    private final ResponseHeaders headers;
+
+    private final RingResponses replies;
+
+    public RingKeyspaceService(ServedRing ring, ResponseHeaders headers, GrpcErrors failures) {
+        this.ring = ring;
+        this.headers = headers;
+        this.replies = new RingResponses(ring, headers, failures);
+    }
+
+    /** The wire form of a ring's keyspace, with the usage of this node's replica. */
+    public static Keyspace toWire(ServedRing held) {
+        return toWire(held, held.keyspace().with(held.limits().get()), Optional.empty());
+    }
+
+    /**
+     * The wire form of a ring's keyspace as group 1 has applied it, which the replica learns a
+     * moment later.
+     */
+    public static Keyspace toWire(
+            ServedRing held, io.quorate.core.command.Keyspace keyspace, Optional<Ring> decided) {
+        RingStatus status = held.status().get();
+        Ring newest = decided.filter(its -> its.isNewerThan(status.ring())).orElse(status.ring());
+        return WireKeys.keyspace(keyspace, held.id())
+                .setKeys(status.keys())
+                .setBytes(status.bytes())
+                .setRing(
+                        toWire(newest)
+                                .setConflicts(status.conflicts())
+                                .addAllAwaited(
+                                        RingResponses.names(awaited(status, held.up().get()))))
+                .build();
+    }
+
+    /**
+     * The nodes that are down and block a change of the ring. A join, a leave or an alteration
+     * needs all of the ring's nodes.
+     */
+    private static List<NodeId> awaited(RingStatus status, Set<NodeId> up) {
+        List<NodeId> holders = status.ring().holders();
+        boolean isChanging =
+                !holders.equals(status.ring().at(Ring.Stage.FULL))
+                        || status.ring().target().isPresent()
+                        || status.condition() == ReplicaCondition.JOINING
+                        || status.peers().stream()
+                                .flatMap(peer -> peer.condition().stream())
+                                .anyMatch(ReplicaCondition.JOINING::equals);
+        return Stream.concat(
+                        holders.stream(),
+                        status.ring().target().stream().flatMap(its -> its.replicas().stream()))
+                .distinct()
+                .filter(holder -> isChanging && !up.contains(holder))
+                .toList();
+    }
+
+    /** The wire form of a ring, without its secret. */
+    public static RingDescription.Builder toWire(Ring ring) {
+        var description =
+                RingDescription.newBuilder()
+                        .setSettings(toWire(ring.settings()))
+                        .setVersion(ring.version())
+                        .addAllReplicas(RingResponses.names(ring.replicas()))
+                        .addAllJoining(RingResponses.names(ring.joining()))
+                        .addAllLeaving(RingResponses.names(ring.at(Ring.Stage.LEAVING)));
+        ring.target()
+                .ifPresent(
+                        its ->
+                                description
+                                        .setTarget(toWire(its.settings()))
+                                        .addAllTargetReplicas(RingResponses.names(its.replicas())));
+        return description;
+    }
+
+    private static QuorumSettings.Builder toWire(RingSettings settings) {
+        var wire =
+                QuorumSettings.newBuilder()
+                        .setCopies(settings.copies())
+                        .setR(settings.r())
+                        .setW(settings.w());
+        return switch (settings.conflict()) {
+            case SIBLINGS -> wire;
+            case LAST_WRITER_WINS -> wire.setLastWriterWins(true);
+            case COUNTER -> wire.setDataType(DataType.DATA_TYPE_COUNTER);
+            case SET -> wire.setDataType(DataType.DATA_TYPE_SET);
+        };
+    }
+
+    @Override
+    public ServerServiceDefinition bindService() {
+        return ServerServiceDefinition.builder(KeyspacesGrpc.SERVICE_NAME)
+                .addMethod(KeyspacesGrpc.getDescribeMethod(), RingKvService.unary(this::describe))
+                .addMethod(KeyspacesGrpc.getRepairMethod(), RingKvService.unary(this::repair))
+                .build();
+    }
+
+    private void describe(DescribeKeyspaceRequest request, StreamObserver<KeyspaceResponse> call) {
+        ring.checkName(request.getName());
+        Responses.send(
+                call,
+                KeyspaceResponse.newBuilder()
+                        .setHeader(headers.ofEpoch(ring.epoch()))
+                        .setKeyspace(toWire(ring))
+                        .build());
+    }
+
+    private void repair(
+            RepairKeyspaceRequest request, StreamObserver<RepairKeyspaceResponse> call) {
+        ring.checkServes(request.getName());
+        replies.submit(
+                new RingRequest.Repair(
+                        new RingRequest.Options(OptionalInt.empty(), 0, RingSession.NONE)),
+                RingReply.Compared.class,
+                call,
+                () -> {},
+                result ->
+                        Responses.send(
+                                call,
+                                RepairKeyspaceResponse.newBuilder()
+                                        .setHeader(headers.ofEpoch(ring.epoch()))
+                                        .addAllReplicas(RingResponses.names(result.replicas()))
+                                        .addAllBehind(RingResponses.names(result.behind()))
+                                        .addAllSilent(RingResponses.names(result.silent()))
+                                        .build()));
+    }
+}

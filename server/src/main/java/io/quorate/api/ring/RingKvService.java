@@ -1,0 +1,204 @@
+package io.quorate.api.ring;
+
+import io.grpc.BindableService;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
+import io.quorate.call.CallListener;
+import io.quorate.call.GrpcErrors;
+import io.quorate.call.Requests;
+import io.quorate.call.ResponseHeaders;
+import io.quorate.call.memory.CallMemory;
+import io.quorate.call.memory.CallMeter;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.causal.RingSettings;
+import io.quorate.core.dynamo.api.Mutation;
+import io.quorate.core.dynamo.api.RingReply;
+import io.quorate.core.dynamo.api.RingRequest;
+import io.quorate.transport.Responses;
+import io.quorate.v1.DeleteRequest;
+import io.quorate.v1.DeleteResponse;
+import io.quorate.v1.GetRequest;
+import io.quorate.v1.GetResponse;
+import io.quorate.v1.KeyValue;
+import io.quorate.v1.KvGrpc;
+import io.quorate.v1.PipelineRequest;
+import io.quorate.v1.PipelineResponse;
+import io.quorate.v1.PutRequest;
+import io.quorate.v1.PutResponse;
+import io.quorate.v1.RangeRequest;
+import io.quorate.v1.RangeResponse;
+import io.quorate.v1.UpdateRequest;
+import io.quorate.v1.UpdateResponse;
+
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Serves the puts, deletes, updates, gets, ranges and batches of a ring. */
+public final class RingKvService implements BindableService {
+
+    private final RingRequestValidator requests;
+    private final RingResponses replies;
+    private final GrpcErrors failures;
+    private final CallMemory memory;
+    private final CallListener calls;
+    private final Supplier<Ring> ring;
+    private final PageWindow window = new PageWindow();
+
+    public RingKvService(
+            ServedRing ring,
+            ResponseHeaders headers,
+            GrpcErrors failures,
+            CallMemory memory,
+            CallListener calls) {
+        this.requests = new RingRequestValidator(ring, headers);
+        this.replies = new RingResponses(ring, headers, failures);
+        this.failures = failures;
+        this.memory = memory;
+        this.calls = calls;
+        this.ring = ring.ring();
+    }
+
+    @Override
+    public ServerServiceDefinition bindService() {
+        return ServerServiceDefinition.builder(KvGrpc.SERVICE_NAME)
+                .addMethod(KvGrpc.getPutMethod(), unary(this::put))
+                .addMethod(KvGrpc.getDeleteMethod(), unary(this::delete))
+                .addMethod(KvGrpc.getUpdateMethod(), unary(this::update))
+                .addMethod(KvGrpc.getGetMethod(), unary(this::get))
+                .addMethod(
+                        KvGrpc.getRangeMethod(), ServerCalls.asyncServerStreamingCall(this::range))
+                .addMethod(
+                        KvGrpc.getPipelineMethod(),
+                        ServerCalls.asyncBidiStreamingCall(this::pipeline))
+                .build();
+    }
+
+    /** A unary handler that turns a gRPC error thrown by the method into the call's failure. */
+    static <Q, A> ServerCallHandler<Q, A> unary(BiConsumer<Q, StreamObserver<A>> method) {
+        return ServerCalls.asyncUnaryCall(
+                (request, call) -> Responses.checked(call, () -> method.accept(request, call)));
+    }
+
+    void put(PutRequest request, StreamObserver<PutResponse> call) {
+        RingRequestOptions asked = requests.put(request);
+        RingRequest write =
+                asked.write(
+                        RingRequestValidator.key(request.getKey()),
+                        new Mutation.Put(Requests.bytes(request.getValue()), request.getTtlMs()));
+        submit(
+                write,
+                RingReply.Done.class,
+                call,
+                done -> PutResponse.newBuilder().setHeader(replies.ofWrite(asked, done)).build());
+    }
+
+    private void update(UpdateRequest request, StreamObserver<UpdateResponse> call) {
+        RingRequestOptions asked = requests.update(request);
+        Mutation mutation =
+                switch (request.getUpdateCase()) {
+                    case INCREMENT -> new Mutation.Increment(request.getIncrement());
+                    case ADD ->
+                            new Mutation.Add(Requests.bytes(request.getAdd()), request.getTtlMs());
+                    case REMOVE -> new Mutation.Remove(Requests.bytes(request.getRemove()));
+                    case UPDATE_NOT_SET -> throw GrpcErrors.invalid("the request has no update");
+                };
+        submit(
+                asked.write(RingRequestValidator.key(request.getKey()), mutation),
+                RingReply.Done.class,
+                call,
+                done ->
+                        UpdateResponse.newBuilder()
+                                .setHeader(replies.ofWrite(asked, done))
+                                .setSum(done.sum().orElse(0))
+                                .build());
+    }
+
+    void delete(DeleteRequest request, StreamObserver<DeleteResponse> call) {
+        RingRequestOptions asked = requests.delete(request);
+        RingRequest.Write write =
+                asked.write(RingRequestValidator.key(request.getKey()), new Mutation.Delete());
+        RingSettings settings = ring.get().settings();
+        if (request.getContext().getQuorum().getContextFirst()
+                && write.context().isEmpty()
+                && settings.conflict() != RingSettings.Conflict.LAST_WRITER_WINS) {
+            submit(
+                    write.read(settings),
+                    RingReply.Found.class,
+                    call,
+                    found ->
+                            DeleteResponse.newBuilder()
+                                    .setHeader(replies.ofContext(found))
+                                    .setDeleted(
+                                            Math.min(
+                                                    1,
+                                                    RingRangeStream.values(found.items().getFirst())
+                                                            .size()))
+                                    .build());
+            return;
+        }
+        submit(
+                write,
+                RingReply.Done.class,
+                call,
+                done ->
+                        DeleteResponse.newBuilder()
+                                .setHeader(replies.ofWrite(asked, done))
+                                .setDeleted(Math.min(1, done.receipt().superseded()))
+                                .build());
+    }
+
+    void get(GetRequest request, StreamObserver<GetResponse> call) {
+        RingRequestOptions asked = requests.read(request.getContext());
+        RingRequest read =
+                new RingRequest.Get(
+                        RingRequestValidator.key(request.getKey()), asked.repair(), asked.terms());
+        submit(read, RingReply.Found.class, call, found -> toResponse(asked, found));
+    }
+
+    private GetResponse toResponse(RingRequestOptions asked, RingReply.Found found) {
+        var response = GetResponse.newBuilder().setHeader(replies.ofGet(asked, found));
+        List<KeyValue> values = RingRangeStream.values(found.items().getFirst());
+        if (values.size() == 1) response.setKv(values.getFirst());
+        else values.forEach(sibling -> response.addSiblings(sibling.getValue()));
+        return response.build();
+    }
+
+    /**
+     * Submits a request to the ring and responds. Its memory stays charged until the ring replies,
+     * even if the client has gone.
+     */
+    private <R extends RingReply, A> void submit(
+            RingRequest asked, Class<R> success, StreamObserver<A> call, Function<R, A> response) {
+        replies.submit(
+                asked,
+                success,
+                call,
+                CallMeter.ofCall().retain(),
+                reply -> Responses.send(call, response.apply(reply)));
+    }
+
+    private StreamObserver<PipelineRequest> pipeline(StreamObserver<PipelineResponse> responses) {
+        var call = (ServerCallStreamObserver<PipelineResponse>) responses;
+        return new RingPipeline(this, call, memory, calls, failures).open();
+    }
+
+    private void range(RangeRequest request, StreamObserver<RangeResponse> pages) {
+        var call = (ServerCallStreamObserver<RangeResponse>) pages;
+        Responses.checked(
+                call,
+                () ->
+                        new RingRangeStream(
+                                        request,
+                                        requests.range(request),
+                                        call,
+                                        replies,
+                                        memory.responses(),
+                                        window)
+                                .begin());
+    }
+}

@@ -1,0 +1,191 @@
+package io.quorate.api.ring;
+
+import io.quorate.call.GrpcErrors;
+import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.Dot;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.causal.RingSettings;
+import io.quorate.core.command.Route;
+import io.quorate.core.engine.Members;
+import io.quorate.core.placement.Zones;
+import io.quorate.v1.AlterKeyspaceRequest;
+import io.quorate.v1.CreateKeyspaceRequest;
+import io.quorate.v1.QuorumSettings;
+
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.IntUnaryOperator;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** Decodes requests to create or alter a quorum keyspace. Throws a gRPC error if invalid. */
+public final class RingRequests {
+
+    private static final int COPIES_DEFAULT = 3;
+
+    private RingRequests() {}
+
+    /**
+     * The route of a new keyspace.
+     *
+     * @param requireNewVersion gets the name of a feature that needs cluster version 7
+     */
+    public static Route newRoute(
+            CreateKeyspaceRequest request,
+            Members cluster,
+            Zones zones,
+            Consumer<String> requireNewVersion) {
+        if (request.getLimits().getKeysMax() != 0 || request.getLimits().getBytesMax() != 0)
+            requireNewVersion.accept("a limit on the keys or bytes of a quorum keyspace");
+        QuorumSettings requested = request.getQuorum();
+        RingSettings.Conflict conflict = conflict(requested);
+        if (conflict.isDataType()) requireNewVersion.accept("a keyspace of counters or sets");
+        int copies =
+                requested.hasCopies()
+                        ? requested.getCopies()
+                        : Math.min(COPIES_DEFAULT, cluster.voters().size());
+        int majority = RingSettings.majority(copies);
+        byte[] secret = new byte[Ring.SECRET_BYTES];
+        new SecureRandom().nextBytes(secret);
+        try {
+            var settings =
+                    RingSettings.requested(
+                            copies,
+                            requested.hasR() ? requested.getR() : majority,
+                            requested.hasW() ? requested.getW() : majority,
+                            conflict);
+            return new Route.OnRing(
+                    Ring.create(settings, Bytes.wrap(secret), cluster.voters(), zones));
+        } catch (IllegalArgumentException outOfRange) {
+            throw GrpcErrors.invalid(outOfRange.getMessage());
+        }
+    }
+
+    private static RingSettings.Conflict conflict(QuorumSettings requested) {
+        if (requested.getLastWriterWins() && requested.getDataTypeValue() != 0)
+            throw GrpcErrors.invalid("counters and sets merge, so no last writer wins");
+        return switch (requested.getDataType()) {
+            case DATA_TYPE_COUNTER -> RingSettings.Conflict.COUNTER;
+            case DATA_TYPE_SET -> RingSettings.Conflict.SET;
+            case DATA_TYPE_UNSPECIFIED ->
+                    requested.getLastWriterWins()
+                            ? RingSettings.Conflict.LAST_WRITER_WINS
+                            : RingSettings.Conflict.SIBLINGS;
+            case UNRECOGNIZED ->
+                    throw GrpcErrors.invalid("unknown data type " + requested.getDataTypeValue());
+        };
+    }
+
+    /** Whether a request changes the ring (copies, R, W or replicas), not just the limits. */
+    public static boolean altersRing(AlterKeyspaceRequest request) {
+        return request.hasCopies()
+                || request.hasR()
+                || request.hasW()
+                || request.getReplicasCount() > 0;
+    }
+
+    /**
+     * The ring configuration that a request asks for, starting from the pending target if there is
+     * one, else from the current ring.
+     *
+     * @param cluster is called only if replicas have to be placed
+     */
+    public static Ring.Target target(
+            AlterKeyspaceRequest request,
+            Ring ring,
+            Supplier<Members> cluster,
+            Zones zones,
+            Predicate<NodeId> isUp) {
+        Ring.Target now =
+                ring.target().orElseGet(() -> new Ring.Target(ring.settings(), ring.replicas()));
+        int named = request.getReplicasCount();
+        int copies =
+                request.hasCopies()
+                        ? request.getCopies()
+                        : named > 0 ? named : now.settings().copies();
+        try {
+            RingSettings settings = settings(request, now.settings(), copies);
+            if (named == 0 && copies == now.settings().copies())
+                return new Ring.Target(settings, now.replicas());
+            Collection<NodeId> voters = cluster.get().voters();
+            Ring.requireMembers(copies, voters);
+            List<NodeId> replicas =
+                    named > 0
+                            ? named(request, copies, voters)
+                            : chosen(ring, copies, voters, zones, isUp);
+            long newcomers =
+                    replicas.stream().filter(node -> !ring.replicas().contains(node)).count();
+            if (ring.seats().size() + newcomers > Dot.SEATS_MAX)
+                throw GrpcErrors.invalid(
+                        "a ring can have "
+                                + Dot.SEATS_MAX
+                                + " replicas in its life: export the keyspace into a new one");
+            return new Ring.Target(settings, replicas);
+        } catch (IllegalArgumentException outOfRange) {
+            throw GrpcErrors.invalid(outOfRange.getMessage());
+        }
+    }
+
+    private static RingSettings settings(
+            AlterKeyspaceRequest request, RingSettings now, int copies) {
+        IntUnaryOperator kept =
+                old ->
+                        old == RingSettings.majority(now.copies())
+                                ? RingSettings.majority(copies)
+                                : old;
+        var next =
+                RingSettings.requested(
+                        copies,
+                        request.hasR() ? request.getR() : kept.applyAsInt(now.r()),
+                        request.hasW() ? request.getW() : kept.applyAsInt(now.w()),
+                        now.conflict());
+        boolean isChosen = request.hasR() || request.hasW();
+        if (!isChosen && now.readsMeetWritesOf(now) && !next.readsMeetWritesOf(next))
+            throw GrpcErrors.invalid(
+                    "with R=%d and W=%d a read of %d copies could miss a write: name R and W too"
+                            .formatted(next.r(), next.w(), copies));
+        return next;
+    }
+
+    private static List<NodeId> named(
+            AlterKeyspaceRequest request, int copies, Collection<NodeId> voters) {
+        List<NodeId> replicas =
+                voters.stream()
+                        .filter(voter -> request.getReplicasList().contains(voter.name()))
+                        .toList();
+        if (replicas.size() != copies || request.getReplicasCount() != copies)
+            throw GrpcErrors.invalid(
+                    "the replicas must be "
+                            + copies
+                            + " different voting members, of "
+                            + String.join(", ", RingResponses.names(List.copyOf(voters))));
+        return replicas;
+    }
+
+    /**
+     * Chooses the replicas, keeping as many current ones as possible and spreading them over the
+     * zones. Members that are up come first.
+     */
+    private static List<NodeId> chosen(
+            Ring ring, int copies, Collection<NodeId> voters, Zones zones, Predicate<NodeId> isUp) {
+        List<NodeId> present = ring.replicas().stream().filter(voters::contains).toList();
+        List<NodeId> complete =
+                present.stream().filter(node -> !ring.joining().contains(node)).toList();
+        List<NodeId> chosen = new ArrayList<>();
+        for (Collection<NodeId> best :
+                List.of(
+                        complete.stream().filter(isUp).toList(),
+                        complete,
+                        present,
+                        voters.stream().filter(isUp).toList(),
+                        voters)) {
+            List<NodeId> free = best.stream().filter(node -> !chosen.contains(node)).toList();
+            chosen.addAll(ring.placement(zones).add(copies, chosen, free));
+        }
+        return chosen;
+    }
+}

@@ -1,0 +1,196 @@
+package io.quorate.api.ring;
+
+import io.grpc.Status.Code;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
+import io.quorate.call.GrpcErrors;
+import io.quorate.call.ResponseHeaders;
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.Dot;
+import io.quorate.core.causal.Sibling;
+import io.quorate.core.dynamo.api.RingReply;
+import io.quorate.core.dynamo.api.RingRequest;
+import io.quorate.core.dynamo.api.RingSession;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.RingCallback;
+import io.quorate.transport.Payloads;
+import io.quorate.transport.Responses;
+import io.quorate.v1.ConsistencyLevel;
+import io.quorate.v1.ErrorDetail;
+import io.quorate.v1.ErrorReason;
+import io.quorate.v1.OperationOutcome;
+import io.quorate.v1.QuorumReceipt;
+import io.quorate.v1.ReadRepair;
+import io.quorate.v1.ResponseHeader;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Passes calls to a ring, and turns its replies into headers and statuses. */
+final class RingResponses {
+
+    /** The largest receipt in an error. Errors travel in headers, which have only 8 KiB. */
+    private static final int RECEIPT_BYTES_MAX = 2 << 10;
+
+    private final ServedRing ring;
+    private final ResponseHeaders headers;
+    private final GrpcErrors failures;
+
+    RingResponses(ServedRing ring, ResponseHeaders headers, GrpcErrors failures) {
+        this.ring = ring;
+        this.headers = headers;
+        this.failures = failures;
+    }
+
+    /**
+     * Submits a request to the ring. If that fails, this ends the client's call.
+     *
+     * @param releaseMemory releases the call's memory, whatever the reply is
+     */
+    <R extends RingReply> void submit(
+            RingRequest call,
+            Class<R> success,
+            StreamObserver<?> client,
+            Runnable releaseMemory,
+            Consumer<R> then) {
+        var callback =
+                new RingCallback() {
+                    @Override
+                    public void replied(RingReply reply) {
+                        releaseMemory.run();
+                        switch (reply) {
+                            case RingReply.Done _, RingReply.Found _, RingReply.Compared _ ->
+                                    then.accept(success.cast(reply));
+                            case RingReply.Unknown unknown ->
+                                    Responses.fail(client, status(unknown));
+                            case RingReply.Refused refused ->
+                                    Responses.fail(client, status(refused));
+                        }
+                    }
+
+                    @Override
+                    public void failed(Failure failure) {
+                        releaseMemory.run();
+                        Responses.fail(client, failures.of(failure));
+                    }
+                };
+        ring.mailboxes().post(ring.id(), new ReplicaInput.RingCall(call, callback));
+    }
+
+    ResponseHeader ofWrite(RingRequestOptions options, RingReply.Done done) {
+        return header(options, done.session()).setQuorum(receipt(done.receipt())).build();
+    }
+
+    ResponseHeader ofGet(RingRequestOptions options, RingReply.Found found) {
+        RingReply.Item item = found.items().getFirst();
+        var receipt =
+                receipt(found)
+                        .setContext(Payloads.toWire(item.context()))
+                        .setValues(item.values().size());
+        if (!holdsDataType())
+            for (Sibling value : item.values())
+                receipt.addWrites(ring.ring().get().name(value.dot()));
+        return header(options, found.session()).setQuorum(receipt).build();
+    }
+
+    private boolean holdsDataType() {
+        return ring.ring().get().settings().conflict().isDataType();
+    }
+
+    /**
+     * The header of a response that only returns a key's causal context. It names no write, which
+     * tells the client that it still has to send its delete.
+     */
+    ResponseHeader ofContext(RingReply.Found found) {
+        var receipt =
+                receipt(found).setContext(Payloads.toWire(found.items().getFirst().context()));
+        return headers.ofEpoch(ring.epoch()).setQuorum(receipt).build();
+    }
+
+    ResponseHeader ofPage(RingRequestOptions options, RingReply.Found found) {
+        return header(options, found.session()).setQuorum(receipt(found)).build();
+    }
+
+    private ResponseHeader.Builder header(RingRequestOptions options, RingSession session) {
+        var header = headers.ofEpoch(ring.epoch());
+        if (options.token().isEmpty()) return header;
+        return header.setLevel(ConsistencyLevel.SESSION)
+                .addAllGuarantees(new LinkedHashSet<>(options.context().getGuaranteesList()))
+                .setSessionToken(
+                        options.token()
+                                .get()
+                                .withRing(ring.epoch(), RingSessionCodec.floor(session)));
+    }
+
+    private QuorumReceipt receipt(RingReply.Receipt write) {
+        var receipt =
+                QuorumReceipt.newBuilder()
+                        .addAllReplicas(names(write.replicas()))
+                        .addAllHints(names(write.hints()))
+                        .addWrites(ring.ring().get().name(write.dot()));
+        // Omit the context for counters and sets: a delete with it would remove only a part.
+        if (!holdsDataType())
+            receipt.setContext(Payloads.toWire(write.context())).setValues(write.siblings());
+        return receipt.build();
+    }
+
+    private QuorumReceipt.Builder receipt(RingReply.Found read) {
+        var receipt = QuorumReceipt.newBuilder().addAllReplicas(names(read.responders()));
+        for (RingReply.Repaired repair : read.repairs()) {
+            receipt.addRepairs(
+                    ReadRepair.newBuilder()
+                            .setReplica(repair.replica().name())
+                            .setKey(Payloads.toWire(repair.key()))
+                            .addAllLacked(named(repair.lacked()))
+                            .addAllOutdated(named(repair.outdated())));
+        }
+        return receipt;
+    }
+
+    static List<String> names(List<NodeId> nodes) {
+        List<String> names = new ArrayList<>(nodes.size());
+        for (NodeId node : nodes) names.add(node.name());
+        Collections.sort(names);
+        return names;
+    }
+
+    private List<String> named(List<Dot> dots) {
+        return dots.stream().map(ring.ring().get()::name).toList();
+    }
+
+    private StatusRuntimeException status(RingReply.Unknown unknown) {
+        var detail =
+                ErrorDetail.newBuilder()
+                        .setReason(ErrorReason.TOO_FEW_REPLICAS)
+                        .setOutcome(OperationOutcome.UNKNOWN);
+        unknown.receipt()
+                .map(this::receipt)
+                .filter(receipt -> receipt.getSerializedSize() <= RECEIPT_BYTES_MAX)
+                .ifPresent(
+                        receipt ->
+                                detail.setReceipt(
+                                        headers.ofEpoch(ring.epoch()).setQuorum(receipt)));
+        return GrpcErrors.status(Code.UNAVAILABLE, "outcome unknown: " + unknown.why(), detail);
+    }
+
+    private static StatusRuntimeException status(RingReply.Refused refused) {
+        Code code =
+                switch (refused.reason()) {
+                    case INVALID -> Code.INVALID_ARGUMENT;
+                    case UNSUPPORTED -> Code.UNIMPLEMENTED;
+                    case TOO_FEW_REPLICAS, NOT_CONFIRMED, BEHIND, SHUTTING_DOWN -> Code.UNAVAILABLE;
+                    case SIBLINGS_FULL -> Code.FAILED_PRECONDITION;
+                    case FUTURE_FLOOR, OVERFLOW -> Code.OUT_OF_RANGE;
+                    case OVERLOADED, NO_SPACE, KEYSPACE_FULL, TOO_LARGE -> Code.RESOURCE_EXHAUSTED;
+                };
+        var detail = GrpcErrors.notDone(ErrorReason.valueOf(refused.reason().name()));
+        if (code == Code.UNAVAILABLE || refused.reason() == RingReply.Reason.OVERLOADED) {
+            detail.setRetryAfterMs(GrpcErrors.RETRY_AFTER_MS);
+        }
+        return GrpcErrors.status(code, refused.why() + "; not done", detail);
+    }
+}

@@ -1,0 +1,56 @@
+package io.quorate.api.ring;
+
+import io.quorate.call.KeyspaceErrors;
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.KeyspaceLimits;
+import io.quorate.core.dynamo.api.RingStatus;
+import io.quorate.core.engine.GroupId;
+import io.quorate.replica.node.Mailboxes;
+
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * The parts of one ring that its services use, only on the event loop.
+ *
+ * @param keyspace as it was created
+ * @param epochs supplies the cluster's current epoch
+ * @param ring as this node knows it now
+ * @param up this node, and the peers that seem to be up
+ * @param isRemoved whether this node was removed from the cluster
+ * @param limits the keyspace's current limits
+ */
+public record ServedRing(
+        GroupId id,
+        Keyspace keyspace,
+        LongSupplier epochs,
+        Mailboxes mailboxes,
+        Supplier<Ring> ring,
+        Supplier<RingStatus> status,
+        Supplier<Set<NodeId>> up,
+        BooleanSupplier isRemoved,
+        Supplier<KeyspaceLimits> limits) {
+
+    /**
+     * Throws a gRPC error if this node may not serve the keyspace's keys. A removed node gets no
+     * more log entries, so it would not learn that the keyspace was deleted.
+     */
+    void checkServes(String name) {
+        if (isRemoved.getAsBoolean()) throw KeyspaceErrors.nodeRemoved();
+        checkName(name);
+    }
+
+    /** Throws a gRPC error if a request names another keyspace. */
+    void checkName(String name) {
+        if (!name.equals(keyspace.name())) throw KeyspaceErrors.notFound(name);
+    }
+
+    /** The cluster's current epoch, which may change during a ring's life. */
+    public long epoch() {
+        return epochs.getAsLong();
+    }
+}

@@ -1,0 +1,186 @@
+package io.quorate.api.users;
+
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
+import io.quorate.auth.AccessControl;
+import io.quorate.auth.Permit;
+import io.quorate.auth.Secrets;
+import io.quorate.auth.Tokens;
+import io.quorate.call.AccessErrors;
+import io.quorate.call.GrpcErrors;
+import io.quorate.call.Requests;
+import io.quorate.core.access.AccountChange;
+import io.quorate.core.access.AccountRefusal;
+import io.quorate.core.access.Accounts;
+import io.quorate.core.access.Caller;
+import io.quorate.core.access.User;
+import io.quorate.core.command.ClusterVersion;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Limits;
+import io.quorate.transport.Responses;
+import io.quorate.v1.AccountsResponse;
+import io.quorate.v1.AuthGrpc;
+import io.quorate.v1.AuthStatusRequest;
+import io.quorate.v1.AuthStatusResponse;
+import io.quorate.v1.DisableAuthRequest;
+import io.quorate.v1.EnableAuthRequest;
+import io.quorate.v1.PublishKeyRequest;
+import io.quorate.v1.ResetRootRequest;
+import io.quorate.v1.ResponseHeader;
+import io.quorate.v1.SignInRequest;
+import io.quorate.v1.SignInResponse;
+
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Signs users in, and turns authentication on and off. Runs on the event loop. */
+public final class AuthService extends AuthGrpc.AuthImplBase {
+
+    /** What has to hold in the cluster before users are turned on. */
+    public interface Precondition {
+        /**
+         * Runs a task if the precondition holds, or else fails the call. May throw a gRPC error.
+         */
+        void require(StreamObserver<?> call, Runnable then);
+    }
+
+    private final AccessControl access;
+    private final AccountChanges changes;
+    private final MemberRequests toLeader;
+    private final Precondition canEnable;
+    private final Supplier<ResponseHeader> header;
+
+    /**
+     * @param header supplies the response header of an eventual read of group 1
+     */
+    public AuthService(
+            AccessControl access,
+            AccountChanges changes,
+            MemberRequests toLeader,
+            Precondition canEnable,
+            Supplier<ResponseHeader> header) {
+        this.access = access;
+        this.changes = changes;
+        this.toLeader = toLeader;
+        this.canEnable = canEnable;
+        this.header = header;
+    }
+
+    /** Issues a token. Catches up with group 1 first, so that only the current password works. */
+    @Override
+    public void signIn(SignInRequest request, StreamObserver<SignInResponse> call) {
+        String address = Permit.ofCall().address();
+        Consumer<StatusRuntimeException> refused = why -> Responses.fail(call, why);
+        access.sync()
+                .catchUp(
+                        isCurrent -> {
+                            Accounts accounts = access.rights().first();
+                            if (Responses.isCancelled(call)) return;
+                            if (!isCurrent && (!accounts.isEnabled() || access.sync().isTooStale()))
+                                refused.accept(AccessErrors.notConfirmed());
+                            else if (!accounts.isEnabled())
+                                refused.accept(AccessErrors.of(AccountRefusal.USERS_OFF));
+                            else if (isMalformed(request))
+                                refused.accept(AccessErrors.wrongPassword());
+                            else
+                                access.passwords()
+                                        .check(
+                                                accounts.named(request.getUser()),
+                                                request.getUser(),
+                                                request.getPassword(),
+                                                address,
+                                                refused,
+                                                user -> issue(user, expiry(request), call));
+                        });
+    }
+
+    private static boolean isMalformed(SignInRequest request) {
+        return Secrets.whyInvalidPassword(request.getPassword()).isPresent()
+                || Limits.whyInvalid(
+                                new Command.ChangeAccounts(
+                                        new AccountChange.SignOut(request.getUser())))
+                        .isPresent();
+    }
+
+    private Tokens.Expiry expiry(SignInRequest request) {
+        return request.getSliding()
+                        && access.rights().clusterVersion() >= ClusterVersion.WITH_ETCD_USERS
+                ? Tokens.Expiry.SLIDING
+                : Tokens.Expiry.FIXED;
+    }
+
+    private void issue(User user, Tokens.Expiry expiry, StreamObserver<SignInResponse> call) {
+        ResponseHeader now = header.get();
+        var response =
+                SignInResponse.newBuilder().setHeader(now).setTtlMs(Tokens.LIFETIME.toMillis());
+        access.tokens()
+                .issue(
+                        expiry,
+                        now.getEpoch(),
+                        user.caller(),
+                        why -> Responses.fail(call, why),
+                        token ->
+                                toLeader.publishKey(
+                                        () ->
+                                                Responses.send(
+                                                        call, response.setToken(token).build())));
+    }
+
+    @Override
+    public void status(AuthStatusRequest request, StreamObserver<AuthStatusResponse> call) {
+        Optional<Caller> caller = Permit.ofCall().caller();
+        access.sync()
+                .catchUp(
+                        _ -> {
+                            Accounts accounts = access.rights().first();
+                            var response =
+                                    AuthStatusResponse.newBuilder()
+                                            .setHeader(header.get())
+                                            .setEnabled(accounts.isEnabled());
+                            caller.filter(_ -> accounts.isEnabled())
+                                    .map(its -> accounts.users().get(its.user()))
+                                    .ifPresent(
+                                            user ->
+                                                    response.setUser(user.name())
+                                                            .addAllRoles(user.roles()));
+                            Responses.send(call, response.build());
+                        });
+    }
+
+    /** Turns users on. It needs no user, as the state machine refuses this once they are on. */
+    @Override
+    public void enable(EnableAuthRequest request, StreamObserver<AccountsResponse> call) {
+        Responses.checked(
+                call,
+                () -> {
+                    if (access.rights().first().isEnabled())
+                        throw AccessErrors.of(AccountRefusal.USERS_ON);
+                    if (request.getOpen() && !request.getRootPassword().isEmpty())
+                        throw GrpcErrors.invalid("with open, set the password of root afterwards");
+                    canEnable.require(call, () -> submit(request, call));
+                });
+    }
+
+    private void submit(EnableAuthRequest request, StreamObserver<AccountsResponse> call) {
+        if (request.getOpen()) changes.submit(Permit.NODE, new AccountChange.EnableOpenly(), call);
+        else
+            changes.submit(Permit.NODE, request.getRootPassword(), AccountChange.Enable::new, call);
+    }
+
+    @Override
+    public void disable(DisableAuthRequest request, StreamObserver<AccountsResponse> call) {
+        changes.submit(new AccountChange.Disable(), call);
+    }
+
+    @Override
+    public void publishKey(PublishKeyRequest request, StreamObserver<AccountsResponse> call) {
+        changes.submit(
+                new AccountChange.AddSigningKey(Requests.bytes(request.getPublicKey())), call);
+    }
+
+    @Override
+    public void resetRoot(ResetRootRequest request, StreamObserver<AccountsResponse> call) {
+        changes.resetRoot(Permit.ofCall(), request.getPassword(), call);
+    }
+}

@@ -1,0 +1,70 @@
+package io.quorate.api.watch;
+
+import io.quorate.call.WireKeys;
+import io.quorate.core.command.Version;
+import io.quorate.core.state.mvcc.KeyEvent;
+import io.quorate.core.state.row.ChangeId;
+import io.quorate.transport.Payloads;
+import io.quorate.v1.Event;
+import io.quorate.v1.KeyValue;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Caches the wire form of watch events. Watches of the same key get the same event one after the
+ * other, so it is usually encoded only once. All groups of a node share one cache. Used on the
+ * event loop.
+ */
+public final class WireEventCache {
+
+    /**
+     * The heap overhead of a cached event, beyond its key and values: two forms and a map entry.
+     */
+    private static final int OBJECT_BYTES = 640;
+
+    private record CacheKey(ChangeId change, boolean hasPrevious) {}
+
+    private record CachedEvent(KeyEvent from, Event event) {}
+
+    private final Map<CacheKey, CachedEvent> cache = new HashMap<>();
+    private final int bytesMax;
+    private long bytes;
+
+    /**
+     * @param bytesMax the cache's heap limit; a single event may exceed it
+     */
+    public WireEventCache(int bytesMax) {
+        this.bytesMax = bytesMax;
+    }
+
+    Event of(KeyEvent event) {
+        var cacheKey = new CacheKey(event.change(), event.previous().isPresent());
+        CachedEvent before = cache.get(cacheKey);
+        if (before != null && before.from().equals(event)) return before.event();
+        bytes += OBJECT_BYTES + event.bytes();
+        if (bytes > bytesMax) {
+            cache.clear();
+            bytes = OBJECT_BYTES + event.bytes();
+        }
+        var now = new CachedEvent(event, encode(event));
+        cache.put(cacheKey, now);
+        return now.event();
+    }
+
+    private static Event encode(KeyEvent event) {
+        var key = Payloads.toWire(event.key());
+        var onWire = Event.newBuilder();
+        event.previous().ifPresent(ended -> onWire.setPrevious(WireKeys.keyValue(key, ended)));
+        Optional<Version> version = event.version();
+        if (version.isPresent()) {
+            return onWire.setType(Event.Type.PUT)
+                    .setKv(WireKeys.keyValue(key, version.get()))
+                    .build();
+        }
+        return onWire.setType(Event.Type.DELETE)
+                .setKv(KeyValue.newBuilder().setKey(key).setModRevision(event.change().revision()))
+                .build();
+    }
+}

@@ -1,0 +1,354 @@
+package io.quorate.auth;
+
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.quorate.api.console.BrowserHeader;
+import io.quorate.auth.audit.AuditLog;
+import io.quorate.auth.limit.UserLimiter;
+import io.quorate.call.AccessErrors;
+import io.quorate.call.CallListener;
+import io.quorate.core.NodeId;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.engine.EngineView;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.transport.RemoteEnd;
+import io.quorate.wire.AuthorizationHeader;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Authentication and authorization on one node: creates the interceptors for both ports, and holds
+ * their shared state. Runs on the event loop.
+ */
+public final class AccessControl {
+
+    /** How often {@link #tick} is to be called. */
+    public static final long TICK_MILLIS = 100;
+
+    private static final Logger LOG = LoggerFactory.getLogger(AccessControl.class);
+
+    /** The port at which a call arrived. */
+    public enum Port {
+        CLIENTS,
+        PEERS
+    }
+
+    private final CallListener calls;
+    private final KnownRights rights;
+    private final RightsSync sync;
+    private final Tokens tokens;
+    private final Passwords passwords;
+    private final Authenticator authenticator;
+
+    /**
+     * Rate-limits a user's sign-outs and password changes. They need no right, yet each costs a log
+     * entry in every group and a flush in group 1.
+     */
+    private final Throttle ownChanges =
+            new Throttle("sign-outs and new passwords of this user", System::nanoTime);
+
+    private final Set<GuardedCall<?, ?>> streams = new LinkedHashSet<>();
+    private Optional<EngineView> cluster = Optional.empty();
+    private final BrowserHeader browserHeader = new BrowserHeader();
+    private Optional<AuditLog> audit = Optional.empty();
+    private Optional<UserLimiter> limiter = Optional.empty();
+    private volatile boolean areUsersOn;
+    private boolean isOpen;
+    private boolean requiresUsers;
+    private long judgedVersion;
+    private long ticks;
+    private long awaitedIndex;
+
+    /**
+     * @param firstGroup takes the requests to the replica of group 1
+     * @param staleMax how long the node keeps authorizing without a leader of group 1; empty for no
+     *     limit
+     * @param passwordRounds the hash iterations for each new password
+     */
+    public AccessControl(
+            Executor loop,
+            long clusterId,
+            Consumer<ReplicaInput> firstGroup,
+            Supplier<Directory> directory,
+            Optional<Duration> staleMax,
+            int passwordRounds,
+            InstantSource clock,
+            CallListener calls) {
+        this.calls = calls;
+        this.rights = new KnownRights(directory);
+        this.sync = new RightsSync(loop, firstGroup, System::nanoTime, staleMax);
+        this.tokens = new Tokens(clusterId, loop, clock, System::nanoTime);
+        this.passwords = new Passwords(loop, System::nanoTime, passwordRounds);
+        this.authenticator = new Authenticator(rights, sync, tokens);
+    }
+
+    /** Registers a consensus group's state, for use in authorizing calls. */
+    public void add(GroupId group, KeyValueMachine state) {
+        rights.add(group, state);
+        areUsersOn = rights.first().isEnabled();
+    }
+
+    /** Sets group 1's engine as the source of the members and the leader. */
+    public void follow(EngineView first) {
+        cluster = Optional.of(first);
+    }
+
+    public void remove(GroupId group) {
+        rights.remove(group);
+    }
+
+    /**
+     * The interceptor that authorizes calls at one port. It must precede anything that forwards or
+     * serves a call. It runs while users are off too, because a call may still be open when they
+     * are turned on.
+     *
+     * @param groupOf the group that a call names; may throw a gRPC error
+     */
+    public ServerInterceptor guard(
+            Port port, Policies policies, Function<Metadata, GroupId> groupOf) {
+        return new PortGuard(this, port, policies, groupOf);
+    }
+
+    /**
+     * Checks whether a call at the client port is signed in, for interceptors that read its request
+     * before authorization. Unauthenticated requests must take no memory.
+     *
+     * @param stranger runs if the call is unauthenticated, in a context in which the guard refuses
+     *     it without a second check
+     */
+    public void checkSignIn(
+            ServerCall<?, ?> call, Metadata headers, Runnable signedIn, Runnable stranger) {
+        if (!rights.first().isEnabled()) {
+            signedIn.run();
+            return;
+        }
+        Context context = Context.current();
+        Consumer<Credential> refuse =
+                shown -> context.withValue(PortGuard.CHECKED, shown).run(stranger);
+        RemoteEnd remote = RemoteEnd.of(call);
+        authenticator.read(
+                headers,
+                remote,
+                address(headers, remote),
+                why -> refuse.accept(new Credential.Unchecked(new Credential.Invalid(), why)),
+                shown -> awaitSignIn(shown, signedIn, refuse));
+    }
+
+    /**
+     * Whether users are on, and this node cannot tell at once that the caller is signed in.
+     *
+     * @param authorization the value of the authorization header
+     */
+    public boolean isStranger(ServerCall<?, ?> call, Optional<String> authorization) {
+        return rights.first().isEnabled()
+                && authenticator
+                        .known(authorization, RemoteEnd.of(call))
+                        .filter(authenticator::isSignedIn)
+                        .isEmpty();
+    }
+
+    /** Verifies a token that is new to this node, and caches it for {@link #isStranger}. */
+    public void verify(ServerCall<?, ?> call, Optional<String> authorization, Runnable then) {
+        var headers = new Metadata();
+        authorization.ifPresent(its -> headers.put(AuthorizationHeader.KEY, its));
+        RemoteEnd remote = RemoteEnd.of(call);
+        authenticator.read(headers, remote, remote.ipAddress(), _ -> then.run(), _ -> then.run());
+    }
+
+    /**
+     * Checks that a credential is signed in. Before refusing, catches up with group 1, because this
+     * node may lag.
+     */
+    private void awaitSignIn(Credential shown, Runnable signedIn, Consumer<Credential> refuse) {
+        if (authenticator.isSignedIn(shown)) {
+            signedIn.run();
+            return;
+        }
+        sync.catchUp(
+                isCurrent -> {
+                    if (authenticator.isSignedIn(shown)) signedIn.run();
+                    else
+                        refuse.accept(
+                                isCurrent
+                                        ? shown
+                                        : new Credential.Unchecked(
+                                                shown, AccessErrors.notConfirmed()));
+                });
+    }
+
+    /** The IP address of a call's client, or of the browser for which the console calls. */
+    String address(Metadata headers, RemoteEnd remote) {
+        return browserHeader.address(headers).orElseGet(remote::ipAddress);
+    }
+
+    /**
+     * An interceptor that refuses plain-text peer links from other machines while users are on,
+     * because anyone who opens a link acts as a member.
+     */
+    public ServerInterceptor linkGuard() {
+        return new ServerInterceptor() {
+            @Override
+            public <Q, A> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+                RemoteEnd remote = RemoteEnd.of(call);
+                if (!rights.first().isEnabled() || remote.isEncrypted() || isMember(remote))
+                    return next.startCall(call, headers);
+                call.close(
+                        Status.PERMISSION_DENIED.withDescription(
+                                "users are on, so members need TLS"),
+                        new Metadata());
+                return new ServerCall.Listener<>() {};
+            }
+        };
+    }
+
+    /**
+     * Whether a caller at the peer port is a current member. Without TLS, only loopback is trusted.
+     */
+    boolean isMember(RemoteEnd remote) {
+        if (!remote.isEncrypted()) return remote.address().getAddress().isLoopbackAddress();
+        return remote.node()
+                .filter(NodeId::isValid)
+                .map(NodeId::new)
+                .flatMap(node -> cluster.flatMap(engine -> engine.members().find(node)))
+                .isPresent();
+    }
+
+    /** Whether this node leads group 1. */
+    boolean leads() {
+        return cluster.isPresent() && cluster.get().leads();
+    }
+
+    void opened(GuardedCall<?, ?> stream) {
+        streams.add(stream);
+    }
+
+    void closed(GuardedCall<?, ?> stream) {
+        streams.remove(stream);
+    }
+
+    /**
+     * Reauthorizes open streams: all if rights have changed, and once a second those whose
+     * credential has expired.
+     */
+    public void tick() {
+        boolean wasTooStale = sync.isTooStale();
+        sync.tick(followsLeader());
+        boolean isChanged =
+                rights.first().version() != judgedVersion || sync.isTooStale() != wasTooStale;
+        judgedVersion = rights.first().version();
+        areUsersOn = rights.first().isEnabled();
+        if (isChanged) limiter.ifPresent(its -> its.retain(rights.first().users()::containsKey));
+        if (isChanged) warnIfOpen();
+        boolean isExpiryDue = ++ticks % 10 == 0 && rights.first().isEnabled();
+        if (!isChanged && !isExpiryDue) return;
+        for (GuardedCall<?, ?> stream : List.copyOf(streams)) {
+            if (isChanged || stream.hasExpired()) stream.judgeAgain();
+        }
+    }
+
+    private void warnIfOpen() {
+        if (rights.first().isOpen() && !isOpen) {
+            LOG.warn(
+                    "anybody may manage users, because anonymous has the right root: finish with"
+                            + " 'etcdctl auth enable', or 'kvctl user revoke-role anonymous root'");
+        }
+        isOpen = rights.first().isOpen();
+    }
+
+    /** Whether users were on at the last tick. Any thread may call this. */
+    public boolean areUsersOn() {
+        return areUsersOn;
+    }
+
+    /** Refuses anonymous callers. To be called before the first call. */
+    public void requireUsers() {
+        requiresUsers = true;
+    }
+
+    boolean requiresUsers() {
+        return requiresUsers;
+    }
+
+    /** Writes all calls to an audit log. To be called before the first call. */
+    public void setAudit(AuditLog log) {
+        audit = Optional.of(log);
+    }
+
+    public Optional<AuditLog> audit() {
+        return audit;
+    }
+
+    /** Sets the per-user limiter. Call before the first request. */
+    public void setLimiter(UserLimiter ofUsers) {
+        limiter = Optional.of(ofUsers);
+    }
+
+    Optional<UserLimiter> limiter() {
+        return limiter;
+    }
+
+    public BrowserHeader browserHeader() {
+        return browserHeader;
+    }
+
+    /** Whether this node knows a leader of group 1 and keeps applying what that commits. */
+    private boolean followsLeader() {
+        if (cluster.flatMap(EngineView::leader).isEmpty() || rights.appliedIndex() < awaitedIndex)
+            return false;
+        awaitedIndex = cluster.orElseThrow().commitIndex();
+        return true;
+    }
+
+    public KnownRights rights() {
+        return rights;
+    }
+
+    public RightsSync sync() {
+        return sync;
+    }
+
+    public Tokens tokens() {
+        return tokens;
+    }
+
+    public Passwords passwords() {
+        return passwords;
+    }
+
+    Throttle ownChanges() {
+        return ownChanges;
+    }
+
+    Authenticator authenticator() {
+        return authenticator;
+    }
+
+    CallListener calls() {
+        return calls;
+    }
+
+    /** Ends the threads. Any thread may call this. */
+    public void stop() {
+        tokens.stop();
+        passwords.stop();
+    }
+}

@@ -1,0 +1,157 @@
+package io.quorate.auth;
+
+import io.grpc.Metadata;
+import io.grpc.StatusRuntimeException;
+import io.quorate.call.AccessErrors;
+import io.quorate.core.Bytes;
+import io.quorate.core.access.Access;
+import io.quorate.core.access.Accounts;
+import io.quorate.core.access.Caller;
+import io.quorate.core.access.User;
+import io.quorate.core.command.Demands;
+import io.quorate.transport.RemoteEnd;
+import io.quorate.wire.AuthorizationHeader;
+
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Authenticates calls: maps a credential to a user. Runs on the event loop. */
+final class Authenticator {
+
+    private final KnownRights known;
+    private final RightsSync sync;
+    private final Tokens tokens;
+
+    private Accounts indexed = Accounts.NONE;
+    private final Map<String, User> byName = new HashMap<>();
+    private final Map<String, User> byApiKey = new HashMap<>();
+
+    /** Caches API keys, to avoid a hash per call. Holds only valid keys, so it is bounded. */
+    private final Map<String, Credential> usedApiKeys = new HashMap<>();
+
+    Authenticator(KnownRights known, RightsSync sync, Tokens tokens) {
+        this.known = known;
+        this.sync = sync;
+        this.tokens = tokens;
+    }
+
+    /**
+     * Reads the credential of a call at the client port. Calls back at once, unless a token has to
+     * be verified.
+     */
+    void read(
+            Metadata headers,
+            RemoteEnd remote,
+            String address,
+            Consumer<StatusRuntimeException> refused,
+            Consumer<Credential> then) {
+        Optional<Credential> ready = known(headers, remote);
+        if (ready.isPresent()) then.accept(ready.get());
+        else
+            tokens.parse(secret(headers.get(AuthorizationHeader.KEY)))
+                    .ifPresentOrElse(
+                            token -> verify(token, address, refused, then),
+                            () -> then.accept(new Credential.Invalid()));
+    }
+
+    /** The credential of a call, unless it may be a token that is yet to be verified. */
+    Optional<Credential> known(Metadata headers, RemoteEnd remote) {
+        return known(Optional.ofNullable(headers.get(AuthorizationHeader.KEY)), remote);
+    }
+
+    /** The credential from an authorization header, unless it may be an unverified token. */
+    Optional<Credential> known(Optional<String> header, RemoteEnd remote) {
+        if (header.isEmpty()) return Optional.of(certificate(remote));
+        String secret = secret(header.get());
+        return secret.startsWith(Secrets.API_KEY_PREFIX)
+                ? Optional.of(apiKey(secret))
+                : tokens.verified(secret);
+    }
+
+    private Credential apiKey(String secret) {
+        index();
+        Credential used = usedApiKeys.get(secret);
+        if (used != null) return used;
+        var key = Credential.ApiKey.of(Secrets.hashApiKey(secret));
+        if (byApiKey.containsKey(key.sha256())) usedApiKeys.put(secret, key);
+        return key;
+    }
+
+    private static String secret(String header) {
+        return AuthorizationHeader.secret(header).orElse("");
+    }
+
+    static Credential certificate(RemoteEnd remote) {
+        return remote.fingerprints().isEmpty()
+                ? new Credential.None()
+                : new Credential.Certificate(remote.user(), remote.fingerprints());
+    }
+
+    private void verify(
+            Tokens.Signed token,
+            String address,
+            Consumer<StatusRuntimeException> refused,
+            Consumer<Credential> then) {
+        RightsSync.Listener verify =
+                isCurrent -> {
+                    if (tokens.hasKnownKey(token, known.first()))
+                        tokens.verify(token, address, refused, then);
+                    else if (isCurrent) then.accept(new Credential.Invalid());
+                    else refused.accept(AccessErrors.notConfirmed());
+                };
+        if (tokens.hasKnownKey(token, known.first())) verify.caughtUp(true);
+        else sync.catchUp(verify);
+    }
+
+    /**
+     * The caller that a credential authenticates now, if any. The caller's generation, which
+     * reveals revocation, is checked later.
+     */
+    Optional<Caller> caller(Credential credential) {
+        return switch (credential) {
+            case Credential.None() -> Optional.of(Caller.ANONYMOUS);
+            case Credential.Invalid(), Credential.Unchecked _ -> Optional.empty();
+            case Credential.Forwarded(Caller caller) -> Optional.of(caller);
+            case Credential.Token token ->
+                    token.epoch() == known.epoch() && !tokens.hasExpired(token)
+                            ? Optional.of(token.caller())
+                            : Optional.empty();
+            case Credential.ApiKey(String sha256) -> {
+                index();
+                yield Optional.ofNullable(byApiKey.get(sha256)).map(User::caller);
+            }
+            case Credential.Certificate(Optional<String> user, List<String> fingerprints) -> {
+                index();
+                yield !Collections.disjoint(indexed.revokedCertificates(), fingerprints)
+                        ? Optional.empty()
+                        : Optional.of(
+                                user.map(byName::get).map(User::caller).orElse(Caller.ANONYMOUS));
+            }
+        };
+    }
+
+    /** Whether a credential authenticates a user, or is anonymous and anonymous has a right. */
+    boolean isSignedIn(Credential credential) {
+        Optional<Caller> caller = caller(credential);
+        return caller.isPresent()
+                && known.judge(known.first(), caller.get(), Demands::isSignedIn) == Access.ALLOWED;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Each change makes a new instance.
+    private void index() {
+        if (indexed == known.first()) return;
+        indexed = known.first();
+        byName.clear();
+        byApiKey.clear();
+        usedApiKeys.clear();
+        for (User user : indexed.users().values()) {
+            byName.put(user.name(), user);
+            for (Bytes key : user.apiKeys().values())
+                byApiKey.put(Credential.ApiKey.of(key).sha256(), user);
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package io.quorate.auth;
+
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.StatusRuntimeException;
+import io.grpc.health.v1.HealthGrpc;
+import io.quorate.auth.audit.AuditLine;
+import io.quorate.auth.audit.AuditLog;
+import io.quorate.auth.audit.AuditedCall;
+import io.quorate.call.AccessErrors;
+import io.quorate.call.CallListener;
+import io.quorate.core.access.User;
+import io.quorate.transport.RemoteEnd;
+import io.quorate.v1.AccessPolicy;
+import io.quorate.v1.SignInRequest;
+
+import java.util.Optional;
+
+/** Adds one call to the audit log, and identifies its caller. Runs on the event loop. */
+final class CallAuditor implements AuditedCall.Origin {
+
+    private final AccessControl node;
+    private final CallJudge judge;
+    private final AccessControl.Port port;
+    private final RemoteEnd remote;
+    private Optional<String> signingIn = Optional.empty();
+
+    CallAuditor(AccessControl node, CallJudge judge, AccessControl.Port port, RemoteEnd remote) {
+        this.node = node;
+        this.judge = judge;
+        this.port = port;
+        this.remote = remote;
+    }
+
+    /** Starts the call, or refuses it if it must be audited and the log is not writable. */
+    <Q, A> ServerCall.Listener<Q> start(
+            AccessPolicy policy,
+            ServerCall<Q, A> call,
+            Metadata headers,
+            ServerCallHandler<Q, A> next) {
+        if (HealthGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName()))
+            return next.startCall(call, headers);
+        AuditLog log = node.audit().orElseThrow();
+        var audited = new AuditedCall<>(log, call, this);
+        if (!needsLine(policy) || log.file().isWritable())
+            return audited.listener(next.startCall(audited, headers));
+        node.calls().refused(CallListener.Refusal.AUDIT_FAILING);
+        StatusRuntimeException why = AccessErrors.auditFailing();
+        audited.close(why.getStatus(), why.getTrailers());
+        return new ServerCall.Listener<>() {};
+    }
+
+    /** Whether a call must be audited to proceed: sign-ins and administration, but not data. */
+    private static boolean needsLine(AccessPolicy policy) {
+        return switch (policy) {
+            case ACCESS_OPEN,
+                    ACCESS_FIRST_USER,
+                    ACCESS_ROOT,
+                    ACCESS_ROOT_OR_SELF,
+                    ACCESS_OPERATE,
+                    ACCESS_RECOVER,
+                    ACCESS_BACKUP ->
+                    true;
+            case ACCESS_SIGNED_IN,
+                    ACCESS_SIGNED_IN_OR_NODE,
+                    ACCESS_KEYS,
+                    ACCESS_LEASE,
+                    ACCESS_OBSERVE,
+                    ACCESS_MEMBER,
+                    ACCESS_POLICY_UNSPECIFIED,
+                    UNRECOGNIZED ->
+                    false;
+        };
+    }
+
+    /** Notes who is signing in, but only a known user: another name may be a misplaced password. */
+    @Override
+    public void requested(Object request) {
+        if (request instanceof SignInRequest signIn)
+            signingIn = node.rights().first().named(signIn.getUser()).map(User::name);
+    }
+
+    @Override
+    public AuditLine addTo(AuditLine line) {
+        String user = signingIn.or(judge::userName).orElse("");
+        boolean isOfNode = port == AccessControl.Port.PEERS || judge.permit().caller().isEmpty();
+        return line.text("user", user)
+                .text("address", judge.permit().address())
+                .text("via", isOfNode ? remote.node().orElseGet(remote::ipAddress) : "");
+    }
+}

@@ -1,0 +1,329 @@
+package io.quorate.auth;
+
+import io.grpc.StatusRuntimeException;
+import io.quorate.call.AccessErrors;
+import io.quorate.core.access.Access;
+import io.quorate.core.access.Caller;
+import io.quorate.core.access.Privileges;
+import io.quorate.core.access.Right;
+import io.quorate.core.access.User;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Demands;
+import io.quorate.core.engine.GroupId;
+import io.quorate.transport.RemoteEnd;
+import io.quorate.v1.AccessPolicy;
+import io.quorate.v1.EnableAuthRequest;
+import io.quorate.v1.PipelineRequest;
+import io.quorate.v1.SetPasswordRequest;
+
+import java.util.Collections;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Authorizes one call by its method's policy and the rights that this node knows now: when the call
+ * begins, at each request, and while it stays open. Runs on the event loop.
+ */
+final class CallJudge {
+
+    /** The decision. */
+    sealed interface Verdict {
+
+        record Allowed() implements Verdict {}
+
+        /**
+         * Refused for now. The refusal is final only once this node has caught up with the leader.
+         */
+        record Refused(StatusRuntimeException why) implements Verdict {}
+
+        /**
+         * A right is missing, but a later check does the refusing. A catch-up may bring the right.
+         */
+        record Doubtful() implements Verdict {}
+
+        /** Refused for good: no change of the rights can allow the call. */
+        record Rejected(StatusRuntimeException why) implements Verdict {}
+    }
+
+    private static final Verdict ALLOWED = new Verdict.Allowed();
+
+    private final AccessControl node;
+    private final AccessControl.Port port;
+    private final AccessPolicy policy;
+    private final GroupId group;
+    private final RemoteEnd remote;
+    private final Permit permit;
+    private Credential credential = new Credential.None();
+
+    /** Whether a request was admitted. From then on, the caller's identity must not change. */
+    private boolean isBound;
+
+    private long judgedVersion;
+
+    /** Whether the credential has authenticated the permit's caller. */
+    private boolean isIdentified;
+
+    CallJudge(
+            AccessControl node,
+            AccessControl.Port port,
+            AccessPolicy policy,
+            GroupId group,
+            RemoteEnd remote,
+            String address) {
+        this.node = node;
+        this.port = port;
+        this.policy = policy;
+        this.group = group;
+        this.remote = remote;
+        this.permit =
+                new Permit(
+                        node.rights(),
+                        group,
+                        address,
+                        Optional.of(Caller.ANONYMOUS),
+                        Command.Purpose.DIRECT);
+    }
+
+    Permit permit() {
+        return permit;
+    }
+
+    void setCredential(Credential shown) {
+        credential = shown;
+    }
+
+    boolean isIdentified() {
+        return isIdentified;
+    }
+
+    boolean isBound() {
+        return isBound;
+    }
+
+    boolean hasExpired() {
+        return credential instanceof Credential.Token token && node.tokens().hasExpired(token);
+    }
+
+    /** Whether the last decision may no longer hold. */
+    boolean isOutdated() {
+        return judgedVersion != node.rights().newest(group).version()
+                || hasExpired()
+                || node.sync().isTooStale();
+    }
+
+    /** Records that a request was admitted, which fixes the caller's identity. */
+    void admitted() {
+        isBound = true;
+        if (areUsersOn()
+                && policy != AccessPolicy.ACCESS_OPEN
+                && permit.caller().filter(Caller::isAnonymous).isPresent())
+            node.calls().anonymousRequest();
+    }
+
+    /** The caller's user name, if known. A deleted user appears as its number. */
+    Optional<String> userName() {
+        if (isIdentified) {
+            return permit.caller()
+                    .map(Caller::user)
+                    .map(
+                            number ->
+                                    Optional.ofNullable(
+                                                    node.rights().newest(group).users().get(number))
+                                            .map(User::name)
+                                            .orElse("#" + number));
+        }
+        boolean isByCertificate =
+                policy == AccessPolicy.ACCESS_FIRST_USER
+                        || (policy != AccessPolicy.ACCESS_OPEN && !areUsersOn());
+        return remote.user().filter(_ -> isByCertificate);
+    }
+
+    /** Rate-limits a user's change to its own account. Returns the refusal, if any. */
+    Optional<StatusRuntimeException> chargeOwnChange() {
+        if (policy != AccessPolicy.ACCESS_ROOT_OR_SELF) return Optional.empty();
+        return limitedCaller()
+                .flatMap(caller -> node.ownChanges().take(Long.toString(caller.user())));
+    }
+
+    /** The caller, if per-user limits apply to it: not to root, and not at the peer port. */
+    Optional<Caller> limitedCaller() {
+        if (port != AccessControl.Port.CLIENTS || !isIdentified) return Optional.empty();
+        return permit.caller()
+                .filter(
+                        caller ->
+                                node.rights()
+                                                .newest(group)
+                                                .judge(caller, user -> user.has(Right.ROOT))
+                                        != Access.ALLOWED);
+    }
+
+    boolean areUsersOn() {
+        return node.rights().newest(group).isEnabled();
+    }
+
+    /** Authorizes the call, and the given request if one has arrived. */
+    Verdict judge(Optional<Object> request) {
+        judgedVersion = node.rights().newest(group).version();
+        boolean isOfPeer = port == AccessControl.Port.PEERS;
+        boolean isForwarded = credential instanceof Credential.Forwarded;
+        boolean isAlwaysJudged =
+                policy == AccessPolicy.ACCESS_MEMBER || policy == AccessPolicy.ACCESS_FIRST_USER;
+        if (!isAlwaysJudged && !areUsersOn()) return whileUsersAreOff();
+        // Open mode would leave only anonymous access, which this node is set to refuse.
+        if (node.requiresUsers()
+                && request.orElse(null) instanceof EnableAuthRequest enable
+                && enable.getOpen()) return new Verdict.Rejected(AccessErrors.usersRequired());
+        if (isOfPeer && !node.isMember(remote))
+            return new Verdict.Refused(AccessErrors.notMember());
+        if (isOfPeer && !isForwarded) return ofNode();
+        return switch (policy) {
+            case ACCESS_OPEN -> group.isFirst() ? ALLOWED : rejected(Access.UNAUTHENTICATED);
+            case ACCESS_FIRST_USER ->
+                    group.isFirst() && (isForwarded || isLocalOrRoot())
+                            ? ALLOWED
+                            : rejected(Access.DENIED);
+            case ACCESS_SIGNED_IN_OR_NODE ->
+                    hasOnlyNodeCertificate() ? ofNodeAsClient() : ofUser(Demands::isSignedIn);
+            case ACCESS_SIGNED_IN -> ofUser(Demands::isSignedIn);
+            case ACCESS_KEYS, ACCESS_ROOT_OR_SELF ->
+                    request.map(this::ofRequest).orElseGet(() -> ofUser(Demands::isSignedIn));
+            case ACCESS_LEASE -> ofUser(user -> user.has(Right.LEASE));
+            case ACCESS_OBSERVE -> ofUser(user -> user.has(Right.OBSERVE));
+            case ACCESS_OPERATE, ACCESS_RECOVER -> ofUser(user -> user.has(Right.OPERATE));
+            case ACCESS_BACKUP -> ofUser(user -> user.has(Right.BACKUP));
+            case ACCESS_ROOT -> ofUser(user -> user.has(Right.ROOT));
+            case ACCESS_MEMBER, ACCESS_POLICY_UNSPECIFIED, UNRECOGNIZED -> rejected(Access.DENIED);
+        };
+    }
+
+    /**
+     * Checks only the credential, not the rights. The replica itself ends a watch that has lost its
+     * right, at the exact revision.
+     */
+    Verdict judgeCredential() {
+        return areUsersOn() ? identify().orElse(ALLOWED) : whileUsersAreOff();
+    }
+
+    /**
+     * The decision while users are off. Even if this node requires users, the status call is
+     * allowed, because joining nodes and kvctl need it.
+     */
+    private Verdict whileUsersAreOff() {
+        boolean isOpen =
+                policy == AccessPolicy.ACCESS_OPEN
+                        || policy == AccessPolicy.ACCESS_SIGNED_IN_OR_NODE;
+        return isOpen || !node.requiresUsers()
+                ? ALLOWED
+                : new Verdict.Refused(AccessErrors.usersRequired());
+    }
+
+    private boolean isLocalOrRoot() {
+        return remote.address().getAddress().isLoopbackAddress()
+                || (remote.user().equals(Optional.of(User.ROOT))
+                        && Collections.disjoint(
+                                node.rights().first().revokedCertificates(),
+                                remote.fingerprints()));
+    }
+
+    private boolean hasOnlyNodeCertificate() {
+        return remote.node().isPresent() && credential instanceof Credential.Certificate;
+    }
+
+    /**
+     * Authorizes a caller with only a node certificate. A joining node must be able to ask for the
+     * status, but a node that is not a member sees no more than anonymous.
+     */
+    private Verdict ofNodeAsClient() {
+        if (node.isMember(remote)) return ofNode();
+        permit.setCaller(Optional.of(Caller.ANONYMOUS));
+        return group.isFirst() ? ALLOWED : refused(Access.DENIED);
+    }
+
+    /** Authorizes a node's own call. A node may use only the methods meant for members. */
+    private Verdict ofNode() {
+        if (policy != AccessPolicy.ACCESS_MEMBER && policy != AccessPolicy.ACCESS_SIGNED_IN_OR_NODE)
+            return rejected(Access.DENIED);
+        permit.setCaller(Optional.empty());
+        return ALLOWED;
+    }
+
+    /**
+     * Authorizes one request. A missing right does not fail a whole pipeline, whose operations are
+     * refused one by one, nor a write with a sequence number, which the state machine refuses.
+     */
+    private Verdict ofRequest(Object request) {
+        // Setting a password needs a token or root. Otherwise a stolen API key or certificate could
+        // set a password that outlives its revocation.
+        boolean knowsPassword =
+                credential instanceof Credential.Token
+                        || credential instanceof Credential.Forwarded;
+        if (request instanceof SetPasswordRequest && !knowsPassword)
+            return ofUser(user -> user.has(Right.ROOT));
+        Verdict verdict = ofUser(user -> demands(user).areMet(request));
+        if (verdict instanceof Verdict.Allowed) return verdict;
+        Verdict lenient =
+                ofUser(
+                        user ->
+                                request instanceof PipelineRequest
+                                        ? Demands.isSignedIn(user)
+                                        : demands(user).isLeftToTheLog(request));
+        return lenient instanceof Verdict.Allowed ? new Verdict.Doubtful() : verdict;
+    }
+
+    private RequestDemands demands(Privileges user) {
+        return new RequestDemands(user, node.rights(), group);
+    }
+
+    private Verdict ofUser(Predicate<Privileges> demands) {
+        Optional<Verdict> refusal = identify();
+        if (refusal.isPresent()) return refusal.get();
+        Access access =
+                node.rights()
+                        .judge(
+                                node.rights().newest(group),
+                                permit.caller().orElseThrow(),
+                                user -> node.rights().sees(user, group) && demands.test(user));
+        return access == Access.ALLOWED ? ALLOWED : refused(access);
+    }
+
+    /** Authenticates the caller and stores it in the permit. Returns the refusal, if any. */
+    private Optional<Verdict> identify() {
+        if (credential
+                instanceof Credential.Unchecked(Credential shown, StatusRuntimeException why)) {
+            // Identify the user anyway, for the audit log.
+            node.authenticator().caller(shown).ifPresent(this::setCaller);
+            return Optional.of(new Verdict.Rejected(why));
+        }
+        if (node.sync().isTooStale() && !isOfRecovery())
+            return Optional.of(new Verdict.Rejected(AccessErrors.notConfirmed()));
+        Optional<Caller> caller = node.authenticator().caller(credential);
+        if (node.requiresUsers()) caller = caller.filter(its -> !its.isAnonymous());
+        if (caller.isEmpty() || (isBound && !caller.equals(permit.caller())))
+            return Optional.of(refused(Access.UNAUTHENTICATED));
+        setCaller(caller.get());
+        return Optional.empty();
+    }
+
+    private void setCaller(Caller caller) {
+        permit.setCaller(Optional.of(caller));
+        isIdentified = true;
+    }
+
+    /**
+     * Whether the method is allowed even with stale rights. An operator must be able to see why a
+     * member has no leader, and to promote its site.
+     */
+    private boolean isOfRecovery() {
+        return policy == AccessPolicy.ACCESS_SIGNED_IN_OR_NODE
+                || policy == AccessPolicy.ACCESS_OBSERVE
+                || policy == AccessPolicy.ACCESS_RECOVER;
+    }
+
+    private static Verdict refused(Access why) {
+        return new Verdict.Refused(AccessErrors.of(why));
+    }
+
+    private static Verdict rejected(Access why) {
+        return new Verdict.Rejected(AccessErrors.of(why));
+    }
+}

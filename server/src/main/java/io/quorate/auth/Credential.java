@@ -1,0 +1,66 @@
+package io.quorate.auth;
+
+import io.grpc.StatusRuntimeException;
+import io.quorate.core.Bytes;
+import io.quorate.core.access.Caller;
+
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** What a call presents to authenticate. It is rechecked for as long as the call lasts. */
+sealed interface Credential {
+
+    /** No credential, or one that is ignored because users are off. */
+    record None() implements Credential {}
+
+    /** A credential that this node could not check. */
+    record Unchecked(Credential shown, StatusRuntimeException why) implements Credential {}
+
+    /** A malformed, forged or unknown credential. */
+    record Invalid() implements Credential {}
+
+    /**
+     * A verified certificate with a user's name. If there is no such user, the caller is anonymous.
+     */
+    record Certificate(Optional<String> user, List<String> fingerprints) implements Credential {}
+
+    /**
+     * @param sha256 the key's hash in hex, because a string caches its hash code
+     */
+    record ApiKey(String sha256) implements Credential {
+
+        static ApiKey of(Bytes sha256) {
+            return new ApiKey(HexFormat.of().formatHex(sha256.toArray()));
+        }
+    }
+
+    /**
+     * The claims of a token whose signature was verified.
+     *
+     * @param expiresMillis by the wall clock of the member that signed it
+     * @param renewedUntilMillis for a sliding token, its current expiry at this member
+     */
+    record Token(
+            long epoch, Caller caller, long expiresMillis, Optional<AtomicLong> renewedUntilMillis)
+            implements Credential {
+
+        static Token of(Tokens.Expiry expiry, long epoch, Caller caller, long expiresMillis) {
+            return new Token(
+                    epoch,
+                    caller,
+                    expiresMillis,
+                    expiry == Tokens.Expiry.SLIDING
+                            ? Optional.of(new AtomicLong(expiresMillis))
+                            : Optional.empty());
+        }
+
+        Tokens.Expiry expiry() {
+            return renewedUntilMillis.isPresent() ? Tokens.Expiry.SLIDING : Tokens.Expiry.FIXED;
+        }
+    }
+
+    /** The caller as named by the member that forwarded the call. */
+    record Forwarded(Caller caller) implements Credential {}
+}

@@ -1,0 +1,62 @@
+package io.quorate.auth;
+
+import io.grpc.StatusRuntimeException;
+import io.quorate.call.AccessErrors;
+
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * One thread with a bounded queue, for cryptography that is too slow for the event loop. The thread
+ * starts with its first task.
+ */
+final class CryptoWorker {
+
+    private static final long RETRY_AFTER_MS = 200;
+
+    private final String work;
+    private final Executor loop;
+    private final ThreadPoolExecutor thread;
+
+    /**
+     * @param work what waits in the queue, such as "passwords"
+     */
+    CryptoWorker(String work, int places, Executor loop) {
+        this.work = work;
+        this.loop = loop;
+        this.thread =
+                new ThreadPoolExecutor(
+                        1,
+                        1,
+                        0,
+                        TimeUnit.SECONDS,
+                        new ArrayBlockingQueue<>(places),
+                        Thread.ofPlatform().name(work).daemon().factory());
+    }
+
+    /** Runs a task, and delivers its result on the event loop. Refuses if the queue is full. */
+    <T> void run(Supplier<T> task, Consumer<StatusRuntimeException> refused, Consumer<T> then) {
+        try {
+            thread.execute(() -> deliver(task.get(), then));
+        } catch (RejectedExecutionException full) {
+            refused.accept(AccessErrors.tooMany(work + " wait to be checked", RETRY_AFTER_MS));
+        }
+    }
+
+    private <T> void deliver(T result, Consumer<T> then) {
+        try {
+            loop.execute(() -> then.accept(result));
+        } catch (RejectedExecutionException ended) {
+            if (!thread.isShutdown()) throw ended;
+        }
+    }
+
+    void stop() {
+        thread.shutdownNow();
+    }
+}

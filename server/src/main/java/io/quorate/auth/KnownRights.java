@@ -1,0 +1,135 @@
+package io.quorate.auth;
+
+import io.quorate.core.access.Access;
+import io.quorate.core.access.Accounts;
+import io.quorate.core.access.Caller;
+import io.quorate.core.access.Privileges;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.Keyspaces;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.state.KeyValueMachine;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** What this node knows of users and keyspaces, in all its groups. Used on the event loop. */
+public final class KnownRights {
+
+    /** The id for an unknown keyspace. Only grants for all keyspaces cover it. */
+    private static final int NO_KEYSPACE = -1;
+
+    private record Lookup(Accounts accounts, Caller caller, Optional<Privileges> found) {}
+
+    private Lookup last = new Lookup(Accounts.NONE, Caller.ANONYMOUS, Optional.empty());
+    private final Map<GroupId, KeyValueMachine> states = new HashMap<>();
+    private final Supplier<Directory> directory;
+
+    /** Group 1's entry of {@code states}, cached because each call reads it a dozen times. */
+    private Optional<KeyValueMachine> first = Optional.empty();
+
+    /**
+     * @param directory the newest keyspace directory that this node has seen
+     */
+    KnownRights(Supplier<Directory> directory) {
+        this.directory = directory;
+    }
+
+    void add(GroupId group, KeyValueMachine state) {
+        states.put(group, state);
+        if (group.isFirst()) first = Optional.of(state);
+    }
+
+    void remove(GroupId group) {
+        states.remove(group);
+        if (group.isFirst()) first = Optional.empty();
+    }
+
+    /** Group 1's accounts, the only copy that includes the secrets. */
+    public Accounts first() {
+        return first.isPresent() ? first.get().accounts() : Accounts.NONE;
+    }
+
+    /**
+     * Like {@link Accounts#judge}, but caches the last caller's privileges, because calls come in
+     * bursts and each is checked several times.
+     */
+    @SuppressWarnings("ReferenceEquality") // Each change makes a new instance.
+    Access judge(Accounts accounts, Caller caller, Predicate<Privileges> demands) {
+        if (!accounts.isEnabled()) return Access.ALLOWED;
+        Lookup known = last;
+        if (known.accounts != accounts || !known.caller.equals(caller)) {
+            known = new Lookup(accounts, caller, accounts.privileges(caller));
+            last = known;
+        }
+        return known.found.isPresent() ? known.found.get().judge(demands) : Access.UNAUTHENTICATED;
+    }
+
+    /** The newer of group 1's accounts and a group's copy. Either replica may lag. */
+    Accounts newest(GroupId group) {
+        return group.isFirst() ? first() : first().orNewer(of(group));
+    }
+
+    private Accounts of(GroupId group) {
+        KeyValueMachine state = states.get(group);
+        return state == null ? Accounts.NONE : state.accounts();
+    }
+
+    long appliedIndex() {
+        return first.orElseThrow().applied().index();
+    }
+
+    public int clusterVersion() {
+        return first.orElseThrow().clusterVersion();
+    }
+
+    long epoch() {
+        return first.orElseThrow().epoch();
+    }
+
+    /** Whether this id belongs to a consensus group on this node, rather than a ring. */
+    boolean hasLog(GroupId group) {
+        return states.containsKey(group);
+    }
+
+    /** Whether group 1 has applied a keyspace with this name. */
+    public boolean hasKeyspace(String name) {
+        return keyspace(GroupId.FIRST, name) != NO_KEYSPACE;
+    }
+
+    /** The id of the named keyspace, as resolved for a call to the given group. */
+    int keyspace(GroupId group, String name) {
+        if (name.isEmpty() || name.equals(Keyspaces.DEFAULT_NAME)) return Keyspaces.DEFAULT;
+        Optional<Keyspace> own = group.isFirst() ? Optional.empty() : keyspaceOf(group);
+        return own.filter(its -> its.name().equals(name))
+                .or(() -> first.flatMap(state -> state.keyspaces().named(name)))
+                .map(Keyspace::id)
+                .orElse(NO_KEYSPACE);
+    }
+
+    private Optional<Keyspace> keyspaceOf(GroupId group) {
+        return directory.get().find(group).map(KeyspaceLocation::keyspace);
+    }
+
+    /** Whether a user may learn that a group or ring exists. */
+    boolean sees(Privileges user, GroupId group) {
+        return group.isFirst()
+                || user.sees(keyspaceOf(group).map(Keyspace::id).orElse(NO_KEYSPACE));
+    }
+
+    /** The keyspaces whose groups on this node have not yet applied this accounts version. */
+    public List<String> laggingKeyspaces(long version) {
+        return directory.get().locations().stream()
+                .filter(
+                        location ->
+                                location.ring().isEmpty()
+                                        && of(location.group()).version() < version)
+                .map(location -> location.keyspace().name())
+                .toList();
+    }
+}

@@ -1,0 +1,143 @@
+package io.quorate.auth;
+
+import io.grpc.Metadata;
+import io.grpc.StatusRuntimeException;
+import io.quorate.auth.audit.AuditLine;
+import io.quorate.call.CallFailedException;
+import io.quorate.call.CallListener;
+import io.quorate.call.GrpcErrors;
+import io.quorate.core.engine.GroupId;
+import io.quorate.transport.RemoteEnd;
+import io.quorate.v1.AccessPolicy;
+import io.quorate.v1.ErrorReason;
+import io.quorate.wire.AuthorizationHeader;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+/**
+ * Authorizes a request at the HTTP port like a gRPC call with the same secret. Thread-safe. Its
+ * stages complete on the event loop with the user's name, or fail with {@link CallFailedException}.
+ */
+public final class PageJudge {
+
+    private final AccessControl node;
+    private final Executor loop;
+
+    public PageJudge(AccessControl node, Executor loop) {
+        this.node = node;
+        this.loop = loop;
+    }
+
+    /**
+     * A request for a page, and who makes it.
+     *
+     * @param secret a token or an API key
+     */
+    public record Request(String path, InetAddress address, Optional<String> secret) {
+
+        /** Omits the secret, because this text may reach a log. */
+        @Override
+        public String toString() {
+            return path;
+        }
+    }
+
+    /**
+     * Requires a signed-in user. Uses the status call's policy, so that the console opens even
+     * while this node's rights are too stale.
+     */
+    public CompletionStage<String> requireUser(Request request) {
+        return require(AccessPolicy.ACCESS_SIGNED_IN_OR_NODE, request);
+    }
+
+    public CompletionStage<String> requireObserver(Request request) {
+        return require(AccessPolicy.ACCESS_OBSERVE, request);
+    }
+
+    private CompletionStage<String> require(AccessPolicy policy, Request request) {
+        var user = new CompletableFuture<String>();
+        loop.execute(() -> new Judgement(policy, request, user).begin());
+        return user;
+    }
+
+    private final class Judgement {
+
+        private final Request request;
+        private final CompletableFuture<String> user;
+        private final RemoteEnd remote;
+        private final CallJudge judge;
+
+        Judgement(AccessPolicy policy, Request request, CompletableFuture<String> user) {
+            this.request = request;
+            this.user = user;
+            this.remote = RemoteEnd.plain(new InetSocketAddress(request.address(), 0));
+            this.judge =
+                    new CallJudge(
+                            node,
+                            AccessControl.Port.CLIENTS,
+                            policy,
+                            GroupId.FIRST,
+                            remote,
+                            remote.ipAddress());
+        }
+
+        void begin() {
+            var headers = new Metadata();
+            request.secret()
+                    .ifPresent(
+                            secret ->
+                                    headers.put(
+                                            AuthorizationHeader.KEY,
+                                            AuthorizationHeader.text(secret)));
+            node.authenticator()
+                    .read(headers, remote, remote.ipAddress(), this::refuse, this::judge);
+        }
+
+        /**
+         * Authorizes the request, catching up before a refusal. The refusal stands even if the
+         * catch-up fails, because a page is easy to reload.
+         */
+        private void judge(Credential credential) {
+            judge.setCredential(credential);
+            if (whyNot().isEmpty()) admit();
+            else node.sync().catchUp(_ -> whyNot().ifPresentOrElse(this::refuse, this::admit));
+        }
+
+        private Optional<StatusRuntimeException> whyNot() {
+            return switch (judge.judge(Optional.empty())) {
+                case CallJudge.Verdict.Allowed(), CallJudge.Verdict.Doubtful() -> Optional.empty();
+                case CallJudge.Verdict.Refused(StatusRuntimeException why) -> Optional.of(why);
+                case CallJudge.Verdict.Rejected(StatusRuntimeException why) -> Optional.of(why);
+            };
+        }
+
+        private void admit() {
+            judge.admitted();
+            user.complete(judge.userName().orElse(""));
+        }
+
+        private void refuse(StatusRuntimeException why) {
+            ErrorReason reason = GrpcErrors.detail(GrpcErrors.rpc(why)).getReason();
+            CallListener.Refusal.ofCode(why.getStatus().getCode().name())
+                    .ifPresent(node.calls()::refused);
+            node.audit()
+                    .ifPresent(
+                            log ->
+                                    log.file()
+                                            .add(
+                                                    new AuditLine()
+                                                            .text(
+                                                                    "user",
+                                                                    judge.userName().orElse(""))
+                                                            .text("address", remote.ipAddress())
+                                                            .text("call", request.path())
+                                                            .text("outcome", reason.name())));
+            user.completeExceptionally(new CallFailedException(why));
+        }
+    }
+}

@@ -1,0 +1,155 @@
+package io.quorate.auth;
+
+import io.grpc.StatusRuntimeException;
+import io.quorate.call.AccessErrors;
+import io.quorate.call.GrpcErrors;
+import io.quorate.core.Bytes;
+import io.quorate.core.access.User;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Hashes and checks passwords on a worker thread, and caches the results. Call on the event loop.
+ */
+public final class Passwords {
+
+    /** The limit on queued password hashes: about 15 seconds of work. */
+    private static final int WAITING_MAX = 64;
+
+    /** The limit on queued checks per address, so that one address cannot fill the queue. */
+    static final int WAITING_PER_ADDRESS_MAX = WAITING_MAX / 2;
+
+    private static final int REMEMBERED_MAX = 4_096;
+
+    private static final long BUSY_MILLIS = 1_000;
+
+    /** One attempt that needs the slow hash. */
+    private record Guess(Bytes hmac, String password, String hash, String address) {}
+
+    private final int rounds;
+    private final CryptoWorker worker;
+    private final Throttle throttle;
+
+    /** Caches correct passwords by stored hash, as HMACs under a key of this process. */
+    private final RecentlyUsed<String, Bytes> remembered = new RecentlyUsed<>(REMEMBERED_MAX);
+
+    /** The HMACs of wrong attempts. Repeating one reveals nothing, so it is not throttled. */
+    private final RecentlyUsed<Bytes, Boolean> wrong = new RecentlyUsed<>(REMEMBERED_MAX);
+
+    /** The number of pending checks per client network. */
+    private final Map<String, Integer> waiting = new HashMap<>();
+
+    /** The callers that wait for the same check, so that many clients of one user cost one hash. */
+    private final Map<Bytes, List<Consumer<Boolean>>> checks = new HashMap<>();
+
+    private final byte[] key = Secrets.random(32);
+    private volatile long hashes;
+
+    Passwords(Executor loop, LongSupplier clock, int rounds) {
+        this.rounds = rounds;
+        this.worker = new CryptoWorker("passwords", WAITING_MAX, loop);
+        this.throttle = Throttle.ofSignIns(clock);
+    }
+
+    /** Hashes a new password. An empty password gives an empty hash. */
+    public void hash(
+            String password, Consumer<StatusRuntimeException> refused, Consumer<String> then) {
+        if (password.isEmpty()) then.accept("");
+        else
+            Secrets.whyInvalidPassword(password)
+                    .ifPresentOrElse(
+                            why -> refused.accept(GrpcErrors.invalid(why)),
+                            () ->
+                                    worker.run(
+                                            () -> Secrets.hashPassword(password, rounds),
+                                            refused,
+                                            then));
+    }
+
+    /**
+     * Checks a password. An unknown user takes as long as a wrong password, and gets the same
+     * refusal. Each new failed guess counts against its address's rate limit, even if the queue is
+     * full, so no guess is free. Correct passwords never count.
+     */
+    public void check(
+            Optional<User> user,
+            String name,
+            String password,
+            String address,
+            Consumer<StatusRuntimeException> refused,
+            Consumer<User> then) {
+        Optional<StatusRuntimeException> throttled = throttle.whyNot(address);
+        if (throttled.isPresent()) {
+            refused.accept(throttled.get());
+            return;
+        }
+
+        String hash =
+                user.map(User::passwordHash)
+                        .filter(its -> !its.isEmpty())
+                        .orElseGet(() -> Secrets.hashOfNoPassword(rounds));
+        Bytes attempt = Secrets.hmac(key, name.length() + " " + name + hash + password);
+        Consumer<Boolean> checked =
+                isRight -> {
+                    if (isRight) then.accept(user.orElseThrow());
+                    else refused.accept(AccessErrors.wrongPassword());
+                };
+        if (remembered.get(hash).filter(attempt::equals).isPresent()) checked.accept(true);
+        else if (wrong.get(attempt).isPresent()) checked.accept(false);
+        else if (checks.containsKey(attempt)) checks.get(attempt).add(checked);
+        else begin(new Guess(attempt, password, hash, address), refused, checked);
+    }
+
+    private void begin(
+            Guess guess, Consumer<StatusRuntimeException> refused, Consumer<Boolean> then) {
+        String network = Throttle.network(guess.address);
+        if (waiting.getOrDefault(network, 0) >= WAITING_PER_ADDRESS_MAX) {
+            throttle.charge(guess.address);
+            refused.accept(
+                    AccessErrors.tooMany("attempts to sign in from this address", BUSY_MILLIS));
+            return;
+        }
+        waiting.merge(network, 1, Integer::sum);
+        checks.put(guess.hmac, new ArrayList<>(List.of(then)));
+        worker.run(
+                () -> Secrets.matches(guess.password, guess.hash),
+                full -> {
+                    end(guess);
+                    throttle.charge(guess.address);
+                    refused.accept(full);
+                },
+                isRight -> {
+                    hashes = hashes + 1;
+                    if (isRight) {
+                        remembered.put(guess.hash, guess.hmac);
+                    } else {
+                        wrong.put(guess.hmac, true);
+                        throttle.charge(guess.address);
+                    }
+                    end(guess).forEach(each -> each.accept(isRight));
+                });
+    }
+
+    /** Ends a check, and returns the callers that wait for it. */
+    private List<Consumer<Boolean>> end(Guess guess) {
+        waiting.compute(
+                Throttle.network(guess.address), (_, count) -> count == 1 ? null : count - 1);
+        return checks.remove(guess.hmac);
+    }
+
+    /** How many passwords were checked by their slow hash. Any thread may call this. */
+    public long hashes() {
+        return hashes;
+    }
+
+    void stop() {
+        worker.stop();
+    }
+}

@@ -1,0 +1,195 @@
+package io.quorate.auth;
+
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.quorate.core.Bytes;
+import io.quorate.core.access.Access;
+import io.quorate.core.access.Accounts;
+import io.quorate.core.access.Caller;
+import io.quorate.core.access.Grant;
+import io.quorate.core.access.Owner;
+import io.quorate.core.access.Privileges;
+import io.quorate.core.access.Right;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Demands;
+import io.quorate.core.command.Keys;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.mvcc.KeySpan;
+import io.quorate.core.state.row.RowLayout;
+import io.quorate.v1.PipelineOperation;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
+
+/**
+ * The identity on whose behalf a call is served. A service takes it when the call begins, and keeps
+ * it: commands carry its user into the log, and reads are authorized against the state that serves
+ * them. Used on the event loop.
+ */
+public final class Permit {
+
+    /** The most keys of a lease that the event loop reads to authorize revoking it. */
+    private static final int LEASE_KEYS_MAX = 1_000;
+
+    private static final KnownRights NO_RIGHTS = new KnownRights(() -> Directory.EMPTY);
+
+    /** The permit for work outside any call. While users are on, it counts as anonymous. */
+    public static final Permit ANONYMOUS =
+            new Permit(
+                    NO_RIGHTS,
+                    GroupId.FIRST,
+                    "",
+                    Optional.of(Caller.ANONYMOUS),
+                    Command.Purpose.DIRECT);
+
+    /** The permit for a node's own requests, which are always allowed. */
+    public static final Permit NODE =
+            new Permit(NO_RIGHTS, GroupId.FIRST, "", Optional.empty(), Command.Purpose.DIRECT);
+
+    static final Context.Key<Permit> OF_CALL = Context.keyWithDefault("permit", ANONYMOUS);
+
+    private final KnownRights known;
+    private final GroupId group;
+    private final String address;
+    private final Command.Purpose purpose;
+
+    /** The calling user; empty if the caller is a node. */
+    private Optional<Caller> caller;
+
+    Permit(
+            KnownRights known,
+            GroupId group,
+            String address,
+            Optional<Caller> caller,
+            Command.Purpose purpose) {
+        this.known = known;
+        this.group = group;
+        this.address = address;
+        this.caller = caller;
+        this.purpose = purpose;
+    }
+
+    /** The permit of the call being handled now. Outside a call, {@link #ANONYMOUS}. */
+    public static Permit ofCall() {
+        return OF_CALL.get();
+    }
+
+    /** A copy of this permit for the commands that a member issues for a lock or an election. */
+    public Permit forLock() {
+        return new Permit(known, group, address, caller, Command.Purpose.LOCK);
+    }
+
+    /** The calling user; empty if the caller is a node. */
+    public Optional<Caller> caller() {
+        return caller;
+    }
+
+    void setCaller(Optional<Caller> identified) {
+        caller = identified;
+    }
+
+    /** The client's IP address, also if another member has forwarded its call. */
+    public String address() {
+        return address;
+    }
+
+    /** Wraps a command with its caller while users are on, so that the log carries the user. */
+    public Command bind(Command command) {
+        return caller.isPresent() && known.newest(group).isEnabled()
+                ? new Command.By(caller.get(), purpose, command)
+                : command;
+    }
+
+    /**
+     * Authorizes a read by the rights in the state that serves it, or by newer ones if this node
+     * knows them.
+     */
+    public Access judge(KeyValueMachine state, Predicate<Privileges> demands) {
+        return judge(state.accounts().orNewer(known.first()), demands);
+    }
+
+    private Access judge(Accounts accounts, Predicate<Privileges> demands) {
+        return caller.isPresent() ? known.judge(accounts, caller.get(), demands) : Access.ALLOWED;
+    }
+
+    /**
+     * A guard that authorizes a read of keys again when it is served, and its keyspace is known.
+     */
+    public ReadGuard reading(IntFunction<Keys> keys) {
+        return new ReadGuard() {
+            @Override
+            public Access judge(KeyValueMachine state, int keyspace) {
+                return Permit.this.judge(
+                        state, user -> Demands.covers(Right.READ, keys.apply(keyspace), user));
+            }
+
+            @Override
+            public Optional<KeySpan> keys(int keyspace) {
+                return Optional.of(KeySpan.of(keys.apply(keyspace)));
+            }
+        };
+    }
+
+    /** A guard that authorizes a read of a lock's queue again when it is served. */
+    public ReadGuard locking(Bytes name) {
+        return (state, keyspace) -> judge(state, user -> user.coversLock(keyspace, name));
+    }
+
+    /**
+     * Whether the caller may delete a lease's keys by revoking it. A user may always revoke its own
+     * lease. A lease shared by all users may hold anybody's keys, so each key is checked.
+     */
+    public Access revoking(KeyValueMachine state, long lease) {
+        if (!state.isEverybodysLease(lease)) return Access.ALLOWED;
+        return judge(
+                state,
+                user -> {
+                    if (user.covers(Right.WRITE, Grant.ALL_KEYSPACES, Bytes.EMPTY, Bytes.EMPTY))
+                        return true;
+                    List<KeySpan> keys = state.keysOfLease(lease, LEASE_KEYS_MAX + 1);
+                    return keys.size() <= LEASE_KEYS_MAX
+                            && keys.stream().allMatch(key -> mayDelete(user, key));
+                });
+    }
+
+    private static boolean mayDelete(Privileges user, KeySpan row) {
+        Bytes key = RowLayout.key(row.from());
+        return user.covers(Right.WRITE, row.keyspace(), key)
+                || user.coversLockOf(row.keyspace(), key);
+    }
+
+    /** Authorizes one operation of a pipeline on arrival. It is checked again when it runs. */
+    public Access judge(PipelineOperation operation) {
+        return judge(
+                known.newest(group),
+                user -> {
+                    var demands = new RequestDemands(user, known, group);
+                    Object request = RequestDemands.request(operation);
+                    return demands.areMet(request) || demands.isLeftToTheLog(request);
+                });
+    }
+
+    /** The owner whose leases the caller may see in this state. */
+    public Owner owner(KeyValueMachine state) {
+        return caller.map(state.accounts().orNewer(known.first())::owner).orElse(Owner.ANYONE);
+    }
+
+    /** Whether the caller may learn that a keyspace exists. */
+    public boolean sees(int keyspace) {
+        return judge(known.first(), user -> user.sees(keyspace)) == Access.ALLOWED;
+    }
+
+    /** Whether the caller may learn that a group or ring exists. */
+    public boolean sees(GroupId other) {
+        return judge(known.first(), user -> known.sees(user, other)) == Access.ALLOWED;
+    }
+
+    /** Names the caller in the headers of a call that is forwarded to another member. */
+    public void addTo(Metadata headers) {
+        caller.ifPresent(user -> new CallerHeader(user, address).addTo(headers));
+    }
+}

@@ -1,0 +1,27 @@
+package io.quorate.auth;
+
+import io.quorate.call.AccessErrors;
+import io.quorate.call.FailureCallback;
+import io.quorate.core.access.Access;
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.state.mvcc.KeySpan;
+
+import java.util.Optional;
+
+/** Authorizes a read against the state that serves it. */
+public interface ReadGuard {
+
+    Access judge(KeyValueMachine state, int keyspace);
+
+    /** The keys that a linearizable read must find unlocked. */
+    default Optional<KeySpan> keys(int keyspace) {
+        return Optional.empty();
+    }
+
+    /** Whether the read may be served. If not, this has told its caller why. */
+    default boolean admits(KeyValueMachine state, int keyspace, FailureCallback caller) {
+        Access access = judge(state, keyspace);
+        if (access != Access.ALLOWED) caller.refused(AccessErrors.of(access));
+        return access == Access.ALLOWED;
+    }
+}

@@ -1,0 +1,259 @@
+package io.quorate.auth;
+
+import com.google.protobuf.ByteString;
+
+import io.quorate.call.Requests;
+import io.quorate.core.Bytes;
+import io.quorate.core.access.Privileges;
+import io.quorate.core.access.Right;
+import io.quorate.core.command.Demands;
+import io.quorate.core.engine.GroupId;
+import io.quorate.v1.CampaignRequest;
+import io.quorate.v1.Compare;
+import io.quorate.v1.DeleteRequest;
+import io.quorate.v1.DescribeKeyspaceRequest;
+import io.quorate.v1.Fence;
+import io.quorate.v1.GetRequest;
+import io.quorate.v1.KeyRange;
+import io.quorate.v1.LeaderRequest;
+import io.quorate.v1.LockRequest;
+import io.quorate.v1.MultiTxnPart;
+import io.quorate.v1.MultiTxnRequest;
+import io.quorate.v1.PipelineOperation;
+import io.quorate.v1.PipelineRequest;
+import io.quorate.v1.ProclaimRequest;
+import io.quorate.v1.PutRequest;
+import io.quorate.v1.RangeRequest;
+import io.quorate.v1.RequestContext;
+import io.quorate.v1.ResignRequest;
+import io.quorate.v1.SetPasswordRequest;
+import io.quorate.v1.SkipRevisionsRequest;
+import io.quorate.v1.Txn;
+import io.quorate.v1.TxnDelete;
+import io.quorate.v1.TxnOperation;
+import io.quorate.v1.TxnPut;
+import io.quorate.v1.TxnRead;
+import io.quorate.v1.TxnRequest;
+import io.quorate.v1.UnlockRequest;
+import io.quorate.v1.UpdateRequest;
+import io.quorate.v1.UserRequest;
+import io.quorate.v1.WatchRequest;
+
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Checks the permissions that a request requires, by the names of its keyspaces. This happens
+ * before validation, so that no error tells a user about a keyspace that it may not see. {@link
+ * Demands} has the same rules for commands.
+ *
+ * @param group the group or ring that the call is for
+ */
+record RequestDemands(Privileges user, KnownRights known, GroupId group) {
+
+    boolean areMet(Object request) {
+        return switch (request) {
+            case GetRequest get when isOfBackup(get.getContext()) -> true;
+            case RangeRequest range when isOfBackup(range.getContext()) -> true;
+            case GetRequest get -> covers(Right.READ, keyspace(get.getContext()), get.getKey());
+            case RangeRequest range ->
+                    user.covers(
+                            Right.READ,
+                            keyspace(range.getContext()),
+                            bytes(range.getStart()),
+                            bytes(range.getEnd()));
+            case WatchRequest watch ->
+                    covers(
+                            Right.READ,
+                            keyspace(watch.getContext()),
+                            watch.hasRange(),
+                            watch.getKey(),
+                            watch.getRange());
+            case PutRequest put ->
+                    mayFence(put.getContext())
+                            && mayPut(
+                                    keyspace(put.getContext()),
+                                    put.getKey(),
+                                    put.getLease(),
+                                    put.getReturnPrevious());
+            case DeleteRequest delete ->
+                    mayFence(delete.getContext())
+                            && changes(
+                                    delete.getReturnPrevious(),
+                                    right ->
+                                            covers(
+                                                    right,
+                                                    keyspace(delete.getContext()),
+                                                    delete.hasRange(),
+                                                    delete.getKey(),
+                                                    delete.getRange()));
+            case UpdateRequest update ->
+                    changes(
+                            update.hasIncrement(),
+                            right -> covers(right, keyspace(update.getContext()), update.getKey()));
+            case TxnRequest txn ->
+                    mayFence(txn.getContext())
+                            && user.sees(keyspace(txn.getContext()))
+                            && mayRun(keyspace(txn.getContext()), txn.getTxn());
+            case MultiTxnRequest txn ->
+                    seesAll(txn)
+                            && txn.getPartsList().stream()
+                                    .allMatch(part -> mayRun(keyspace(part), part.getTxn()));
+            case PipelineRequest batch ->
+                    batch.getOperationsList().stream()
+                            .allMatch(operation -> areMet(request(operation)));
+            case SkipRevisionsRequest _ -> user.has(Right.WRITE);
+            case LockRequest lock -> mayLock(lock.getContext(), lock.getName());
+            case CampaignRequest campaign -> mayLock(campaign.getContext(), campaign.getName());
+            case UnlockRequest unlock -> mayUse(unlock.getFence());
+            case ProclaimRequest proclaim -> mayUse(proclaim.getFence());
+            case ResignRequest resign -> mayUse(resign.getFence());
+            case LeaderRequest leader ->
+                    user.covers(
+                            Right.READ,
+                            keyspace(leader.getContext()),
+                            after(leader.getName(), "/"),
+                            after(leader.getName(), "0"));
+            case DescribeKeyspaceRequest describe ->
+                    user.sees(known.keyspace(group, describe.getName()));
+            case SetPasswordRequest password -> user.isRootOr(password.getName());
+            case UserRequest signOut -> user.isRootOr(signOut.getName());
+            case PipelineOperation _ -> true; // It is empty, and fails as invalid.
+            default -> false;
+        };
+    }
+
+    /**
+     * Whether this is a backup's read of a ring, made to find a complete replica. The backup right
+     * suffices, because a snapshot shows all keys anyway.
+     */
+    private boolean isOfBackup(RequestContext read) {
+        return read.getQuorum().getForBackup() && user.has(Right.BACKUP) && !known.hasLog(group);
+    }
+
+    /** The request in an operation of a pipeline, or the operation if it has none. */
+    static Object request(PipelineOperation operation) {
+        return switch (operation.getOperationCase()) {
+            case PUT -> operation.getPut();
+            case DELETE -> operation.getDelete();
+            case TXN -> operation.getTxn();
+            case GET -> operation.getGet();
+            case OPERATION_NOT_SET -> operation;
+        };
+    }
+
+    /**
+     * Whether only the state machine may refuse a request. A write with a sequence number may be a
+     * retry of one applied while its user still had the right, so it must not be answered "not
+     * done" here.
+     */
+    boolean isLeftToTheLog(Object request) {
+        if (request instanceof MultiTxnRequest txn)
+            return txn.getContext().getClientId() != 0 && known.hasLog(group) && seesAll(txn);
+        RequestContext write =
+                switch (request) {
+                    case PutRequest put -> put.getContext();
+                    case DeleteRequest delete -> delete.getContext();
+                    case TxnRequest txn -> txn.getContext();
+                    default -> RequestContext.getDefaultInstance();
+                };
+        return write.getClientId() != 0
+                && known.hasLog(group)
+                && user.sees(keyspace(write))
+                && (!write.hasFence() || user.sees(keyspace(write.getFence())));
+    }
+
+    private boolean seesAll(MultiTxnRequest txn) {
+        return Demands.isSignedIn(user)
+                && txn.getPartsList().stream().allMatch(part -> user.sees(keyspace(part)));
+    }
+
+    private boolean mayRun(int keyspace, Txn txn) {
+        for (Compare compare : txn.getComparesList()) {
+            if (!covers(
+                    Right.READ, keyspace, compare.hasRange(), compare.getKey(), compare.getRange()))
+                return false;
+        }
+        return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
+                .allMatch(operation -> mayRun(keyspace, operation));
+    }
+
+    private boolean mayRun(int keyspace, TxnOperation operation) {
+        TxnPut put = operation.getPut();
+        TxnDelete delete = operation.getDelete();
+        TxnRead read = operation.getRead();
+        return switch (operation.getOperationCase()) {
+            case PUT -> mayPut(keyspace, put.getKey(), put.getLease(), put.getReturnPrevious());
+            case DELETE ->
+                    changes(
+                            delete.getReturnPrevious(),
+                            right ->
+                                    covers(
+                                            right,
+                                            keyspace,
+                                            delete.hasRange(),
+                                            delete.getKey(),
+                                            delete.getRange()));
+            case READ ->
+                    covers(Right.READ, keyspace, read.hasRange(), read.getKey(), read.getRange());
+            case TXN -> mayRun(keyspace, operation.getTxn());
+            case OPERATION_NOT_SET -> true;
+        };
+    }
+
+    private boolean mayPut(int keyspace, ByteString key, long lease, boolean returnsPrevious) {
+        return (lease == 0 || user.has(Right.LEASE))
+                && changes(returnsPrevious, right -> covers(right, keyspace, key));
+    }
+
+    private static boolean changes(boolean returnsPrevious, Predicate<Right> has) {
+        return has.test(Right.WRITE) && (!returnsPrevious || has.test(Right.READ));
+    }
+
+    private boolean mayLock(RequestContext context, ByteString name) {
+        return user.has(Right.LEASE) && user.coversLock(keyspace(context), bytes(name));
+    }
+
+    private boolean mayUse(Fence place) {
+        return user.has(Right.LEASE) && coversLockOf(place);
+    }
+
+    private boolean mayFence(RequestContext write) {
+        return !write.hasFence() || coversLockOf(write.getFence());
+    }
+
+    private boolean coversLockOf(Fence fence) {
+        return user.coversLockOf(keyspace(fence), bytes(fence.getKey()));
+    }
+
+    private boolean covers(
+            Right right, int keyspace, boolean isRange, ByteString key, KeyRange range) {
+        return isRange
+                ? user.covers(right, keyspace, bytes(range.getStart()), bytes(range.getEnd()))
+                : covers(right, keyspace, key);
+    }
+
+    private boolean covers(Right right, int keyspace, ByteString key) {
+        return user.covers(right, keyspace, bytes(key));
+    }
+
+    private int keyspace(RequestContext context) {
+        return known.keyspace(group, context.getKeyspace());
+    }
+
+    private int keyspace(MultiTxnPart part) {
+        return known.keyspace(group, part.getKeyspace());
+    }
+
+    private int keyspace(Fence fence) {
+        return known.keyspace(group, fence.getKeyspace());
+    }
+
+    private static Bytes after(ByteString name, String suffix) {
+        return bytes(name.concat(ByteString.copyFromUtf8(suffix)));
+    }
+
+    private static Bytes bytes(ByteString key) {
+        return Requests.bytes(key);
+    }
+}

@@ -1,0 +1,137 @@
+package io.quorate.auth;
+
+import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.api.ReadCallback;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaPosition;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Tracks how current this node's users and rights are, and catches up with the leader of group 1.
+ * Runs on the event loop.
+ */
+public final class RightsSync {
+
+    /** Is notified when a catch-up ends. */
+    public interface Listener {
+        /**
+         * @param isCurrent whether this node now has all that was committed when it was asked
+         */
+        void caughtUp(boolean isCurrent);
+    }
+
+    /** The limit on waiting calls. A canceled one stays queued, with up to 8 KiB of headers. */
+    private static final int WAITING_MAX = 2_048;
+
+    /**
+     * The limit on the bytes of stream requests that wait here, which no other budget counts. The
+     * last request admitted may exceed it.
+     */
+    static final int WAITING_BYTES_MAX = 4 << 20;
+
+    private final Executor loop;
+    private final Consumer<ReplicaInput> firstGroup;
+    private final LongSupplier clock;
+    private final Optional<Duration> staleMax;
+    private List<Listener> waiting = new ArrayList<>();
+    private long waitingBytes;
+    private boolean isReading;
+    private boolean hasCaughtUp;
+    private long leaderSeenNanos;
+    private volatile boolean isTooStale;
+
+    /**
+     * @param staleMax how long to keep authorizing without a leader; empty for no limit
+     */
+    public RightsSync(
+            Executor loop,
+            Consumer<ReplicaInput> firstGroup,
+            LongSupplier clock,
+            Optional<Duration> staleMax) {
+        this.loop = loop;
+        this.firstGroup = firstGroup;
+        this.clock = clock;
+        this.staleMax = staleMax;
+        this.leaderSeenNanos = clock.getAsLong();
+    }
+
+    /**
+     * Catches up by a linearizable read of group 1. All who ask while one is in flight share the
+     * next, so refused calls cannot flood the mailbox.
+     */
+    public void catchUp(Listener listener) {
+        catchUp(0, listener);
+    }
+
+    /**
+     * @param bytes the size of the request that the listener holds meanwhile
+     */
+    void catchUp(int bytes, Listener listener) {
+        if (waiting.size() >= WAITING_MAX || (bytes > 0 && waitingBytes >= WAITING_BYTES_MAX)) {
+            listener.caughtUp(false);
+            return;
+        }
+        waiting.add(listener);
+        waitingBytes += bytes;
+        if (!isReading) read();
+    }
+
+    private void read() {
+        List<Listener> asked = waiting;
+        waiting = new ArrayList<>();
+        waitingBytes = 0;
+        isReading = true;
+        var callback =
+                new ReadCallback() {
+                    @Override
+                    public void serve(KeyValueMachine state, ReplicaPosition position) {
+                        ended(asked, true);
+                    }
+
+                    @Override
+                    public void failed(Failure failure) {
+                        ended(asked, false);
+                    }
+                };
+        firstGroup.accept(new ReplicaInput.Read(ReplicaInput.ReadLevel.LINEARIZABLE, callback));
+    }
+
+    /**
+     * Notifies the listeners after this event loop iteration, at whose end the other groups learn
+     * the new rights.
+     */
+    private void ended(List<Listener> asked, boolean isCurrent) {
+        loop.execute(
+                () -> {
+                    isReading = false;
+                    hasCaughtUp |= isCurrent;
+                    if (isCurrent) tick(true);
+                    if (!waiting.isEmpty()) read();
+                    asked.forEach(listener -> listener.caughtUp(isCurrent));
+                });
+    }
+
+    /** Whether this process has ever caught up. */
+    boolean hasCaughtUp() {
+        return hasCaughtUp;
+    }
+
+    void tick(boolean followsLeader) {
+        long now = clock.getAsLong();
+        if (followsLeader) leaderSeenNanos = now;
+        isTooStale = staleMax.isPresent() && now - leaderSeenNanos > staleMax.get().toNanos();
+    }
+
+    /** Whether the node has lacked a leader for too long to trust the rights that it knows. */
+    public boolean isTooStale() {
+        return isTooStale;
+    }
+}

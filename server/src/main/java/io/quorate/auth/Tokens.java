@@ -1,0 +1,244 @@
+package io.quorate.auth;
+
+import io.grpc.StatusRuntimeException;
+import io.quorate.core.Bytes;
+import io.quorate.core.access.Accounts;
+import io.quorate.core.access.Caller;
+import io.quorate.core.store.RowReader;
+import io.quorate.core.store.RowWriter;
+
+import java.security.GeneralSecurityException;
+import java.security.InvalidKeyException;
+import java.security.KeyFactory;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.Signature;
+import java.security.SignatureException;
+import java.security.spec.InvalidKeySpecException;
+import java.security.spec.X509EncodedKeySpec;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Signs and verifies tokens with Ed25519, on a worker thread. Each process generates its own
+ * signing key and keeps it only in memory, so neither a disk nor a backup can forge a token. A
+ * token holds the cluster's id, the public key, the epoch, the user, its generation and the expiry,
+ * and then the signature. Call on the event loop.
+ */
+public final class Tokens {
+
+    public static final Duration LIFETIME = Duration.ofHours(1);
+
+    static final String PREFIX = "qt_";
+
+    /** How a token expires. */
+    public enum Expiry {
+        /** A {@link #LIFETIME} after the sign-in. */
+        FIXED(PREFIX),
+        /** At each member, a {@link #LIFETIME} after the sign-in or its last use there. */
+        SLIDING("qs_");
+
+        private final String prefix;
+
+        Expiry(String prefix) {
+            this.prefix = prefix;
+        }
+    }
+
+    private static final String ALGORITHM = "Ed25519";
+    private static final int CHARACTERS_MAX = 512;
+
+    /**
+     * The limit on queued tokens: about a second of work, and enough for the clients of a member
+     * that has just restarted.
+     */
+    private static final int WAITING_MAX = 1_024;
+
+    /** The size of the cache of verified tokens. Each takes about 400 bytes. */
+    private static final int VERIFIED_MAX = 16_384;
+
+    /** A token that is not verified yet. */
+    record Signed(
+            String text,
+            long clusterId,
+            Bytes publicKey,
+            Credential.Token claims,
+            Bytes signature) {}
+
+    private record Waiter(Consumer<StatusRuntimeException> refused, Consumer<Credential> then) {}
+
+    private final long clusterId;
+    private final InstantSource clock;
+    private final CryptoWorker worker;
+    private final Throttle throttle;
+    private final RecentlyUsed<String, Credential> verified = new RecentlyUsed<>(VERIFIED_MAX);
+
+    /** The calls that wait for each token's signature. A client may send thousands at once. */
+    private final Map<String, List<Waiter>> verifying = new HashMap<>();
+
+    /** The signing key, which the worker generates for the first token. */
+    private volatile Optional<KeyPair> key = Optional.empty();
+
+    Tokens(long clusterId, Executor loop, InstantSource clock, LongSupplier nanos) {
+        this.clusterId = clusterId;
+        this.clock = clock;
+        this.worker = new CryptoWorker("tokens", WAITING_MAX, loop);
+        this.throttle = Throttle.ofSignIns(nanos);
+    }
+
+    /** The key that verifies this process's tokens, once it has signed one. */
+    public Optional<Bytes> publicKey() {
+        return key.map(pair -> Bytes.wrap(pair.getPublic().getEncoded()));
+    }
+
+    public void issue(
+            Expiry expiry,
+            long epoch,
+            Caller caller,
+            Consumer<StatusRuntimeException> refused,
+            Consumer<String> then) {
+        var claims =
+                Credential.Token.of(expiry, epoch, caller, clock.millis() + LIFETIME.toMillis());
+        worker.run(
+                () -> Secrets.jdk(() -> sign(claims)),
+                refused,
+                token -> {
+                    verified.put(token, claims);
+                    then.accept(token);
+                });
+    }
+
+    private String sign(Credential.Token claims) throws GeneralSecurityException {
+        if (key.isEmpty())
+            key = Optional.of(KeyPairGenerator.getInstance(ALGORITHM).generateKeyPair());
+        RowWriter token = content(clusterId, publicKey().orElseThrow(), claims);
+        var signature = Signature.getInstance(ALGORITHM);
+        signature.initSign(key.orElseThrow().getPrivate());
+        signature.update(signed(token, claims));
+        return claims.expiry().prefix
+                + Secrets.base64(token.raw(Bytes.wrap(signature.sign())).done().toArray());
+    }
+
+    /**
+     * The bytes to sign. They include a sliding token's prefix, so that a fixed token cannot be
+     * turned into a sliding one.
+     */
+    private static byte[] signed(RowWriter content, Credential.Token claims) {
+        if (claims.expiry() == Expiry.FIXED) return content.done().toArray();
+        return new RowWriter(160).text(claims.expiry().prefix).raw(content.done()).done().toArray();
+    }
+
+    private static RowWriter content(long clusterId, Bytes publicKey, Credential.Token claims) {
+        return new RowWriter(160)
+                .fixedLong(clusterId)
+                .sized(publicKey)
+                .varint(claims.epoch())
+                .varint(claims.caller().user())
+                .varint(claims.caller().generation())
+                .varint(claims.expiresMillis());
+    }
+
+    /** A token's cached claims, if it was verified before. */
+    Optional<Credential> verified(String text) {
+        return verified.get(text);
+    }
+
+    /** Empty unless the text has the form of a token of this cluster. */
+    Optional<Signed> parse(String text) {
+        Expiry expiry = text.startsWith(PREFIX) ? Expiry.FIXED : Expiry.SLIDING;
+        if (!text.startsWith(expiry.prefix) || text.length() > CHARACTERS_MAX)
+            return Optional.empty();
+        try {
+            Bytes bytes =
+                    Bytes.wrap(
+                            Base64.getUrlDecoder().decode(text.substring(expiry.prefix.length())));
+            return RowReader.untrusted(
+                            bytes,
+                            from ->
+                                    new Signed(
+                                            text,
+                                            from.fixedLong(),
+                                            from.sized(),
+                                            Credential.Token.of(
+                                                    expiry,
+                                                    from.varint(),
+                                                    new Caller(from.varint(), from.varint()),
+                                                    from.varint()),
+                                            from.rest()))
+                    .filter(token -> token.clusterId() == clusterId);
+        } catch (IllegalArgumentException noBase64) {
+            return Optional.empty();
+        }
+    }
+
+    /** Whether the token's public key is the signing key of a member. */
+    boolean hasKnownKey(Signed token, Accounts accounts) {
+        return accounts.signingKeys().contains(token.publicKey())
+                || publicKey().equals(Optional.of(token.publicKey()));
+    }
+
+    /** Verifies the signature of a token whose key is known. */
+    void verify(
+            Signed token,
+            String address,
+            Consumer<StatusRuntimeException> refused,
+            Consumer<Credential> then) {
+        Optional<StatusRuntimeException> throttled = throttle.whyNot(address);
+        if (throttled.isPresent()) {
+            refused.accept(throttled.get());
+            return;
+        }
+        List<Waiter> waiters = verifying.computeIfAbsent(token.text(), _ -> new ArrayList<>());
+        waiters.add(new Waiter(refused, then));
+        if (waiters.size() > 1) return;
+        worker.run(
+                () -> Secrets.jdk(() -> isGenuine(token)),
+                why -> verifying.remove(token.text()).forEach(its -> its.refused().accept(why)),
+                isGenuine -> {
+                    if (isGenuine) verified.put(token.text(), token.claims());
+                    else throttle.charge(address);
+                    Credential found = isGenuine ? token.claims() : new Credential.Invalid();
+                    verifying.remove(token.text()).forEach(its -> its.then().accept(found));
+                });
+    }
+
+    private static boolean isGenuine(Signed token) throws GeneralSecurityException {
+        var signature = Signature.getInstance(ALGORITHM);
+        try {
+            signature.initVerify(
+                    KeyFactory.getInstance(ALGORITHM)
+                            .generatePublic(new X509EncodedKeySpec(token.publicKey().toArray())));
+            signature.update(
+                    signed(
+                            content(token.clusterId(), token.publicKey(), token.claims()),
+                            token.claims()));
+            return signature.verify(token.signature().toArray());
+        } catch (SignatureException | InvalidKeySpecException | InvalidKeyException malformed) {
+            return false;
+        }
+    }
+
+    /** Whether a token has expired. The check counts as a use, and renews a sliding token. */
+    boolean hasExpired(Credential.Token token) {
+        long now = clock.millis();
+        if (token.renewedUntilMillis().isEmpty()) return now >= token.expiresMillis();
+        AtomicLong until = token.renewedUntilMillis().get();
+        if (now >= until.get()) return true;
+        until.accumulateAndGet(now + LIFETIME.toMillis(), Math::max);
+        return false;
+    }
+
+    void stop() {
+        worker.stop();
+    }
+}

@@ -1,0 +1,46 @@
+package io.quorate.auth.audit;
+
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+
+/** The state shared by all audited calls of a node. Used on the event loop. */
+public final class AuditLog {
+
+    /**
+     * The heap limit for pipelined operations that await their results. A forwarding follower reads
+     * far ahead. Operations beyond the limit get no audit line, and count as lost.
+     */
+    private static final long PENDING_BYTES_MAX = 16 << 20;
+
+    private final AuditFile file;
+    private final Executor loop;
+    private long pendingBytes;
+
+    public AuditLog(AuditFile file, Executor loop) {
+        this.file = file;
+        this.loop = loop;
+    }
+
+    public AuditFile file() {
+        return file;
+    }
+
+    /** Runs a task on the event loop, in order of submission. Any thread may call this. */
+    void onLoop(Runnable task) {
+        try {
+            loop.execute(task);
+        } catch (RejectedExecutionException stopped) {
+            file.lose(1);
+        }
+    }
+
+    boolean reserve(int bytes) {
+        if (pendingBytes + bytes > PENDING_BYTES_MAX) return false;
+        pendingBytes += bytes;
+        return true;
+    }
+
+    void release(int bytes) {
+        pendingBytes -= bytes;
+    }
+}

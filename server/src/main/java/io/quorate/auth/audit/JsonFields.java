@@ -1,0 +1,36 @@
+package io.quorate.auth.audit;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+
+/** Writes JSON fields in pure ASCII, so that no parser sees a line break inside a value. */
+final class JsonFields {
+
+    private static final JsonFactory FACTORY =
+            JsonFactory.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
+
+    private JsonFields() {}
+
+    /** Writes the fields of an object. */
+    interface Content {
+        void writeTo(JsonGenerator json) throws IOException;
+    }
+
+    /** The fields without the braces of their object, so that commas can join them with others. */
+    static String of(Content content) {
+        var text = new StringWriter(128);
+        try (JsonGenerator json = FACTORY.createGenerator(text)) {
+            json.writeStartObject();
+            content.writeTo(json);
+            json.writeEndObject();
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        return text.getBuffer().substring(1, text.getBuffer().length() - 1);
+    }
+}

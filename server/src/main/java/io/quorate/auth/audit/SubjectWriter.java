@@ -1,0 +1,198 @@
+package io.quorate.auth.audit;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+
+import io.quorate.core.command.Keyspaces;
+import io.quorate.v1.CampaignRequest;
+import io.quorate.v1.DeleteRequest;
+import io.quorate.v1.Fence;
+import io.quorate.v1.GetRequest;
+import io.quorate.v1.KeyRange;
+import io.quorate.v1.LeaderRequest;
+import io.quorate.v1.LockRequest;
+import io.quorate.v1.ProclaimRequest;
+import io.quorate.v1.PutRequest;
+import io.quorate.v1.RangeRequest;
+import io.quorate.v1.RequestContext;
+import io.quorate.v1.ResignRequest;
+import io.quorate.v1.TxnRequest;
+import io.quorate.v1.UnlockRequest;
+import io.quorate.v1.UpdateRequest;
+import io.quorate.v1.WatchRequest;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+
+/** Writes the keyspace, keys or other objects that a request names into an audit line. */
+final class SubjectWriter {
+
+    /**
+     * The allowlist of fields to log from requests that have no case of their own below. A new
+     * field, which may hold a value or a secret, is not logged until it is added here.
+     */
+    private static final Set<String> NAMING =
+            Set.of(
+                    "compares",
+                    "success",
+                    "failure",
+                    "put",
+                    "delete",
+                    "read",
+                    "txn",
+                    "key",
+                    "range",
+                    "start",
+                    "end",
+                    "keyspace",
+                    "name",
+                    "lease",
+                    "revision",
+                    "members",
+                    "replacement",
+                    "id",
+                    "ids",
+                    "peer_address",
+                    "to",
+                    "parts",
+                    "voters",
+                    "force",
+                    "dry_run",
+                    "site",
+                    "allow_torn",
+                    "accept_data_loss",
+                    "role",
+                    "roles",
+                    "grants",
+                    "right",
+                    "key_name",
+                    "fingerprint");
+
+    /** The limit on bytes of names and keys per line. A range of two longest keys fits. */
+    private static final int BYTES_MAX = 32 << 10;
+
+    /** The bytes charged per field or list element, so that many empty ones are limited too. */
+    private static final int FIELD_BYTES = 16;
+
+    private final JsonGenerator json;
+    private int bytesLeft = BYTES_MAX;
+
+    SubjectWriter(JsonGenerator json) {
+        this.json = json;
+    }
+
+    void write(Object request) throws IOException {
+        switch (request) {
+            case GetRequest get -> key(get.getContext(), get.getKey());
+            case PutRequest put -> key(put.getContext(), put.getKey());
+            case UpdateRequest update -> key(update.getContext(), update.getKey());
+            case DeleteRequest delete when delete.hasRange() ->
+                    range(delete.getContext(), delete.getRange());
+            case DeleteRequest delete -> key(delete.getContext(), delete.getKey());
+            case WatchRequest watch when watch.hasRange() ->
+                    range(watch.getContext(), watch.getRange());
+            case WatchRequest watch -> key(watch.getContext(), watch.getKey());
+            case RangeRequest range ->
+                    range(
+                            range.getContext(),
+                            KeyRange.newBuilder()
+                                    .setStart(range.getStart())
+                                    .setEnd(range.getEnd())
+                                    .build());
+            case LockRequest lock -> key(lock.getContext(), lock.getName());
+            case CampaignRequest campaign -> key(campaign.getContext(), campaign.getName());
+            case LeaderRequest leader -> key(leader.getContext(), leader.getName());
+            case UnlockRequest unlock -> fence(unlock.getFence());
+            case ProclaimRequest proclaim -> fence(proclaim.getFence());
+            case ResignRequest resign -> fence(resign.getFence());
+            case TxnRequest txn -> {
+                keyspace(txn.getContext().getKeyspace());
+                details(txn.getTxn());
+            }
+            case Message other -> details(other);
+            default -> {}
+        }
+        if (bytesLeft < 0) json.writeBooleanField("truncated", true);
+    }
+
+    private void key(RequestContext context, ByteString key) throws IOException {
+        keyspace(context.getKeyspace());
+        bytes("key", key);
+    }
+
+    private void range(RequestContext context, KeyRange range) throws IOException {
+        key(context, range.getStart());
+        bytes("end", range.getEnd());
+    }
+
+    private void fence(Fence fence) throws IOException {
+        keyspace(fence.getKeyspace());
+        bytes("key", fence.getKey());
+    }
+
+    private void keyspace(String name) throws IOException {
+        json.writeFieldName("keyspace");
+        value(name.isEmpty() ? Keyspaces.DEFAULT_NAME : name);
+    }
+
+    private void details(Message request) throws IOException {
+        if (naming(request).isEmpty()) return;
+        json.writeFieldName("request");
+        value(request);
+    }
+
+    private static List<FieldDescriptor> naming(Message message) {
+        return message.getAllFields().keySet().stream()
+                .filter(field -> NAMING.contains(field.getName()))
+                .toList();
+    }
+
+    private void value(Object value) throws IOException {
+        bytesLeft -= FIELD_BYTES;
+        switch (value) {
+            case Message message -> object(message);
+            case List<?> elements -> {
+                json.writeStartArray();
+                for (int i = 0; i < elements.size() && bytesLeft >= 0; i++) value(elements.get(i));
+                json.writeEndArray();
+            }
+            case String text -> json.writeString(text.substring(0, take(text.length())));
+            case EnumValueDescriptor constant -> json.writeString(constant.getName());
+            case Boolean claim -> json.writeBoolean(claim);
+            // A string, as in protobuf's JSON, because many parsers round large numbers.
+            case Long number -> json.writeString(Long.toUnsignedString(number));
+            default -> json.writeString(value.toString());
+        }
+    }
+
+    private void object(Message message) throws IOException {
+        json.writeStartObject();
+        for (FieldDescriptor field : naming(message)) {
+            if (bytesLeft < 0) break;
+            if (message.getField(field) instanceof ByteString key) {
+                bytes(field.getName(), key);
+            } else {
+                json.writeFieldName(field.getName());
+                value(message.getField(field));
+            }
+        }
+        json.writeEndObject();
+    }
+
+    private void bytes(String name, ByteString all) throws IOException {
+        ByteString bytes = all.substring(0, take(all.size()));
+        if (bytes.isValidUtf8()) json.writeStringField(name, bytes.toStringUtf8());
+        else json.writeBinaryField(name + "_base64", bytes.toByteArray());
+    }
+
+    /** Charges bytes to the line's budget, and returns how many of them may be written. */
+    private int take(int wanted) {
+        int granted = Math.clamp(bytesLeft, 0, wanted);
+        bytesLeft -= wanted;
+        return granted;
+    }
+}

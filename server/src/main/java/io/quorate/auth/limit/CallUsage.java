@@ -1,0 +1,99 @@
+package io.quorate.auth.limit;
+
+import io.grpc.ServerCall;
+import io.grpc.StatusRuntimeException;
+import io.quorate.call.memory.CallMeter;
+import io.quorate.v1.PipelineResponse;
+
+import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.Queue;
+
+/**
+ * What one call uses of its user's limits. Requests arrive on the event loop and responses on any
+ * thread, so it is guarded by the lock of the user's {@code UserUsage}.
+ */
+public final class CallUsage {
+
+    private final UserLimiter limiter;
+    private final UserUsage user;
+    private final ServerCall<?, ?> call;
+    private final InetSocketAddress connection;
+
+    /** The requests that hold memory until all their operations are answered, the oldest first. */
+    private final Queue<RequestCost> unanswered = new ArrayDeque<>();
+
+    /** How many operations of the {@code unanswered} requests already have a response. */
+    private long answered;
+
+    private long unreadBytes;
+    private boolean isWatch;
+    private boolean isEnded;
+
+    CallUsage(
+            UserLimiter limiter,
+            UserUsage user,
+            ServerCall<?, ?> call,
+            InetSocketAddress connection) {
+        this.limiter = limiter;
+        this.user = user;
+        this.call = call;
+        this.connection = connection;
+    }
+
+    /** Counts a request, or else returns its refusal. */
+    public Optional<StatusRuntimeException> admit(Object request, CallMeter meter) {
+        RequestCost cost = RequestCost.of(call.getMethodDescriptor().getType(), request, meter);
+        long now = limiter.nowNanos();
+        synchronized (user) {
+            Optional<UserUsage.Excess> excess = user.excess(cost, connection, now);
+            if (excess.isPresent()) return excess.map(limiter::refusal);
+            limiter.connect(user, call, connection);
+            user.charge(cost, now);
+            if (cost.kind() == RequestCost.Kind.WATCH && !isWatch) {
+                isWatch = true;
+                user.addWatches(1);
+            }
+            unanswered.add(cost);
+            user.addRequestBytes(cost.memoryBytes());
+            return Optional.empty();
+        }
+    }
+
+    /** Counts a response, before it is handed to the connection. */
+    public void sent(Object response) {
+        int bytes = RequestCost.bytesOf(response);
+        synchronized (user) {
+            if (isEnded) return;
+            if (call.isReady()) drained();
+            user.chargeBytes(bytes, limiter.nowNanos());
+            user.addResponseBytes(bytes);
+            unreadBytes += bytes;
+            answered += response instanceof PipelineResponse batch ? batch.getResultsCount() : 1;
+            while (!unanswered.isEmpty() && unanswered.element().operations() <= answered) {
+                answered -= unanswered.element().operations();
+                user.addRequestBytes(-unanswered.remove().memoryBytes());
+            }
+        }
+    }
+
+    /** Releases the memory of the responses so far, which the connection has now sent. */
+    public void drained() {
+        synchronized (user) {
+            user.addResponseBytes(-unreadBytes);
+            unreadBytes = 0;
+        }
+    }
+
+    /** Gives back all that the call holds. */
+    public void ended() {
+        synchronized (user) {
+            if (isEnded) return;
+            isEnded = true;
+            drained();
+            while (!unanswered.isEmpty()) user.addRequestBytes(-unanswered.remove().memoryBytes());
+            if (isWatch) user.addWatches(-1);
+        }
+    }
+}

@@ -1,0 +1,38 @@
+package io.quorate.auth.limit;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A token bucket with one second's burst. It may go into debt, so a request of any size passes, and
+ * the next one waits longer. Not thread-safe: its owner locks.
+ */
+final class Rate {
+
+    private static final long BURST_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Caps the debt. Watches are charged but never slowed, so it could grow without end. */
+    private static final long DEBT_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
+
+    private final double nanosPerUnit;
+
+    /** When the bucket is full again. */
+    private long fullNanos;
+
+    /**
+     * @param perSecond 0 for no limit
+     */
+    Rate(long perSecond, long nowNanos) {
+        this.nanosPerUnit = perSecond == 0 ? 0 : (double) BURST_NANOS / perSecond;
+        this.fullNanos = nowNanos;
+    }
+
+    /** How long until the bucket has a token; 0 if it has one now. */
+    long waitNanos(long nowNanos) {
+        return Math.max(0, fullNanos - nowNanos - BURST_NANOS + 1);
+    }
+
+    void take(long units, long nowNanos) {
+        double debt = Math.max(0, fullNanos - nowNanos) + Math.ceil(units * nanosPerUnit);
+        fullNanos = nowNanos + (long) Math.min(debt, (double) DEBT_NANOS_MAX);
+    }
+}

@@ -1,0 +1,88 @@
+package io.quorate.auth.limit;
+
+import io.grpc.ServerCall;
+import io.grpc.StatusRuntimeException;
+import io.quorate.call.AccessErrors;
+import io.quorate.call.CallListener;
+import io.quorate.call.memory.CallMemory;
+import io.quorate.transport.ConnectionTracker;
+import io.quorate.transport.RemoteEnd;
+
+import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
+
+/**
+ * Enforces the per-user limits at the client port. A forwarded call was already counted by the
+ * member that received it. Runs on the event loop.
+ */
+public final class UserLimiter {
+
+    private final UserLimits limits;
+    private final CallMemory memory;
+    private final ConnectionTracker connections;
+    private final CallListener calls;
+    private final LongSupplier clock;
+    private final Map<Long, UserUsage> users = new HashMap<>();
+
+    /**
+     * @param clock monotonic, in nanoseconds
+     */
+    public UserLimiter(
+            UserLimits limits,
+            CallMemory memory,
+            ConnectionTracker connections,
+            CallListener calls,
+            LongSupplier clock) {
+        this.limits = limits;
+        this.memory = memory;
+        this.connections = connections;
+        this.calls = calls;
+        this.clock = clock;
+    }
+
+    /** Begins to count a call of the user with this number. */
+    public CallUsage open(long user, ServerCall<?, ?> call) {
+        UserUsage usage =
+                users.computeIfAbsent(
+                        user,
+                        _ ->
+                                new UserUsage(
+                                        limits,
+                                        memory.requests().bytesMax(),
+                                        memory.responses().bytesMax(),
+                                        nowNanos()));
+        return new CallUsage(this, usage, call, RemoteEnd.of(call).address());
+    }
+
+    /** Forgets the users that were deleted. */
+    public void retain(LongPredicate exists) {
+        users.keySet().removeIf(user -> !exists.test(user));
+    }
+
+    long nowNanos() {
+        return clock.getAsLong();
+    }
+
+    /** Counts a connection against a user, from the user's first call on it until it closes. */
+    void connect(UserUsage user, ServerCall<?, ?> call, InetSocketAddress from) {
+        if (!user.connected(from)) return;
+        Runnable closed =
+                () -> {
+                    synchronized (user) {
+                        user.disconnected(from);
+                    }
+                };
+        connections
+                .of(call)
+                .ifPresentOrElse(open -> open.closeFuture().addListener(_ -> closed.run()), closed);
+    }
+
+    StatusRuntimeException refusal(UserUsage.Excess excess) {
+        calls.refused(excess.limit());
+        return AccessErrors.tooMany(
+                excess.what() + " of this user at this member", excess.retryAfterMs());
+    }
+}

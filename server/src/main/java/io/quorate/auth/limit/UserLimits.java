@@ -1,0 +1,19 @@
+package io.quorate.auth.limit;
+
+/**
+ * The limits for each user at this member. 0 means no limit.
+ *
+ * @param requestsPerSecond each operation of a pipeline counts as a request
+ * @param bytesPerSecond of requests and responses together
+ * @param watches open watches, including observers of elections
+ * @param memoryPercent the user's share of the request budget, and of the response budget
+ */
+public record UserLimits(
+        long requestsPerSecond,
+        long bytesPerSecond,
+        long connections,
+        long watches,
+        long memoryPercent) {
+
+    public static final UserLimits NONE = new UserLimits(0, 0, 0, 0, 0);
+}

@@ -1,0 +1,113 @@
+package io.quorate.auth.limit;
+
+import io.quorate.call.CallListener.Refusal;
+
+import java.net.InetSocketAddress;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/** One user's current resource usage at this member. Callers synchronize on it. */
+final class UserUsage {
+
+    /** The retry delay at the connection or watch limit; a guess, as those may stay open. */
+    private static final long PLACE_RETRY_MILLIS = 1_000;
+
+    private static final long MEMORY_RETRY_MILLIS = 20;
+
+    /** A limit that is reached. */
+    record Excess(Refusal limit, String what, long retryAfterMs) {}
+
+    private final UserLimits limits;
+    private final long requestBytesMax;
+    private final long responseBytesMax;
+    private final Rate requests;
+    private final Rate renewals;
+    private final Rate bytes;
+    private final Set<InetSocketAddress> connections = new HashSet<>();
+    private long watches;
+    private long requestBytes;
+    private long responseBytes;
+
+    /**
+     * @param requestBudget the bytes that the requests of all users may hold
+     * @param responseBudget the same for responses
+     */
+    UserUsage(UserLimits limits, long requestBudget, long responseBudget, long nowNanos) {
+        this.limits = limits;
+        this.requestBytesMax = requestBudget / 100 * limits.memoryPercent();
+        this.responseBytesMax = responseBudget / 100 * limits.memoryPercent();
+        this.requests = new Rate(limits.requestsPerSecond(), nowNanos);
+        this.renewals = new Rate(limits.requestsPerSecond(), nowNanos);
+        this.bytes = new Rate(limits.bytesPerSecond(), nowNanos);
+    }
+
+    /** The limit that a request would exceed, if any. */
+    Optional<Excess> excess(RequestCost cost, InetSocketAddress connection, long nowNanos) {
+        if (!connections.contains(connection)
+                && isReached(connections.size(), limits.connections())) {
+            return excess(Refusal.USER_CONNECTIONS, "connections", PLACE_RETRY_MILLIS);
+        }
+        if (cost.kind() == RequestCost.Kind.RENEWAL) {
+            return excess(renewals, Refusal.USER_REQUESTS, "renewals a second", nowNanos);
+        }
+        if (cost.kind() == RequestCost.Kind.WATCH && isReached(watches, limits.watches())) {
+            return excess(Refusal.USER_WATCHES, "watches", PLACE_RETRY_MILLIS);
+        }
+        if (isReached(requestBytes, requestBytesMax)) {
+            return excess(Refusal.USER_MEMORY, "bytes of unanswered requests", MEMORY_RETRY_MILLIS);
+        }
+        if (isReached(responseBytes, responseBytesMax)) {
+            return excess(Refusal.USER_MEMORY, "bytes of unread responses", MEMORY_RETRY_MILLIS);
+        }
+        return excess(requests, Refusal.USER_REQUESTS, "requests a second", nowNanos)
+                .or(() -> excess(bytes, Refusal.USER_BYTES, "bytes a second", nowNanos));
+    }
+
+    private static boolean isReached(long used, long max) {
+        return max > 0 && used >= max;
+    }
+
+    private static Optional<Excess> excess(Rate rate, Refusal limit, String what, long nowNanos) {
+        long waitNanos = rate.waitNanos(nowNanos);
+        return waitNanos == 0
+                ? Optional.empty()
+                : excess(limit, what, TimeUnit.NANOSECONDS.toMillis(waitNanos) + 1);
+    }
+
+    private static Optional<Excess> excess(Refusal limit, String what, long retryAfterMs) {
+        return Optional.of(new Excess(limit, what, retryAfterMs));
+    }
+
+    void charge(RequestCost cost, long nowNanos) {
+        (cost.kind() == RequestCost.Kind.RENEWAL ? renewals : requests)
+                .take(cost.operations(), nowNanos);
+        chargeBytes(cost.bytes(), nowNanos);
+    }
+
+    void chargeBytes(long count, long nowNanos) {
+        bytes.take(count, nowNanos);
+    }
+
+    /** Records a connection. Returns true if it is new and connections are limited. */
+    boolean connected(InetSocketAddress connection) {
+        return limits.connections() > 0 && connections.add(connection);
+    }
+
+    void disconnected(InetSocketAddress connection) {
+        connections.remove(connection);
+    }
+
+    void addWatches(int change) {
+        watches += change;
+    }
+
+    void addRequestBytes(long change) {
+        requestBytes += change;
+    }
+
+    void addResponseBytes(long change) {
+        responseBytes += change;
+    }
+}

@@ -1,0 +1,31 @@
+package io.quorate.call;
+
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
+import io.quorate.replica.api.Failure;
+import io.quorate.transport.Responses;
+
+/** Notifies a caller, once, of why its request failed. */
+public interface FailureCallback {
+
+    /** The replica could not serve the request. */
+    void failed(Failure why);
+
+    /** The request breaks a rule, which the status names. */
+    void refused(StatusRuntimeException why);
+
+    /** A callback that ends a call with the failure. */
+    static FailureCallback of(StreamObserver<?> call, GrpcErrors failures) {
+        return new FailureCallback() {
+            @Override
+            public void failed(Failure why) {
+                Responses.fail(call, failures.of(why));
+            }
+
+            @Override
+            public void refused(StatusRuntimeException why) {
+                Responses.fail(call, why);
+            }
+        };
+    }
+}

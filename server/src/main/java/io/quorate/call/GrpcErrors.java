@@ -1,0 +1,425 @@
+package io.quorate.call;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.rpc.Status;
+
+import io.grpc.Metadata;
+import io.grpc.Status.Code;
+import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.StatusProto;
+import io.quorate.core.InvariantViolation;
+import io.quorate.core.NodeId;
+import io.quorate.core.access.Access;
+import io.quorate.core.command.ClusterVersion;
+import io.quorate.core.command.Limits;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
+import io.quorate.core.engine.Refusal;
+import io.quorate.peer.PeerDirectory;
+import io.quorate.replica.api.Failure;
+import io.quorate.replica.watch.WatchEnd;
+import io.quorate.v1.ErrorDetail;
+import io.quorate.v1.ErrorReason;
+import io.quorate.v1.LeaderHint;
+import io.quorate.v1.OperationOutcome;
+import io.quorate.v1.ResponseHeader;
+
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Translates failures, such as overload or a missing leader, to gRPC statuses with typed error
+ * details.
+ */
+public final class GrpcErrors {
+
+    /** How long a client should wait after it met a full queue or no leader, in milliseconds. */
+    public static final long RETRY_AFTER_MS = 20;
+
+    private static final String WATCHES = "watches";
+
+    /** The longest message of a status, because headers have only 8 KiB. */
+    private static final int MESSAGE_CHARACTERS_MAX = 400;
+
+    /** The retry delay while states diverge. A comparison or two settles most divergences. */
+    private static final long DIVERGED_RETRY_AFTER_MS = 500;
+
+    private final PeerDirectory directory;
+    private final GroupId group;
+    private final String ofGroup;
+
+    /** Creates the error translator for group 1, and for the node as a whole. */
+    public GrpcErrors(PeerDirectory directory) {
+        this(directory, GroupId.FIRST);
+    }
+
+    public GrpcErrors(PeerDirectory directory, GroupId group) {
+        this.directory = directory;
+        this.group = group;
+        this.ofGroup = group.isFirst() ? "" : " of group " + group.value();
+    }
+
+    /** Throws a gRPC error unless the call is for group 1. */
+    public void requireFirstGroup() {
+        if (!group.isFirst()) throw unsupported("only group 1 takes this request; not done");
+    }
+
+    /** The group whose failures these are. */
+    public GroupId group() {
+        return group;
+    }
+
+    public StatusRuntimeException of(Failure failure) {
+        return switch (failure) {
+            case Failure.NotLeader notLeader -> notLeader(notLeader.leader());
+            case Failure.Overloaded overloaded ->
+                    status(
+                            Code.RESOURCE_EXHAUSTED,
+                            overloaded.equals(Failure.Overloaded.BACKUP)
+                                    ? "transactions across groups pause for a backup; not done"
+                                    : overloaded(overloaded.queue()),
+                            notDone(ErrorReason.OVERLOADED).setRetryAfterMs(RETRY_AFTER_MS));
+            case Failure.OutOfOrder _ ->
+                    status(
+                            Code.ABORTED,
+                            "an earlier operation, which has to take effect first, was not done;"
+                                    + " not done",
+                            notDone(ErrorReason.OVERLOADED).setRetryAfterMs(RETRY_AFTER_MS));
+            case Failure.KeyLocked _ -> keyLocked();
+            case Failure.NoState _ ->
+                    status(
+                            Code.UNAVAILABLE,
+                            "this member has no data yet, and waits for the others to send or"
+                                    + " confirm it; not done",
+                            behind(Optional.empty()));
+            case Failure.DiskStalled _ ->
+                    status(
+                            Code.UNAVAILABLE,
+                            "this member's disk hangs, so it cannot catch up; not done",
+                            notDone(ErrorReason.NOT_CONFIRMED));
+            case Failure.VersionTooOld _ ->
+                    status(
+                            Code.UNAVAILABLE,
+                            "bulk deletes, writes of more than 1 MiB and leases of more than 30"
+                                    + " days need cluster version "
+                                    + ClusterVersion.WITH_HIGHER_LIMITS
+                                    + ": finish the upgrade; not done",
+                            notDone(ErrorReason.NOT_CONFIRMED).setRetryAfterMs(RETRY_AFTER_MS));
+            case Failure.NotConfirmed _ ->
+                    status(
+                            Code.UNAVAILABLE,
+                            "no majority"
+                                    + ofGroup
+                                    + " confirmed in time that the answer would be current;"
+                                    + " not done",
+                            notDone(ErrorReason.NOT_CONFIRMED));
+            case Failure.FutureRevision future ->
+                    futureRevision(future.revision(), future.newest());
+            case Failure.Compacted(long revision, long compacted) ->
+                    compacted("revision " + revision + " was compacted away", compacted);
+            case Failure.Behind behind ->
+                    status(
+                            Code.UNAVAILABLE,
+                            "this member is behind the session: it has reached "
+                                    + behind.here()
+                                    + ", and the session needs "
+                                    + behind.floor(),
+                            behind(behind.better()));
+            case Failure.OtherEpoch other ->
+                    otherEpoch(other.floor().epoch(), other.here().epoch());
+            case Failure.FutureFloor future ->
+                    status(
+                            Code.OUT_OF_RANGE,
+                            "the session's token contains "
+                                    + future.floor()
+                                    + ", and the cluster has only reached "
+                                    + future.here()
+                                    + ": begin a new session",
+                            notDone(ErrorReason.FUTURE_FLOOR));
+            case Failure.NoSpace _ ->
+                    status(
+                            Code.RESOURCE_EXHAUSTED,
+                            "the leader's disk is full; not done",
+                            notDone(ErrorReason.NO_SPACE));
+            case Failure.StateCorrupt _ ->
+                    status(
+                            Code.UNAVAILABLE,
+                            "this member's data is wrong and is being replaced: ask another member;"
+                                    + " not done",
+                            notDone(ErrorReason.STATE_UNSOUND));
+            case Failure.StatesDiverged _ ->
+                    status(
+                            Code.UNAVAILABLE,
+                            "the members' states differ, and no majority agrees on one, so the"
+                                    + " cluster takes no writes: see 'kvctl digest'; not done",
+                            notDone(ErrorReason.STATES_DIVIDED)
+                                    .setRetryAfterMs(DIVERGED_RETRY_AFTER_MS));
+            case Failure.DiskLost(NodeId by) ->
+                    status(
+                            Code.UNAVAILABLE,
+                            "this member has lost its data directory ("
+                                    + by
+                                    + " knows it by another one), and takes no part in the cluster:"
+                                    + " replace it with 'kvctl member replace'; not done",
+                            notDone(ErrorReason.NO_LEADER).setRetryAfterMs(RETRY_AFTER_MS));
+            case Failure.Fenced(String why) ->
+                    status(
+                            Code.UNAVAILABLE,
+                            "this member " + why + "; not done",
+                            notDone(ErrorReason.NO_LEADER).setRetryAfterMs(RETRY_AFTER_MS));
+            case Failure.ShuttingDown _ ->
+                    status(
+                            Code.UNAVAILABLE,
+                            "this member is stopping; not done",
+                            notDone(ErrorReason.SHUTTING_DOWN));
+            case Failure.ChangeInProgress _ ->
+                    status(
+                            Code.UNAVAILABLE,
+                            "an earlier change of the members or of the leader is still under way;"
+                                    + " not done",
+                            notDone(ErrorReason.CHANGE_IN_PROGRESS)
+                                    .setRetryAfterMs(RETRY_AFTER_MS));
+            case Failure.WouldLoseQuorum _ ->
+                    status(
+                            Code.FAILED_PRECONDITION,
+                            "too few of the voters that would remain are up and have caught up,"
+                                    + " so the cluster could take no more writes, or elect no"
+                                    + " leader; not done",
+                            notDone(ErrorReason.WOULD_LOSE_QUORUM));
+            case Failure.WouldLoseHealthyMajority _ ->
+                    status(
+                            Code.FAILED_PRECONDITION,
+                            "too few of the voters that would remain have a sound state, so damaged"
+                                    + " members could not be repaired; not done",
+                            notDone(ErrorReason.WOULD_LOSE_SOUND_MAJORITY));
+            case Failure.InvalidChange invalid ->
+                    status(
+                            Code.FAILED_PRECONDITION,
+                            describe(invalid.refusal()) + "; not done",
+                            notDone(ErrorReason.UNFIT_CHANGE));
+            case Failure.UnhealthyTransferee(var member, var health) ->
+                    status(
+                            Code.UNAVAILABLE,
+                            member + " " + health.predicate() + ", so it cannot lead now",
+                            notDone(ErrorReason.NOT_HANDED_OVER));
+            case Failure.TransferTimedOut _ ->
+                    status(
+                            Code.UNAVAILABLE,
+                            "the leader could not hand over its leadership in time; 'kvctl status'"
+                                    + " names the current leader",
+                            notDone(ErrorReason.NOT_HANDED_OVER));
+            case Failure.OutcomeUnknown unknown ->
+                    status(
+                            Code.UNAVAILABLE,
+                            "outcome unknown: "
+                                    + unknown.why()
+                                    + (group.isFirst() ? "" : ", in group " + group.value()),
+                            ErrorDetail.newBuilder()
+                                    .setReason(ErrorReason.OUTCOME_UNKNOWN)
+                                    .setOutcome(OperationOutcome.UNKNOWN));
+        };
+    }
+
+    /** The error for a locked key. Its reason is OVERLOADED, which all released clients retry. */
+    static StatusRuntimeException keyLocked() {
+        return status(
+                Code.RESOURCE_EXHAUSTED,
+                "a transaction across groups has locked a key:"
+                        + " see 'kvctl transactions list'; not done",
+                notDone(ErrorReason.OVERLOADED).setRetryAfterMs(RETRY_AFTER_MS).setKeyLocked(true));
+    }
+
+    static StatusRuntimeException compacted(String gone, long floor) {
+        return status(
+                Code.OUT_OF_RANGE,
+                gone + "; the first revision that is left is " + floor,
+                notDone(ErrorReason.COMPACTED).setCompactedRevision(floor));
+    }
+
+    static StatusRuntimeException futureRevision(long revision, long newest) {
+        return status(
+                Code.OUT_OF_RANGE,
+                "revision " + revision + " does not exist yet; the newest is " + newest,
+                notDone(ErrorReason.FUTURE_REVISION));
+    }
+
+    public static StatusRuntimeException tooMuchToSort() {
+        return status(
+                Code.FAILED_PRECONDITION,
+                "the range takes more than "
+                        + Limits.SORTED_BYTES_MAX
+                        + " bytes to sort; set a limit, ask for fewer keys, or leave out the"
+                        + " values",
+                notDone(ErrorReason.TOO_LARGE));
+    }
+
+    /** The error that tells a client why its watch ended. */
+    public StatusRuntimeException of(WatchEnd end) {
+        return switch (end) {
+            case WatchEnd.Compacted(long from, long compacted) ->
+                    compacted("revision " + from + " was compacted away", compacted);
+            case WatchEnd.KeyspaceDeleted() -> KeyspaceErrors.deleted();
+            case WatchEnd.Forbidden(Access why) -> AccessErrors.of(why);
+            case WatchEnd.NoLeader() -> of(new Failure.NotLeader(Optional.empty()));
+            case WatchEnd.TooMany() -> of(new Failure.Overloaded(WATCHES));
+            case WatchEnd.Corrupt() -> of(new Failure.StateCorrupt());
+            case WatchEnd.Stopping() -> of(new Failure.ShuttingDown());
+        };
+    }
+
+    private static String describe(Refusal.InvalidChange invalid) {
+        String node = invalid.node().map(NodeId::name).orElse("");
+        return switch (invalid.problem()) {
+            case NOT_A_MEMBER -> node + " is not a member";
+            case ALREADY_A_MEMBER -> node + " is already a member";
+            case ALREADY_A_VOTER -> node + " is already a voter, or is being promoted";
+            case NOT_A_VOTER -> node + " is a learner and cannot lead";
+            case VOTER_AND_LEARNER -> node + " cannot be both voter and learner";
+            case ID_WAS_REMOVED ->
+                    node + " was removed, and no id can be used again: choose a new one";
+            case ADDRESS_IS_TAKEN -> "another member has the address of " + node;
+            case BAD_ADDRESS -> "the address of " + node + " is invalid";
+            case NO_VOTER_LEFT -> "no voter would be left";
+            case TOO_MANY_MEMBERS -> "a cluster has at most " + Members.MEMBERS_MAX + " members";
+            case BAD_WRITE_QUORUM -> "a write quorum is from 2 to a majority of the voters";
+            case QUORUMS_ARE_FIXED -> "this group's engine always writes to a majority";
+            case CHANGES_NOTHING -> "this would change nothing";
+        };
+    }
+
+    public static StatusRuntimeException invalid(String why) {
+        return status(Code.INVALID_ARGUMENT, why, notDone(ErrorReason.INVALID));
+    }
+
+    public static StatusRuntimeException unsupported(String what) {
+        return status(Code.UNIMPLEMENTED, what, notDone(ErrorReason.UNSUPPORTED));
+    }
+
+    static StatusRuntimeException foreignToken(long itsCluster, long thisCluster) {
+        return status(
+                Code.FAILED_PRECONDITION,
+                String.format(
+                        "the session's token belongs to cluster %016x, and this is cluster %016x",
+                        itsCluster, thisCluster),
+                notDone(ErrorReason.FOREIGN_TOKEN));
+    }
+
+    static StatusRuntimeException otherEpoch(long ofToken, long here) {
+        return status(
+                Code.FAILED_PRECONDITION,
+                "the session's token belongs to epoch "
+                        + ofToken
+                        + ", and the cluster is in epoch "
+                        + here
+                        + ", because it was restored from a snapshot, or a standby site"
+                        + " was promoted: begin a new session",
+                notDone(ErrorReason.OTHER_EPOCH));
+    }
+
+    /**
+     * The error when a client has seen a later epoch than this member, which either lags or is in a
+     * site replaced by a promotion. Another member may serve the client.
+     */
+    static StatusRuntimeException epochNotReached(long epoch) {
+        return status(
+                Code.UNAVAILABLE,
+                "this member has not reached epoch "
+                        + epoch
+                        + ", which the client has seen; not done",
+                notDone(ErrorReason.NO_LEADER).setRetryAfterMs(RETRY_AFTER_MS));
+    }
+
+    private StatusRuntimeException notLeader(Optional<NodeId> leader) {
+        if (leader.isEmpty()) {
+            return status(
+                    Code.UNAVAILABLE,
+                    "this member knows no leader" + ofGroup + "; not done",
+                    notDone(ErrorReason.NO_LEADER).setRetryAfterMs(RETRY_AFTER_MS));
+        }
+        NodeId node = leader.get();
+        return status(
+                Code.FAILED_PRECONDITION,
+                "this member is not the leader" + ofGroup + ", " + node + " is; not done",
+                notDone(ErrorReason.NOT_LEADER).setLeader(hint(node)));
+    }
+
+    private LeaderHint hint(NodeId node) {
+        return LeaderHint.newBuilder()
+                .setNode(node.name())
+                .setClientAddress(directory.clientAddress(node).orElse(""))
+                .setClusterId(directory.clusterId())
+                .setGroup(ResponseHeaders.onWire(group))
+                .build();
+    }
+
+    /** The detail for a lagging member: a hint to the leader if known, else a retry delay. */
+    private ErrorDetail.Builder behind(Optional<NodeId> better) {
+        var detail = notDone(ErrorReason.BEHIND);
+        return better.isPresent()
+                ? detail.setLeader(hint(better.get()))
+                : detail.setRetryAfterMs(RETRY_AFTER_MS);
+    }
+
+    public static ErrorDetail.Builder notDone(ErrorReason reason) {
+        return ErrorDetail.newBuilder().setReason(reason).setOutcome(OperationOutcome.NOT_DONE);
+    }
+
+    public static StatusRuntimeException status(
+            Code code, String message, ErrorDetail.Builder detail) {
+        var status =
+                Status.newBuilder()
+                        .setCode(code.value())
+                        .setMessage(truncate(message))
+                        .addDetails(Any.pack(detail.build()));
+        return StatusProto.toStatusRuntimeException(status.build(), new Metadata());
+    }
+
+    /**
+     * Shortens a message, because it may repeat what the caller typed. A message travels in
+     * headers, twice, with up to nine bytes for each character. If the headers get too long, the
+     * connection ends with all its calls.
+     */
+    private static String truncate(String message) {
+        int length = message.codePointCount(0, message.length());
+        if (length <= MESSAGE_CHARACTERS_MAX) return message;
+        return message.substring(0, message.offsetByCodePoints(0, MESSAGE_CHARACTERS_MAX)) + "...";
+    }
+
+    /** Adds the response header (receipt) to an error that says the operation was done. */
+    public static StatusRuntimeException withReceipt(
+            StatusRuntimeException status, Supplier<ResponseHeader> receipt) {
+        Status rpc = rpc(status);
+        ErrorDetail detail = detail(rpc);
+        if (detail.getOutcome() != OperationOutcome.DONE) return status;
+        return status(
+                status.getStatus().getCode(),
+                rpc.getMessage(),
+                detail.toBuilder().setReceipt(receipt.get()));
+    }
+
+    /** The wire form of a status that {@link #status} made. */
+    public static Status rpc(StatusRuntimeException status) {
+        Status rpc = StatusProto.fromThrowable(status);
+        if (rpc == null) throw new InvariantViolation("a failure without a detail: " + status);
+        return rpc;
+    }
+
+    /** The detail that was passed to {@link #status}. */
+    public static ErrorDetail detail(Status rpc) {
+        try {
+            return rpc.getDetails(0).unpack(ErrorDetail.class);
+        } catch (InvalidProtocolBufferException impossible) {
+            throw new InvariantViolation("a failure with another detail: " + rpc);
+        }
+    }
+
+    private static String overloaded(String limit) {
+        return "this member is overloaded (limit reached: " + limit + "); not done";
+    }
+
+    /** Whether a watch was refused because this member has reached its limit on watches. */
+    public static boolean isTooManyWatches(io.grpc.Status status) {
+        return overloaded(WATCHES).equals(status.getDescription());
+    }
+}

@@ -1,0 +1,175 @@
+package io.quorate.call;
+
+import io.grpc.Status.Code;
+import io.grpc.StatusRuntimeException;
+import io.quorate.core.command.KeyspaceLimits;
+import io.quorate.core.command.Rejection;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.engine.GroupId;
+import io.quorate.v1.ErrorReason;
+import io.quorate.v1.KeyspaceRoute;
+import io.quorate.wire.GroupHeader;
+
+/** Translates failures that concern keyspaces to gRPC statuses. */
+public final class KeyspaceErrors {
+
+    private KeyspaceErrors() {}
+
+    /** The error for a command that the state machine rejected because of its keyspace. */
+    static StatusRuntimeException of(Rejection.OfKeyspace objection) {
+        return switch (objection) {
+            case Rejection.UnknownKeyspace unknown ->
+                    GrpcErrors.status(
+                            Code.NOT_FOUND,
+                            "the keyspace was deleted (its number was "
+                                    + unknown.keyspace()
+                                    + "); not done",
+                            GrpcErrors.notDone(ErrorReason.KEYSPACE_NOT_FOUND));
+            case Rejection.KeyspaceExists exists ->
+                    GrpcErrors.status(
+                            Code.ALREADY_EXISTS,
+                            "keyspace '" + exists.name() + "' already exists; not done",
+                            GrpcErrors.notDone(ErrorReason.KEYSPACE_EXISTS));
+            case Rejection.TooManyKeyspaces keyspaces ->
+                    GrpcErrors.status(
+                            Code.RESOURCE_EXHAUSTED,
+                            "the cluster already has "
+                                    + keyspaces.max()
+                                    + " keyspaces, as many as it may; not done",
+                            GrpcErrors.notDone(ErrorReason.KEYSPACE_FULL));
+            case Rejection.TooManyGroups groups ->
+                    GrpcErrors.status(
+                            Code.RESOURCE_EXHAUSTED,
+                            "the cluster already has "
+                                    + groups.max()
+                                    + " keyspaces outside group 1, as many as it may; not done",
+                            GrpcErrors.notDone(ErrorReason.KEYSPACE_FULL));
+            case Rejection.KeyspaceFull(String name, KeyspaceLimits limits) ->
+                    GrpcErrors.status(
+                            Code.RESOURCE_EXHAUSTED,
+                            "keyspace '"
+                                    + name
+                                    + "' is full: it "
+                                    + describeLimits(limits)
+                                    + "; not done",
+                            GrpcErrors.notDone(ErrorReason.KEYSPACE_FULL));
+            case Rejection.ValueTooLarge value ->
+                    GrpcErrors.status(
+                            Code.INVALID_ARGUMENT,
+                            "the keyspace takes values of at most "
+                                    + counted(value.max(), "byte")
+                                    + "; not done",
+                            GrpcErrors.notDone(ErrorReason.INVALID));
+        };
+    }
+
+    private static String describeLimits(KeyspaceLimits limits) {
+        String keys = counted(limits.keysMax(), "key");
+        String bytes = counted(limits.bytesMax(), "byte");
+        if (limits.bytesMax() == 0) return "takes no more than " + keys;
+        if (limits.keysMax() == 0) return "takes no more than " + bytes;
+        return "takes no more than " + keys + " and " + bytes;
+    }
+
+    private static String counted(long number, String noun) {
+        return number == 1 ? "1 " + noun : number + " " + noun + "s";
+    }
+
+    /** The error that redirects a request from group 1 to the group that holds its keyspace. */
+    public static StatusRuntimeException inOtherGroup(KeyspaceLocation home) {
+        return inOtherGroup(home, KeyspaceRoute.newBuilder());
+    }
+
+    /** The error that redirects a transaction to the group that must coordinate it. */
+    public static StatusRuntimeException coordinatedBy(GroupId group, String keyspace) {
+        return GrpcErrors.status(
+                Code.UNIMPLEMENTED,
+                "group "
+                        + group.value()
+                        + " coordinates this transaction: send the metadata '"
+                        + GroupHeader.KEY.name()
+                        + ": "
+                        + group.value()
+                        + "'; not done",
+                GrpcErrors.notDone(ErrorReason.UNSUPPORTED)
+                        .setRoute(
+                                KeyspaceRoute.newBuilder()
+                                        .setKeyspace(keyspace)
+                                        .setGroup(group.value())));
+    }
+
+    /** The error that redirects to a keyspace's last known group, unconfirmed by a majority. */
+    public static StatusRuntimeException lastKnownIn(KeyspaceLocation home) {
+        return inOtherGroup(home, KeyspaceRoute.newBuilder().setUnconfirmed(true));
+    }
+
+    private static StatusRuntimeException inOtherGroup(
+            KeyspaceLocation home, KeyspaceRoute.Builder route) {
+        String name = home.keyspace().name();
+        int group = home.group().value();
+        return GrpcErrors.status(
+                Code.UNIMPLEMENTED,
+                "keyspace '"
+                        + name
+                        + "' lives in group "
+                        + group
+                        + ": use a client that knows groups, or send the metadata '"
+                        + GroupHeader.KEY.name()
+                        + ": "
+                        + group
+                        + "'; not done",
+                GrpcErrors.notDone(ErrorReason.UNSUPPORTED)
+                        .setRoute(
+                                route.setKeyspace(name)
+                                        .setGroup(group)
+                                        .setQuorum(home.ring().isPresent())));
+    }
+
+    /** The error for a write whose fence is a lock in another group. */
+    public static StatusRuntimeException fenceInOtherGroup() {
+        return GrpcErrors.unsupported(
+                "the lock of the fence is not in the group of the write: take the lock in the"
+                        + " keyspace that it guards; not done");
+    }
+
+    /** The error for a watch or other request whose keyspace was deleted. */
+    public static StatusRuntimeException deleted() {
+        return GrpcErrors.status(
+                Code.NOT_FOUND,
+                "the keyspace was deleted",
+                GrpcErrors.notDone(ErrorReason.KEYSPACE_NOT_FOUND));
+    }
+
+    /** The error for a request that names an unknown keyspace. */
+    public static StatusRuntimeException notFound(String name) {
+        return GrpcErrors.status(
+                Code.NOT_FOUND,
+                "keyspace '" + name + "' does not exist; not done",
+                GrpcErrors.notDone(ErrorReason.KEYSPACE_NOT_FOUND));
+    }
+
+    /** The error for a feature that a quorum keyspace does not support. */
+    public static StatusRuntimeException needsConsensus(String what) {
+        return GrpcErrors.unsupported(
+                "a quorum keyspace has no single order of writes, and so no "
+                        + what
+                        + ": use a consensus keyspace; not done");
+    }
+
+    /** The error on a removed node: the same as for a consensus keyspace, so clients move on. */
+    public static StatusRuntimeException nodeRemoved() {
+        return GrpcErrors.status(
+                Code.UNAVAILABLE,
+                "this node was removed from the cluster; not done",
+                GrpcErrors.notDone(ErrorReason.NO_LEADER)
+                        .setRetryAfterMs(GrpcErrors.RETRY_AFTER_MS));
+    }
+
+    /** The error when a member lacks the file descriptors or memory for another group or ring. */
+    public static StatusRuntimeException noCapacity(String reason) {
+        return GrpcErrors.status(
+                Code.RESOURCE_EXHAUSTED,
+                reason + "; not done",
+                GrpcErrors.notDone(ErrorReason.KEYSPACE_FULL));
+    }
+}

@@ -1,0 +1,44 @@
+package io.quorate.call;
+
+import com.google.protobuf.ByteString;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.command.Limits;
+import io.quorate.v1.RangeContent;
+import io.quorate.v1.RangeRequest;
+
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** Checks and conversions that requests have in common. */
+public final class Requests {
+
+    private Requests() {}
+
+    /**
+     * Converts milliseconds to nanoseconds. A value that is too large becomes the largest possible
+     * one.
+     */
+    public static long nanos(long millis) {
+        return millis < 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(millis);
+    }
+
+    /** Throws INVALID_ARGUMENT with the reason, if one is present. */
+    public static void check(Optional<String> whyInvalid) {
+        if (whyInvalid.isPresent()) throw GrpcErrors.invalid(whyInvalid.get());
+    }
+
+    public static Bytes bytes(ByteString bytes) {
+        return Bytes.wrap(bytes.toByteArray());
+    }
+
+    /** Throws a gRPC error if the bounds, limit or content of a range are invalid. */
+    public static void checkRange(RangeRequest request) {
+        check(Limits.whyInvalidBound(bytes(request.getStart())));
+        check(Limits.whyInvalidBound(bytes(request.getEnd())));
+        if (request.getLimit() < 0) throw GrpcErrors.invalid("the limit is over 2^63");
+        if (request.getContent() == RangeContent.UNRECOGNIZED) {
+            throw GrpcErrors.invalid("unknown range content " + request.getContentValue());
+        }
+    }
+}

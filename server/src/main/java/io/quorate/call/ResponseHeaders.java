@@ -1,0 +1,214 @@
+package io.quorate.call;
+
+import com.google.protobuf.ByteString;
+
+import io.quorate.core.directory.Directory;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.session.Floor;
+import io.quorate.peer.LocalNodeInfo;
+import io.quorate.replica.api.ReplicaInput;
+import io.quorate.replica.api.ReplicaPosition;
+import io.quorate.v1.ConsistencyLevel;
+import io.quorate.v1.RequestContext;
+import io.quorate.v1.ResponseHeader;
+import io.quorate.v1.SessionGuarantee;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/** Builds the headers of all responses. */
+public final class ResponseHeaders {
+
+    private static final long NANOS_PER_MILLI = 1_000_000;
+
+    private final long clusterId;
+    private final String node;
+    private final GroupId group;
+    private final Supplier<Directory> directory;
+    private final LongSupplier epoch;
+
+    /** Creates the header builder for group 1. */
+    public ResponseHeaders(LocalNodeInfo self) {
+        this(self, GroupId.FIRST);
+    }
+
+    /**
+     * Creates a header builder that knows no other groups, and assumes epoch 0. So it must not
+     * serve writes of sessions after a restore.
+     */
+    public ResponseHeaders(LocalNodeInfo self, GroupId group) {
+        this(self, group, () -> Directory.EMPTY, () -> 0);
+    }
+
+    /**
+     * @param directory the newest keyspace directory that this node has seen
+     * @param epoch the group's epoch on this node
+     */
+    public ResponseHeaders(
+            LocalNodeInfo self, GroupId group, Supplier<Directory> directory, LongSupplier epoch) {
+        this.epoch = epoch;
+        this.directory = directory;
+        this.group = group;
+        this.clusterId = self.clusterId();
+        this.node = self.node().name();
+    }
+
+    /** A group's number as sent in responses. Group 1 is sent as 0, which protobuf omits. */
+    public static int onWire(GroupId group) {
+        return group.isFirst() ? 0 : group.value();
+    }
+
+    /** Decodes a session token for this group. Throws a gRPC error if it is invalid. */
+    public SessionTokenState token(RequestContext context) {
+        return SessionTokenState.read(context.getSessionToken(), clusterId, group)
+                .without(its -> directory.get().hasEnded(its));
+    }
+
+    /** The highest group number that this node knows of. */
+    public GroupId lastGroup() {
+        GroupId last = directory.get().last();
+        return last.compareTo(group) < 0 ? group : last;
+    }
+
+    /** The cluster's id in all headers. */
+    public long clusterId() {
+        return clusterId;
+    }
+
+    /** The header for a linearizable or eventual read. */
+    public ResponseHeader ofRead(ReplicaPosition position, ReplicaInput.ReadLevel level) {
+        return of(position, position.revision())
+                .setLevel(
+                        switch (level) {
+                            case LINEARIZABLE -> ConsistencyLevel.LINEARIZABLE;
+                            case EVENTUAL -> ConsistencyLevel.EVENTUAL;
+                        })
+                .build();
+    }
+
+    /** The header for a read at a past revision. */
+    public ResponseHeader ofReadAt(ReplicaPosition position, long revision) {
+        return of(position, revision).setLevel(ConsistencyLevel.AT_REVISION).build();
+    }
+
+    /** The header for a session's read, with the session's new token. */
+    public ResponseHeader ofSession(
+            ReplicaPosition position, SessionTokenState token, List<SessionGuarantee> guarantees) {
+        return of(position, position.revision())
+                .setLevel(ConsistencyLevel.SESSION)
+                .addAllGuarantees(guarantees)
+                .setSessionToken(token.afterRead(position.reached()))
+                .build();
+    }
+
+    /** The header for a bounded-staleness read. Staleness is rounded up to milliseconds. */
+    public ResponseHeader ofBounded(ReplicaPosition position) {
+        long millis = Math.ceilDiv(position.stalenessNanos(), NANOS_PER_MILLI);
+        return of(position, position.revision())
+                .setLevel(ConsistencyLevel.BOUNDED)
+                .setStalenessMs(millis)
+                .build();
+    }
+
+    /** The session of a write, if it has one. Throws a gRPC error if its token is invalid. */
+    public Optional<SessionTokenState> session(RequestContext context) {
+        if (context.getSessionToken().isEmpty() && context.getLevel() != ConsistencyLevel.SESSION) {
+            return Optional.empty();
+        }
+        SessionTokenState token = token(context);
+        token.requireEpoch(epoch.getAsLong());
+        token.refuseOrderAfterRings(context.getGuaranteesList());
+        return Optional.of(token);
+    }
+
+    /** The header for a write that created a revision. */
+    public ResponseHeader ofWrite(
+            ReplicaPosition position, long revision, Optional<SessionTokenState> session) {
+        return ofCommand(position, revision, session, SessionTokenState::afterWrite);
+    }
+
+    /** The header for a change that created no revision. It carries the current revision. */
+    public ResponseHeader ofChange(ReplicaPosition position) {
+        return ofChange(position, position.revision());
+    }
+
+    /** The header for a change that created a revision, outside any session. */
+    public ResponseHeader ofChange(ReplicaPosition position, long revision) {
+        return ofWrite(position, revision, Optional.empty());
+    }
+
+    /** The header for a write that changed nothing. The session counts it as a read. */
+    public ResponseHeader ofNoChange(
+            ReplicaPosition position, long revision, Optional<SessionTokenState> session) {
+        return ofCommand(position, revision, session, SessionTokenState::afterRead);
+    }
+
+    /**
+     * The header for a transaction. The session counts it as a read and a write, at the revision
+     * that it created, or at the current one if it changed nothing.
+     */
+    public ResponseHeader ofTxn(
+            ReplicaPosition position, long revision, Optional<SessionTokenState> session) {
+        return ofCommand(position, revision, session, SessionTokenState::afterBoth);
+    }
+
+    /**
+     * The header for one group's part of a cross-group transaction. It has no term, which only that
+     * group's leader is sure to know.
+     */
+    public ResponseHeader ofPart(GroupId its, Floor met) {
+        return ofEpoch(met.epoch())
+                .setGroup(onWire(its))
+                .setRevision(met.revision())
+                .setLevel(ConsistencyLevel.LINEARIZABLE)
+                .build();
+    }
+
+    /**
+     * The header for a cross-group transaction, given the revision at which it ran in each group.
+     */
+    public ResponseHeader ofMultiTxn(
+            ReplicaPosition position,
+            Map<GroupId, Floor> met,
+            Optional<SessionTokenState> session) {
+        var header =
+                of(position, met.getOrDefault(group, position.reached()).revision())
+                        .setLevel(ConsistencyLevel.LINEARIZABLE);
+        session.ifPresent(token -> header.setSessionToken(token.afterBoth(met)));
+        return header.build();
+    }
+
+    /** Makes a header. If the command has a session, {@code next} gives the session's new token. */
+    private ResponseHeader ofCommand(
+            ReplicaPosition position,
+            long revision,
+            Optional<SessionTokenState> session,
+            BiFunction<SessionTokenState, Floor, ByteString> next) {
+        var header = of(position, revision).setLevel(ConsistencyLevel.LINEARIZABLE);
+        var met = new Floor(position.epoch(), revision);
+        session.ifPresent(token -> header.setSessionToken(next.apply(token, met)));
+        return header.build();
+    }
+
+    /** The header for a watch response, with the last revision that this node has applied. */
+    public ResponseHeader ofWatch(ReplicaPosition position) {
+        return of(position, position.revision()).build();
+    }
+
+    private ResponseHeader.Builder of(ReplicaPosition position, long revision) {
+        return ofEpoch(position.epoch()).setTerm(position.term()).setRevision(revision);
+    }
+
+    /** A header without term and revision, as for a ring, which has neither. */
+    public ResponseHeader.Builder ofEpoch(long epoch) {
+        return ResponseHeader.newBuilder()
+                .setClusterId(clusterId)
+                .setNode(node)
+                .setGroup(onWire(group))
+                .setEpoch(epoch);
+    }
+}

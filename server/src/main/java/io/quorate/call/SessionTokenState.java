@@ -1,0 +1,344 @@
+package io.quorate.call;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.InvalidProtocolBufferException;
+
+import io.quorate.core.directory.Directory;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.session.Floor;
+import io.quorate.v1.GroupFloor;
+import io.quorate.v1.RingFloor;
+import io.quorate.v1.SessionFloors;
+import io.quorate.v1.SessionGuarantee;
+import io.quorate.v1.SessionToken;
+import io.quorate.wire.TokenText;
+
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.zip.CRC32C;
+
+/**
+ * The decoded token of a session. It reads the token of a request, and makes the one for the
+ * response. The parts about other groups and quorum keyspaces, and those that only later releases
+ * know, are returned unchanged.
+ */
+public final class SessionTokenState {
+
+    /** The largest token, in bytes. The floors of all groups and 16 rings take much less. */
+    static final int BYTES_MAX = 64 << 10;
+
+    /** The greatest number of quorum keyspaces in one token. */
+    static final int VECTORS_MAX = 16;
+
+    /**
+     * The limit on unknown fields in a token. A later release may add some, but thousands would
+     * keep the event loop busy on each request.
+     */
+    private static final int UNKNOWN_FIELDS_MAX = 1_024;
+
+    /** The floors, kept serialized because parsed they can take a hundred times the memory. */
+    private final ByteString content;
+
+    private final GroupId groupId;
+    private final long epoch;
+    private final long readFloor;
+    private final long writeFloor;
+
+    private SessionTokenState(SessionFloors floors, GroupId groupId) {
+        this.groupId = groupId;
+        this.content = floors.toByteString();
+        this.epoch = floors.getEpoch();
+        GroupFloor group =
+                floors.getGroupsList().stream()
+                        .filter(this::isOfThisGroup)
+                        .findFirst()
+                        .orElse(GroupFloor.getDefaultInstance());
+        this.readFloor = group.getRead();
+        this.writeFloor = group.getWrite();
+    }
+
+    private SessionFloors floors() {
+        try {
+            return SessionFloors.parseFrom(content);
+        } catch (InvalidProtocolBufferException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    private boolean isOfThisGroup(GroupFloor floor) {
+        return floor.getGroup() == groupId.value();
+    }
+
+    /**
+     * Decodes a token from its binary or text form. An empty one begins a new session.
+     *
+     * @param clusterId the cluster to which the token must belong
+     * @param groupId the group whose floors count
+     */
+    public static SessionTokenState read(ByteString token, long clusterId, GroupId groupId) {
+        ByteString bytes = binary(token);
+        if (bytes.isEmpty()) {
+            return new SessionTokenState(
+                    SessionFloors.newBuilder().setClusterId(clusterId).build(), groupId);
+        }
+        SessionFloors floors = floors(bytes);
+        if (floors.getClusterId() != clusterId) {
+            throw GrpcErrors.foreignToken(floors.getClusterId(), clusterId);
+        }
+        return new SessionTokenState(floors, groupId);
+    }
+
+    private static ByteString binary(ByteString token) {
+        try {
+            return TokenText.isText(token) ? TokenText.decode(token.toStringUtf8()) : token;
+        } catch (IllegalArgumentException noToken) {
+            throw malformed(noToken.getMessage());
+        }
+    }
+
+    private static SessionFloors floors(ByteString bytes) {
+        if (bytes.size() > BYTES_MAX) throw malformed("it has " + bytes.size() + " bytes");
+        try {
+            checkUnknownFields(SessionToken.getDescriptor(), bytes);
+            SessionToken sealed = SessionToken.parseFrom(bytes);
+            if (sealed.getCrc32C() != crc(sealed.getFloors())) {
+                throw malformed("its checksum is wrong");
+            }
+            checkUnknownFields(SessionFloors.getDescriptor(), sealed.getFloors());
+            SessionFloors floors = SessionFloors.parseFrom(sealed.getFloors());
+            validate(floors);
+            return floors;
+        } catch (IOException cut) {
+            throw malformed("it is cut short, or it is no token");
+        }
+    }
+
+    private static void checkUnknownFields(Descriptor type, ByteString wire) throws IOException {
+        if (wire.size() > UNKNOWN_FIELDS_MAX
+                && FieldCount.of(type, wire.toByteArray(), wire.size()).unknown()
+                        > UNKNOWN_FIELDS_MAX)
+            throw malformed("it has more than " + UNKNOWN_FIELDS_MAX + " unknown fields");
+    }
+
+    /**
+     * Checks the content. The checksum shows only that nothing changed on the way, not that the
+     * content was right.
+     */
+    private static void validate(SessionFloors floors) {
+        var groups = new TreeSet<Integer>();
+        for (GroupFloor group : floors.getGroupsList()) {
+            if (!groups.add(group.getGroup())) throw malformed("it names a group twice");
+            if (group.getRead() < 0 || group.getWrite() < 0)
+                throw malformed("a revision over 2^63");
+        }
+        for (RingFloor ring : floors.getRingsList()) {
+            if (!groups.add(ring.getGroup())) throw malformed("it names a group twice");
+        }
+        if (floors.getEpoch() < 0) throw malformed("an epoch over 2^63");
+        if (floors.getVectorsCount() > VECTORS_MAX) {
+            throw malformed("it names more than " + VECTORS_MAX + " keyspaces");
+        }
+    }
+
+    /**
+     * If the token is full, drops the floors of deleted groups. The highest-numbered group's floor
+     * stays, because it shows a member that its directory is out of date.
+     */
+    SessionTokenState without(Predicate<GroupId> hasEnded) {
+        SessionFloors floors = floors();
+        boolean isFull =
+                floors.getRingsCount() >= VECTORS_MAX
+                        || floors.getGroupsCount() > Directory.LOCATIONS_MAX + 1;
+        if (!isFull) return this;
+        int last =
+                IntStream.concat(
+                                floors.getGroupsList().stream().mapToInt(GroupFloor::getGroup),
+                                floors.getRingsList().stream().mapToInt(RingFloor::getGroup))
+                        .max()
+                        .orElseThrow();
+        IntPredicate stays =
+                number -> number < 1 || number == last || !hasEnded.test(new GroupId(number));
+        var kept = floors.toBuilder().clearGroups().clearRings();
+        floors.getGroupsList().stream()
+                .filter(its -> stays.test(its.getGroup()))
+                .forEach(kept::addGroups);
+        floors.getRingsList().stream()
+                .filter(its -> stays.test(its.getGroup()))
+                .forEach(kept::addRings);
+        return new SessionTokenState(kept.build(), groupId);
+    }
+
+    /** The error for a malformed token. */
+    public static RuntimeException malformed(String why) {
+        return GrpcErrors.invalid("the session token is damaged: " + why);
+    }
+
+    /** The floor that a read with these guarantees needs. An empty list means all guarantees. */
+    public Floor requiredFloor(Collection<SessionGuarantee> guarantees) {
+
+        long revision = 0;
+        if (includes(guarantees, SessionGuarantee.READ_YOUR_WRITES)) {
+            revision = Math.max(revision, writeFloor);
+        }
+        if (includes(guarantees, SessionGuarantee.MONOTONIC_READS)) {
+            revision = Math.max(revision, readFloor);
+        }
+        return new Floor(epoch, revision);
+    }
+
+    private static boolean includes(Collection<SessionGuarantee> guarantees, SessionGuarantee one) {
+        return guarantees.isEmpty() || guarantees.contains(one);
+    }
+
+    /**
+     * The session's floor in this call's ring. Throws a gRPC error if the token has no room for
+     * another ring.
+     */
+    public RingFloor inRing() {
+        SessionFloors floors = floors();
+        for (RingFloor ring : floors.getRingsList()) {
+            if (ring.getGroup() == groupId.value()) return ring;
+        }
+        if (floors.getRingsCount() < VECTORS_MAX) return RingFloor.getDefaultInstance();
+        throw GrpcErrors.unsupported(
+                "a session spans at most "
+                        + VECTORS_MAX
+                        + " quorum keyspaces: begin another one; not done");
+    }
+
+    /** The session's token, with a new floor for this call's ring. */
+    public ByteString withRing(long ringEpoch, RingFloor.Builder floor) {
+        return sealed(
+                floors().toBuilder()
+                        .setEpoch(ringEpoch)
+                        .clearRings()
+                        .addAllRings(otherRings())
+                        .addRings(floor.setGroup(groupId.value()))
+                        .build());
+    }
+
+    private List<RingFloor> otherRings() {
+        return floors().getRingsList().stream()
+                .filter(ring -> ring.getGroup() != groupId.value())
+                .toList();
+    }
+
+    /**
+     * Throws a gRPC error unless the session belongs to this epoch. Otherwise a write would move
+     * the session into the new epoch, where it would silently miss its own lost writes.
+     */
+    public void requireEpoch(long here) {
+        if (epoch > here) throw GrpcErrors.epochNotReached(epoch);
+        if (epoch < here && !isNew()) throw GrpcErrors.otherEpoch(epoch, here);
+    }
+
+    /** Throws a gRPC error if the guarantees order a write after an access to another ring. */
+    public void refuseOrderAfterRings(Collection<SessionGuarantee> guarantees) {
+        List<RingFloor> others = otherRings();
+        refuseOrder(
+                guarantees,
+                others.stream().anyMatch(ring -> ring.getReadCount() > 0),
+                others.stream().anyMatch(ring -> ring.getWrittenCount() > 0));
+    }
+
+    /**
+     * Throws a gRPC error if the guarantees order a ring's write after an access to a consensus
+     * group.
+     */
+    public void refuseOrderAfterGroups(Collection<SessionGuarantee> guarantees) {
+        SessionFloors floors = floors();
+        refuseOrder(
+                guarantees,
+                floors.getGroupsList().stream().anyMatch(other -> other.getRead() > 0),
+                floors.getGroupsList().stream().anyMatch(other -> other.getWrite() > 0));
+    }
+
+    private static void refuseOrder(
+            Collection<SessionGuarantee> guarantees, boolean hasRead, boolean hasWritten) {
+        if ((hasWritten && includes(guarantees, SessionGuarantee.MONOTONIC_WRITES))
+                || (hasRead && includes(guarantees, SessionGuarantee.WRITES_FOLLOW_READS))) {
+            throw GrpcErrors.unsupported(
+                    "nothing orders writes between a quorum keyspace and another"
+                            + " keyspace: use a session for each, or ask only for"
+                            + " read-your-writes and monotonic-reads; not done");
+        }
+    }
+
+    /** Whether the session has used a group with a higher number. */
+    public boolean usesGroupAfter(GroupId last) {
+        SessionFloors floors = floors();
+        return floors.getGroupsList().stream().anyMatch(used -> used.getGroup() > last.value())
+                || floors.getRingsList().stream().anyMatch(used -> used.getGroup() > last.value());
+    }
+
+    /** Whether the session has read and written nothing yet, so that it accepts any state. */
+    public boolean isNew() {
+        SessionFloors floors = floors();
+        return floors.getGroupsCount() == 0
+                && floors.getRingsCount() == 0
+                && floors.getEpoch() == 0;
+    }
+
+    /** The session's token after this read. */
+    ByteString afterRead(Floor observed) {
+        return sealed(with(observed, Math.max(readFloor, observed.revision()), writeFloor));
+    }
+
+    /** The session's token after this write. */
+    public ByteString afterWrite(Floor made) {
+        return sealed(with(made, readFloor, Math.max(writeFloor, made.revision())));
+    }
+
+    /** The session's token after a command that has read and written. */
+    ByteString afterBoth(Floor met) {
+        return sealed(withBoth(met));
+    }
+
+    /** The session's token after a command that has read and written in several groups. */
+    ByteString afterBoth(Map<GroupId, Floor> met) {
+        SessionFloors next = floors();
+        for (var each : met.entrySet())
+            next = new SessionTokenState(next, each.getKey()).withBoth(each.getValue());
+        return sealed(next);
+    }
+
+    private SessionFloors withBoth(Floor met) {
+        long read = Math.max(readFloor, met.revision());
+        return with(met, read, Math.max(writeFloor, met.revision()));
+    }
+
+    /** The floors with this group's replaced. A result from an earlier epoch changes nothing. */
+    private SessionFloors with(Floor now, long read, long write) {
+        SessionFloors floors = floors();
+        if (now.epoch() < epoch) return floors;
+        var next = floors.toBuilder().setEpoch(now.epoch()).clearGroups();
+        next.addGroups(
+                GroupFloor.newBuilder().setGroup(groupId.value()).setRead(read).setWrite(write));
+        for (GroupFloor other : floors.getGroupsList()) {
+            if (!isOfThisGroup(other)) next.addGroups(other);
+        }
+        return next.build();
+    }
+
+    private static ByteString sealed(SessionFloors floors) {
+        ByteString content = floors.toByteString();
+        return SessionToken.newBuilder()
+                .setFloors(content)
+                .setCrc32C(crc(content))
+                .build()
+                .toByteString();
+    }
+
+    private static int crc(ByteString content) {
+        var crc = new CRC32C();
+        crc.update(content.asReadOnlyByteBuffer());
+        return (int) crc.getValue();
+    }
+}

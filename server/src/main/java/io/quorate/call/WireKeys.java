@@ -1,0 +1,58 @@
+package io.quorate.call;
+
+import com.google.protobuf.ByteString;
+
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.KeyspaceLimits;
+import io.quorate.core.command.Version;
+import io.quorate.core.engine.GroupId;
+import io.quorate.transport.Payloads;
+import io.quorate.v1.KeyValue;
+import io.quorate.v1.Replication;
+
+/** The wire form of keyspaces, and of keys with their versions. */
+public final class WireKeys {
+
+    private WireKeys() {}
+
+    /** The wire form of a live key. The value is not copied. */
+    public static KeyValue keyValue(ByteString key, Version version) {
+        return described(key, version).setValue(Payloads.toWire(version.value())).build();
+    }
+
+    /** The wire form of a live key without its value. */
+    public static KeyValue keyAlone(ByteString key, Version version) {
+        return described(key, version).build();
+    }
+
+    private static KeyValue.Builder described(ByteString key, Version version) {
+        return KeyValue.newBuilder()
+                .setKey(key)
+                .setCreateRevision(version.createRevision())
+                .setModRevision(version.modRevision())
+                .setVersion(version.version())
+                .setLease(version.lease());
+    }
+
+    /** The wire form of a keyspace whose keys are in this group. */
+    public static io.quorate.v1.Keyspace.Builder keyspace(Keyspace keyspace, GroupId group) {
+        KeyspaceLimits limits = keyspace.limits();
+        return io.quorate.v1.Keyspace.newBuilder()
+                .setName(keyspace.name())
+                .setId(keyspace.id())
+                .setGroup(ResponseHeaders.onWire(group))
+                .setCreatedRevision(keyspace.createdRevision())
+                .setReplication(
+                        switch (keyspace.replication()) {
+                            case CONSENSUS -> Replication.CONSENSUS;
+                            case QUORUM -> Replication.QUORUM;
+                        })
+                .setLimits(
+                        io.quorate.v1.KeyspaceLimits.newBuilder()
+                                .setKeysMax(limits.keysMax())
+                                .setBytesMax(limits.bytesMax())
+                                .setValueBytesMax(limits.valueBytesMax()))
+                .setKeys(keyspace.usage().keys())
+                .setBytes(keyspace.usage().bytes());
+    }
+}

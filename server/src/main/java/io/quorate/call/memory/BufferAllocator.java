@@ -1,0 +1,105 @@
+package io.quorate.call.memory;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.UnpooledHeapByteBuf;
+
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Allocates the buffers of a node's connections. Small ones come from the heap, which is cheaper
+ * than the pool; HTTP/2 headers are copied and dropped as soon as they are written. Messages may
+ * wait for their client, so beyond a small allowance they come from the pool, which the {@link
+ * ResponseBudget} counts. Safe to share between threads.
+ */
+final class BufferAllocator extends PooledByteBufAllocator {
+
+    /** How many small messages may be on the heap at once. */
+    static final int HEAP_MESSAGES_MAX = 1024;
+
+    /** The largest buffer that is treated as an HTTP/2 frame header. */
+    private static final int FRAME_HEADER_BYTES_MAX = 32;
+
+    /** The initial size for a call's headers, for which Netty gives none. Most take one byte. */
+    private static final int CALL_HEADERS_BYTES = 64;
+
+    /** The log2 of the pages per chunk, which makes the pool's chunks 4 MiB. */
+    private static final int CHUNK_ORDER = 9;
+
+    private static final int PAGE_BYTES = 8 << 10;
+
+    /**
+     * The pools of stopped nodes, kept for reuse. Only a finalizer frees a pool's chunks, and at
+     * its memory limit Netty refuses new ones without triggering a garbage collection.
+     */
+    private static final Queue<BufferAllocator> IDLE = new ConcurrentLinkedQueue<>();
+
+    private final AtomicInteger heapMessages = new AtomicInteger();
+
+    BufferAllocator() {
+        super(
+                true,
+                1,
+                1,
+                PAGE_BYTES,
+                CHUNK_ORDER,
+                defaultSmallCacheSize(),
+                defaultNormalCacheSize(),
+                true);
+    }
+
+    /** The pool of a node that has stopped, or else a new one. */
+    static BufferAllocator take() {
+        return Optional.ofNullable(IDLE.poll()).orElseGet(BufferAllocator::new);
+    }
+
+    /**
+     * Offers this pool for reuse, unless it has leaked buffers, which the next node would be
+     * charged for.
+     */
+    void recycle() {
+        if (pinnedDirectMemory() > 0) return;
+        heapMessages.set(0);
+        IDLE.add(this);
+    }
+
+    @Override
+    public ByteBuf buffer() {
+        return onHeap(CALL_HEADERS_BYTES);
+    }
+
+    @Override
+    public ByteBuf buffer(int bytes) {
+        return bytes <= FRAME_HEADER_BYTES_MAX ? onHeap(bytes) : super.buffer(bytes);
+    }
+
+    /** Allocates a buffer for a message; gRPC calls this overload for those. */
+    @Override
+    public ByteBuf buffer(int bytes, int bytesMax) {
+        boolean isSmall = bytesMax <= ResponseBudget.SMALL_BYTES_MAX;
+        return isSmall && heapMessages.get() < HEAP_MESSAGES_MAX
+                ? new HeapMessage(bytes, bytesMax)
+                : super.buffer(bytes, bytesMax);
+    }
+
+    private ByteBuf onHeap(int bytes) {
+        return new UnpooledHeapByteBuf(this, bytes, Integer.MAX_VALUE);
+    }
+
+    private final class HeapMessage extends UnpooledHeapByteBuf {
+
+        HeapMessage(int bytes, int bytesMax) {
+            super(BufferAllocator.this, bytes, bytesMax);
+            heapMessages.incrementAndGet();
+        }
+
+        @Override
+        protected void deallocate() {
+            super.deallocate();
+            heapMessages.decrementAndGet();
+        }
+    }
+}

@@ -1,0 +1,117 @@
+package io.quorate.call.memory;
+
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.util.internal.PlatformDependent;
+import io.quorate.core.BudgetShare;
+
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * The memory budgets for clients' calls: a share of the heap for requests, and a share of the
+ * off-heap memory for responses in flight.
+ *
+ * @param calls the number of open calls
+ * @param callsMax the limit on open calls, because even an idle one costs some KiB
+ * @param streams the budget of open pipelines; each group takes a share
+ * @param reads the open views
+ * @param requests the budget for requests that have arrived
+ * @param strangerCalls the number of open calls that are not yet authenticated
+ * @param strangerRequests the separate budget for their requests
+ * @param responses the budget for unsent responses
+ * @param buffers the buffers of clients' connections
+ */
+public record CallMemory(
+        AtomicInteger calls,
+        int callsMax,
+        BudgetShare streams,
+        OpenReads reads,
+        RequestBudget requests,
+        AtomicInteger strangerCalls,
+        RequestBudget strangerRequests,
+        ResponseBudget responses,
+        PooledByteBufAllocator buffers) {
+
+    /**
+     * Requests may take the heap size divided by this. Each is in memory twice, as it arrived and
+     * as the replicated command. The log, its followers and watches hold more.
+     */
+    private static final int HEAP_DIVISOR = 8;
+
+    /** Unauthenticated callers may have the limit on open calls divided by this. */
+    private static final int STRANGER_CALLS_DIVISOR = 4;
+
+    /** The request budget for unauthenticated callers is that of users divided by this. */
+    private static final int STRANGER_BYTES_DIVISOR = 8;
+
+    /** The heap per open call, from which the limit on open calls is derived. */
+    private static final int BYTES_PER_CALL = 8 << 10;
+
+    /**
+     * The fraction of off-heap memory that buffers may take before responses have to wait. Twice as
+     * much may be allocated for them, because a chunk is freed only when all of it is unused.
+     */
+    private static final double DIRECT_FRACTION = 0.375;
+
+    /** The limit on open pipelines. A client opens one for each group that it uses. */
+    private static final int STREAMS_MAX = 4_096;
+
+    /** The smallest budget, which still fits a few of the largest requests or responses. */
+    private static final long BYTES_MIN = 4 << 20;
+
+    /** Whether more calls are open than allowed. */
+    boolean hasTooManyCalls() {
+        return calls.get() > callsMax;
+    }
+
+    /** Hands the buffer pool to the next node in this process. This node must no longer use it. */
+    public void recycleBuffers() {
+        if (buffers instanceof BufferAllocator own) own.recycle();
+    }
+
+    boolean hasTooManyStrangers() {
+        return strangerCalls.get() > callsMax / STRANGER_CALLS_DIVISOR;
+    }
+
+    /** Computes the limits from the memory of a node, in the heap and outside it. */
+    public static CallMemory within(long heapBytes, long directBytes) {
+        return of(requestBytesMax(heapBytes), bufferBytesMax(directBytes), heapBytes);
+    }
+
+    /** The limit of this process on memory outside the heap. */
+    public static long directBytesMax() {
+        return PlatformDependent.maxDirectMemory();
+    }
+
+    /** The share of a heap that requests may take. */
+    public static long requestBytesMax(long heapBytes) {
+        return Math.max(BYTES_MIN, heapBytes / HEAP_DIVISOR);
+    }
+
+    /** The share of the memory outside the heap that buffers may take before responses wait. */
+    public static long bufferBytesMax(long directBytes) {
+        return Math.max(BYTES_MIN, (long) (directBytes * DIRECT_FRACTION));
+    }
+
+    public static CallMemory of(long requestBytesMax, long bufferBytesMax) {
+        return of(requestBytesMax, bufferBytesMax, Runtime.getRuntime().maxMemory());
+    }
+
+    private static CallMemory of(long requestBytesMax, long bufferBytesMax, long heapBytes) {
+        var buffers = BufferAllocator.take();
+        return new CallMemory(
+                new AtomicInteger(),
+                (int) Math.min(Integer.MAX_VALUE, heapBytes / BYTES_PER_CALL),
+                BudgetShare.of(STREAMS_MAX),
+                new OpenReads(),
+                new RequestBudget(requestBytesMax),
+                new AtomicInteger(),
+                new RequestBudget(Math.max(BYTES_MIN, requestBytesMax / STRANGER_BYTES_DIVISOR)),
+                new ResponseBudget(bufferBytesMax, buffers::pinnedDirectMemory, System::nanoTime),
+                buffers);
+    }
+
+    /** The heap size, in bytes, for which these budgets were computed. */
+    public long heapBytes() {
+        return (long) callsMax * BYTES_PER_CALL;
+    }
+}

@@ -1,0 +1,223 @@
+package io.quorate.call.memory;
+
+import com.google.protobuf.MessageLite;
+
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.ServerStreamTracer;
+import io.grpc.Status;
+import io.quorate.peer.v1.PeerGrpc;
+import io.quorate.v1.PipelineRequest;
+
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+/**
+ * Charges the memory of one call to the budgets. A request is charged from its first byte on. If
+ * there is no memory for more, the call's service is told, once, to end the call.
+ */
+public final class CallMeter extends ServerStreamTracer {
+
+    /** The approximate memory overhead of a waiting pipeline operation, beyond its request. */
+    public static final int OPERATION_BYTES = 128;
+
+    private static final Context.Key<CallMeter> OF_CALL =
+            Context.keyWithDefault(
+                    "metered",
+                    new CallMeter(CallMemory.of(Long.MAX_VALUE, Long.MAX_VALUE), Runnable::run));
+
+    /** A parsed request up to this size is not charged; the per-call allowance covers it. */
+    private static final int UNCOUNTED_BYTES_MAX = 4 << 10;
+
+    private final CallMemory memory;
+    private final Executor loop;
+    private final AtomicLong held = new AtomicLong();
+    private Runnable onOverload = () -> {};
+    private Consumer<Status> onMalformed = _ -> {};
+    private int parsedBytes;
+    private boolean isStranger;
+    private boolean isOverloaded;
+    private boolean hasDropped;
+    private volatile boolean isClosed;
+
+    private CallMeter(CallMemory memory, Executor loop) {
+        this.memory = memory;
+        this.loop = loop;
+    }
+
+    /** A factory that creates a meter for each call. */
+    public static Factory factory(CallMemory memory, Executor loop) {
+        return new Factory() {
+            @Override
+            public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
+                memory.calls().incrementAndGet();
+                return new CallMeter(memory, loop);
+            }
+        };
+    }
+
+    /** A factory for the peer port: meters forwarded calls, but not the members' own messages. */
+    public static Factory ofForwarded(CallMemory memory, Executor loop) {
+        Factory counting = factory(memory, loop);
+        return new Factory() {
+            @Override
+            public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
+                return method.startsWith(PeerGrpc.SERVICE_NAME)
+                        ? new ServerStreamTracer() {}
+                        : counting.newServerStreamTracer(method, headers);
+            }
+        };
+    }
+
+    /** The meter of the call that is being handled. Outside of calls, a meter without limits. */
+    public static CallMeter ofCall() {
+        return OF_CALL.get();
+    }
+
+    /**
+     * Sets what ends the call if there is no memory for what it sends.
+     *
+     * @param end called on the loop, after everything that arrived so far was handled
+     */
+    public void onOverload(Runnable end) {
+        onOverload = end;
+    }
+
+    /** Sets what ends the call if a request is no valid message. */
+    void onMalformed(Consumer<Status> end) {
+        onMalformed = end;
+    }
+
+    /** Ends the call, because a request is no valid message. On the loop. */
+    void refuseMalformed(Status why) {
+        hasDropped = true;
+        onMalformed.accept(why);
+    }
+
+    /**
+     * Moves the call to the budgets for unauthenticated callers, or back. Call on the event loop.
+     */
+    public void setStranger(boolean is) {
+        if (is == isStranger || isClosed) return;
+        budget().release(held.get());
+        isStranger = is;
+        var _ = budget().acquire(held.get());
+        memory.strangerCalls().addAndGet(is ? 1 : -1);
+    }
+
+    public boolean isStranger() {
+        return isStranger;
+    }
+
+    private RequestBudget budget() {
+        return isStranger ? memory.strangerRequests() : memory.requests();
+    }
+
+    /** Tells the service to end the call for lack of request memory. Call on the event loop. */
+    void refuseNow() {
+        if (!isOverloaded) memory.requests().countRefusal();
+        isOverloaded = true;
+        onOverload.run();
+    }
+
+    /**
+     * Charges the extra memory that a request will take once parsed. If there is none, refuses the
+     * call and returns false. Call on the event loop.
+     */
+    boolean admitParsed(long bytes) {
+        parsedBytes = Math.toIntExact(bytes);
+        if (bytes <= UNCOUNTED_BYTES_MAX) return true;
+        if (!isClosed && !hasDropped) {
+            if (budget().tryAcquireWhole(bytes)) {
+                held.addAndGet(bytes);
+                return true;
+            }
+            refuseNow();
+        }
+        hasDropped = true;
+        return false;
+    }
+
+    /**
+     * The extra memory that the last request takes once parsed. A stream that keeps the request
+     * must charge it too.
+     */
+    public int parsedBytes() {
+        return parsedBytes;
+    }
+
+    /** The total memory that the last request takes while it waits for its response. */
+    public long memoryBytes(Object request) {
+        long wire = request instanceof MessageLite message ? message.getSerializedSize() : 0;
+        long operations = request instanceof PipelineRequest batch ? batch.getOperationsCount() : 0;
+        return wire + parsedBytes + operations * OPERATION_BYTES;
+    }
+
+    /** Whether a request was dropped unparsed. Neither it nor a later one may be handled. */
+    boolean hasDropped() {
+        return hasDropped;
+    }
+
+    /** The bytes currently charged for this call. */
+    long held() {
+        return held.get();
+    }
+
+    /** Whether this call has exceeded the request budget. */
+    public boolean isOverloaded() {
+        return isOverloaded;
+    }
+
+    /**
+     * Keeps the request's bytes charged, even if the call ends. Run the result once to release
+     * them.
+     */
+    public Runnable retain() {
+        long retained = held.getAndSet(0);
+        RequestBudget budget = budget();
+        return () -> budget.release(retained);
+    }
+
+    /** Charges a refused request again while it waits for a retry. */
+    public void holdAtLeast(long bytes) {
+        long more = bytes - held.get();
+        if (more <= 0 || isClosed) return;
+        var _ = budget().acquire(more);
+        held.addAndGet(more);
+    }
+
+    /** Releases the request bytes, because they are answered or charged elsewhere. */
+    void release() {
+        budget().release(held.getAndSet(0));
+    }
+
+    @Override
+    public Context filterContext(Context context) {
+        return context.withValue(OF_CALL, this);
+    }
+
+    @Override
+    public void inboundWireSize(long bytes) {
+        boolean hasCapacity = budget().acquire(bytes);
+        long all = held.addAndGet(bytes);
+        if (hasCapacity || isOverloaded || all <= RequestBudget.SMALL_BYTES_MAX) return;
+        isOverloaded = true;
+        memory.requests().countRefusal();
+        // Read the handler only when the task runs, since a service may replace it meanwhile.
+        loop.execute(() -> onOverload.run());
+    }
+
+    @Override
+    public void outboundWireSize(long bytes) {
+        memory.responses().sent(bytes);
+    }
+
+    @Override
+    public void streamClosed(Status status) {
+        release();
+        setStranger(false);
+        isClosed = true;
+        memory.calls().decrementAndGet();
+    }
+}

@@ -1,0 +1,229 @@
+package io.quorate.call.memory;
+
+import com.google.protobuf.MessageLite;
+
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.grpc.Status.Code;
+import io.grpc.StatusRuntimeException;
+import io.quorate.call.GrpcErrors;
+import io.quorate.etcd.Etcd;
+import io.quorate.replica.api.Failure;
+import io.quorate.v1.CampaignResponse;
+import io.quorate.v1.ChangeResponse;
+import io.quorate.v1.DeleteResponse;
+import io.quorate.v1.ErrorDetail;
+import io.quorate.v1.ErrorReason;
+import io.quorate.v1.LockResponse;
+import io.quorate.v1.OperationOutcome;
+import io.quorate.v1.PutResponse;
+import io.quorate.v1.ResponseHeader;
+import io.quorate.v1.TxnResponse;
+
+import java.util.Optional;
+
+/**
+ * Sheds load under overload. If memory is short, it refuses a request before anything handles it,
+ * and drops the response of a unary call. A write whose response is dropped is still reported as
+ * done, without its results. A request on a stream is charged here until the stream takes it over.
+ */
+public final class MemoryLimiter implements ServerInterceptor {
+
+    public static final Failure TOO_MANY_REQUESTS = new Failure.Overloaded("bytes of requests");
+    private static final Failure TOO_MANY_CALLS = new Failure.Overloaded("calls");
+    public static final Failure TOO_MANY_RESPONSES = new Failure.Overloaded("bytes of answers");
+
+    private final CallMemory memory;
+    private final GrpcErrors failures;
+
+    public MemoryLimiter(CallMemory memory, GrpcErrors failures) {
+        this.memory = memory;
+        this.failures = failures;
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        CallMeter meter = CallMeter.ofCall();
+        if (memory.hasTooManyCalls() || (meter.isStranger() && memory.hasTooManyStrangers())) {
+            StatusRuntimeException why = failures.of(TOO_MANY_CALLS);
+            call.close(why.getStatus(), why.getTrailers());
+            return new ServerCall.Listener<>() {};
+        }
+        var limited = new LimitedCall<>(call, meter);
+        ServerCall.Listener<Q> listener = next.startCall(limited, headers);
+        return call.getMethodDescriptor().getType().clientSendsOneMessage()
+                ? new UnaryListener<>(listener, limited)
+                : new StreamListener<>(listener, limited);
+    }
+
+    private final class LimitedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
+
+        private final CallMeter meter;
+        private boolean isStarted;
+        private boolean isRefused;
+        private boolean isAborted;
+        private boolean isClosed;
+
+        /**
+         * The response of a unary call waits here for the call's end. gRPC would keep it in a
+         * buffer until then, and never free the buffer if the client cancels first.
+         */
+        private Optional<A> unaryResponse = Optional.empty();
+
+        LimitedCall(ServerCall<Q, A> call, CallMeter meter) {
+            super(call);
+            this.meter = meter;
+            meter.onOverload(this::refuse);
+            meter.onMalformed(this::abort);
+        }
+
+        /** Whether the request may be handled now. If not, the call has been refused. */
+        boolean begin() {
+            if (meter.isOverloaded()) refuse();
+            isStarted = !isRefused;
+            return isStarted;
+        }
+
+        private void refuse() {
+            if (isStarted || isClosed) return;
+            end(failures.of(TOO_MANY_REQUESTS));
+        }
+
+        private void abort(Status why) {
+            if (isClosed) return;
+            close(why, new Metadata());
+            isRefused = true;
+            isAborted = true;
+        }
+
+        private void end(StatusRuntimeException why) {
+            close(why.getStatus(), why.getTrailers());
+            isRefused = true;
+        }
+
+        /**
+         * Whether the next request of a stream may be handled. The stream then charges its memory.
+         */
+        boolean takeNext() {
+            meter.release();
+            return !isRefused && !meter.hasDropped();
+        }
+
+        @Override
+        public void sendHeaders(Metadata headers) {
+            if (!isRefused) super.sendHeaders(headers);
+        }
+
+        @Override
+        public void sendMessage(A response) {
+            if (isRefused) return;
+            if (!getMethodDescriptor().getType().serverSendsOneMessage()) {
+                super.sendMessage(response);
+            } else if (response instanceof MessageLite message
+                    && !memory.responses().hasCapacityFor(message)) {
+                end(
+                        receipt(response)
+                                .map(MemoryLimiter::responseDropped)
+                                .orElseGet(() -> failures.of(TOO_MANY_RESPONSES)));
+            } else {
+                unaryResponse = Optional.of(response);
+            }
+        }
+
+        /**
+         * Closes the call, unless gRPC already has, as for a message that is too long. Closing
+         * twice would break the connection, with all calls of that client.
+         */
+        @Override
+        public void close(Status status, Metadata trailers) {
+            // Not for streams: gRPC holds their partial request until all responses and the end are
+            // sent.
+            if (getMethodDescriptor().getType().clientSendsOneMessage()) meter.release();
+            if (isRefused || isCancelled()) return;
+            isClosed = true;
+            unaryResponse.ifPresent(super::sendMessage);
+            unaryResponse = Optional.empty();
+            super.close(status, trailers);
+        }
+    }
+
+    /** The header of a response that reports a write; empty for any other response. */
+    private static Optional<ResponseHeader> receipt(Object response) {
+        return switch (response) {
+            case PutResponse put -> Optional.of(put.getHeader());
+            case DeleteResponse delete -> Optional.of(delete.getHeader());
+            case TxnResponse txn -> Optional.of(txn.getHeader());
+            case LockResponse lock -> Optional.of(lock.getHeader());
+            case CampaignResponse campaign -> Optional.of(campaign.getHeader());
+            case ChangeResponse members -> Optional.of(members.getHeader());
+            case Etcd.PutResponse _, Etcd.DeleteRangeResponse _, Etcd.TxnResponse _ ->
+                    Optional.of(ResponseHeader.getDefaultInstance());
+            default -> Optional.empty();
+        };
+    }
+
+    private static StatusRuntimeException responseDropped(ResponseHeader receipt) {
+        return GrpcErrors.status(
+                Code.RESOURCE_EXHAUSTED,
+                "the write is done; there is no memory for its answer",
+                ErrorDetail.newBuilder()
+                        .setReason(ErrorReason.ANSWER_NOT_KEPT)
+                        .setOutcome(OperationOutcome.DONE)
+                        .setReceipt(receipt));
+    }
+
+    /** Ignores everything that a refused call still sends. */
+    private static final class UnaryListener<Q> extends SimpleForwardingServerCallListener<Q> {
+
+        private final LimitedCall<Q, ?> call;
+
+        UnaryListener(ServerCall.Listener<Q> listener, LimitedCall<Q, ?> call) {
+            super(listener);
+            this.call = call;
+        }
+
+        @Override
+        public void onMessage(Q request) {
+            if (!call.meter.hasDropped()) super.onMessage(request);
+        }
+
+        @Override
+        public void onHalfClose() {
+            if (call.begin()) super.onHalfClose();
+        }
+    }
+
+    /** The listener of a stream, which drops requests once the call is refused. */
+    private static final class StreamListener<Q> extends SimpleForwardingServerCallListener<Q> {
+
+        private final LimitedCall<Q, ?> call;
+
+        StreamListener(ServerCall.Listener<Q> listener, LimitedCall<Q, ?> call) {
+            super(listener);
+            this.call = call;
+        }
+
+        @Override
+        public void onMessage(Q request) {
+            if (call.takeNext()) super.onMessage(request);
+        }
+
+        @Override
+        public void onHalfClose() {
+            if (!call.isAborted) super.onHalfClose();
+        }
+
+        /** Reports an aborted stream as canceled, so that its service releases it. */
+        @Override
+        public void onComplete() {
+            if (call.isAborted) super.onCancel();
+            else super.onComplete();
+        }
+    }
+}

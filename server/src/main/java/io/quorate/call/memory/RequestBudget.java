@@ -1,0 +1,68 @@
+package io.quorate.call.memory;
+
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * Limits the memory of requests under overload. It counts the bytes of all requests that have
+ * arrived, whole or in part, and have no response yet. Beyond the maximum, further requests are
+ * refused. So the sum may exceed it by one message. Safe to share between threads.
+ */
+public final class RequestBudget {
+
+    /**
+     * A request up to this size is accepted even over budget, unless it is much larger once parsed.
+     * The limit on open calls bounds such requests.
+     */
+    static final int SMALL_BYTES_MAX = 1 << 10;
+
+    private final long bytesMax;
+    private final AtomicLong held = new AtomicLong();
+    private final LongAdder refused = new LongAdder();
+
+    RequestBudget(long bytesMax) {
+        this.bytesMax = bytesMax;
+    }
+
+    /**
+     * Charges bytes. Returns false if they exceed the budget, but charges them anyway until they
+     * are released.
+     */
+    public boolean acquire(long bytes) {
+        return held.addAndGet(bytes) <= bytesMax;
+    }
+
+    /**
+     * Charges a parsed request's memory, all or nothing. It may exceed the budget by half, so that
+     * the largest valid batch fits when nothing else is held.
+     */
+    boolean tryAcquireWhole(long bytes) {
+        long before = held.getAndAdd(bytes);
+        if (before <= bytesMax && before + bytes - bytesMax <= bytesMax / 2) return true;
+        release(bytes);
+        return false;
+    }
+
+    public void release(long bytes) {
+        held.addAndGet(-bytes);
+    }
+
+    public long bytesMax() {
+        return bytesMax;
+    }
+
+    /** The bytes currently charged. */
+    public long held() {
+        return held.get();
+    }
+
+    /** Counts a refused request. */
+    public void countRefusal() {
+        refused.increment();
+    }
+
+    /** How many requests were refused. */
+    public long refused() {
+        return refused.sum();
+    }
+}

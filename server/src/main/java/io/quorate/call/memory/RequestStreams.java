@@ -1,0 +1,103 @@
+package io.quorate.call.memory;
+
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.netty.channel.Channel;
+import io.quorate.transport.ConnectionTracker;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Tracks the open client streams, so that their buffered requests can be dropped. What a client
+ * sends ahead stays in gRPC's buffers, and only reading it frees them. Runs on the event loop.
+ */
+public final class RequestStreams implements ServerInterceptor {
+
+    private final List<ConnectionTracker> ports;
+    private final Map<OpenStream, StreamListener<?>> open = new HashMap<>();
+
+    public RequestStreams(List<ConnectionTracker> ports) {
+        this.ports = List.copyOf(ports);
+    }
+
+    /**
+     * Registers a client stream. gRPC calls this while reading its headers, so it is the
+     * connection's newest.
+     */
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        if (call.getMethodDescriptor().getType().clientSendsOneMessage()) {
+            return next.startCall(call, headers);
+        }
+        Optional<Channel> connection =
+                ports.stream().flatMap(port -> port.of(call).stream()).findAny();
+        if (connection.isEmpty()) return next.startCall(call, headers);
+        OpenStream stream = OpenStream.newestOf(connection.get());
+        var requests = new StreamListener<>(next.startCall(call, headers), call, stream);
+        open.put(stream, requests);
+        return requests;
+    }
+
+    /**
+     * Refuses the rest of a stream, and drops what was sent ahead. The service first answers what
+     * it has begun, so the client learns every outcome. Other calls are left alone.
+     */
+    void refuseRest(OpenStream stream) {
+        StreamListener<?> requests = open.get(stream);
+        if (requests != null) requests.refuseRest();
+    }
+
+    /**
+     * The bytes received of a refused stream's next request. gRPC keeps it until it is complete.
+     */
+    long refusedBytes(OpenStream stream) {
+        StreamListener<?> requests = open.get(stream);
+        return requests != null && requests.meter.isOverloaded() ? requests.meter.held() : 0;
+    }
+
+    private final class StreamListener<Q> extends SimpleForwardingServerCallListener<Q> {
+
+        private final ServerCall<Q, ?> call;
+        private final OpenStream stream;
+        private final CallMeter meter = CallMeter.ofCall();
+        private boolean isRefused;
+
+        StreamListener(ServerCall.Listener<Q> listener, ServerCall<Q, ?> call, OpenStream stream) {
+            super(listener);
+            this.call = call;
+            this.stream = stream;
+        }
+
+        void refuseRest() {
+            if (isRefused) return;
+            isRefused = true;
+            meter.refuseNow();
+            call.request(Integer.MAX_VALUE);
+        }
+
+        @Override
+        public void onMessage(Q request) {
+            if (isRefused) meter.release();
+            else super.onMessage(request);
+        }
+
+        @Override
+        public void onCancel() {
+            open.remove(stream);
+            super.onCancel();
+        }
+
+        @Override
+        public void onComplete() {
+            open.remove(stream);
+            super.onComplete();
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package io.quorate.call.memory;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2Connection;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
+import io.netty.handler.codec.http2.Http2Stream;
+import io.quorate.transport.ConnectionTracker;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Resets streams whose clients do not read their responses, but only while the response budget is
+ * used up. Otherwise clients may take their time. Runs on the event loop.
+ */
+public final class SlowClientEvictor {
+
+    /** How often to check which clients read. */
+    public static final long CHECK_MILLIS = 1_000;
+
+    /** How long a client may read nothing while the response budget is used up. */
+    private static final long UNREAD_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+
+    /** A stream's flow-control window, and since when it has not changed. */
+    private record WindowSample(int window, long sinceNanos) {}
+
+    private final ConnectionTracker connections;
+    private final ResponseBudget budget;
+    private Map<Http2Stream, WindowSample> waiting = new HashMap<>();
+
+    public SlowClientEvictor(ConnectionTracker connections, ResponseBudget budget) {
+        this.connections = connections;
+        this.budget = budget;
+    }
+
+    /** Checks for clients that do not read. Called periodically. */
+    public void check(long nowNanos) {
+        if (budget.hasCapacity()) {
+            waiting = new HashMap<>();
+            return;
+        }
+        Map<Http2Stream, WindowSample> now = new HashMap<>();
+        for (OpenStream open : OpenStream.allOf(connections)) {
+            if (!open.hasPendingResponses()) continue;
+            trackWindowUpdates(open.http());
+            WindowSample before = waiting.get(open.stream());
+            boolean isStalled = before != null && before.window() == open.window();
+            WindowSample seen = isStalled ? before : new WindowSample(open.window(), nowNanos);
+            if (nowNanos - seen.sinceNanos() >= UNREAD_NANOS_MAX) open.reset();
+            else now.put(open.stream(), seen);
+        }
+        waiting = now;
+    }
+
+    private void trackWindowUpdates(Http2ConnectionHandler http) {
+        if (http.decoder().frameListener() instanceof WindowUpdateListener) return;
+        http.decoder().frameListener(new WindowUpdateListener(http));
+    }
+
+    /**
+     * Notices window updates, which show that a client is reading. The window's size alone does
+     * not: new credit is used at once, and the window is 0 again.
+     */
+    private final class WindowUpdateListener extends Http2FrameListenerDecorator {
+
+        private final Http2Connection connection;
+
+        WindowUpdateListener(Http2ConnectionHandler http) {
+            super(http.decoder().frameListener());
+            this.connection = http.connection();
+        }
+
+        @Override
+        public void onWindowUpdateRead(ChannelHandlerContext context, int stream, int bytes)
+                throws Http2Exception {
+            waiting.remove(connection.stream(stream));
+            super.onWindowUpdateRead(context, stream, bytes);
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package io.quorate.call.memory;
+
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+
+import java.util.function.BiPredicate;
+
+/**
+ * Moves unauthenticated calls to separate limits, so that they cannot crowd out users. It covers
+ * requests that are read before authorization, and must precede {@link MemoryLimiter}.
+ */
+public final class StrangerLimiter implements ServerInterceptor {
+
+    /** Verifies a credential that this node has not seen. It may finish at once. */
+    public interface Verifier {
+        void verify(ServerCall<?, ?> call, Metadata headers, Runnable then);
+    }
+
+    private final BiPredicate<ServerCall<?, ?>, Metadata> isStranger;
+    private final Verifier verifier;
+
+    public StrangerLimiter(BiPredicate<ServerCall<?, ?>, Metadata> isStranger, Verifier verifier) {
+        this.isStranger = isStranger;
+        this.verifier = verifier;
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        if (!isStranger.test(call, headers)) return next.startCall(call, headers);
+        CallMeter meter = CallMeter.ofCall();
+        meter.setStranger(true);
+        var paused = new PausedCall<>(call);
+        verifier.verify(
+                call,
+                headers,
+                () -> {
+                    meter.setStranger(isStranger.test(call, headers));
+                    paused.resume();
+                });
+        return next.startCall(paused, headers);
+    }
+
+    /** A call that reads no request until authentication has decided which budget to charge. */
+    private static final class PausedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
+
+        private boolean isPaused = true;
+        private int requested;
+
+        PausedCall(ServerCall<Q, A> call) {
+            super(call);
+        }
+
+        @Override
+        public void request(int messages) {
+            if (isPaused) requested = Math.clamp((long) requested + messages, 0, Integer.MAX_VALUE);
+            else super.request(messages);
+        }
+
+        void resume() {
+            isPaused = false;
+            if (requested > 0) super.request(requested);
+        }
+    }
+}

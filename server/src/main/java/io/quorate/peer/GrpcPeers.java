@@ -1,0 +1,431 @@
+package io.quorate.peer;
+
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.EventLoop;
+import io.quorate.adapter.tls.TlsDialler;
+import io.quorate.core.NodeId;
+import io.quorate.core.command.ClusterVersion;
+import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.EngineView;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Member;
+import io.quorate.core.engine.Members;
+import io.quorate.core.engine.PeerMessage;
+import io.quorate.core.swim.MemberLiveness;
+import io.quorate.peer.v1.Hello;
+import io.quorate.replica.api.Outbox;
+import io.quorate.replica.api.ReplicaMailbox;
+import io.quorate.replica.node.IncarnationCheck;
+import io.quorate.replica.node.LostDiskGuard;
+import io.quorate.transport.Sockets;
+import io.quorate.wire.Address;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+import java.util.function.Predicate;
+
+/**
+ * This node's connections to its peers: the links on which it sends, and what it knows of the
+ * peers. Owned by the event loop.
+ */
+public final class GrpcPeers implements Outbox {
+
+    /** How many bytes may wait for the connection to one member. */
+    public static final long LINK_BYTES_MAX = PeerLink.WAITING_BYTES_MAX;
+
+    private static final Logger LOG = LoggerFactory.getLogger(GrpcPeers.class);
+
+    /** How long this node still tells a removed member that it was removed, in seconds. */
+    private static final long REMOVED_LINK_SECONDS = 10;
+
+    /**
+     * The greatest number of links: one for every member, and as many for members that this node
+     * does not know yet.
+     */
+    private static final int LINKS_MAX = 2 * Members.MEMBERS_MAX;
+
+    private final EventLoop loop;
+    private final TlsDialler tls;
+    private final LocalNodeInfo self;
+    private final PeerCodec codec;
+    private final PeerDirectory directory;
+    private final Handshake handshake;
+    private final LostDiskGuard lostDiskGuard;
+    private final ReplicaMailbox mailbox;
+    private final IntSupplier clusterVersion;
+    private final SortedMap<NodeId, String> movedTo;
+    private final SortedMap<NodeId, PeerLink> links = new TreeMap<>();
+    private final SortedMap<GroupId, Members> otherGroups = new TreeMap<>();
+    private final AddressChanges moves;
+    private Members members = Members.NONE;
+    private Predicate<NodeId> isFenced = _ -> false;
+    private boolean isOpen;
+    private boolean isReportedRemoved;
+
+    /** The other members; empty unless this node is a member itself. */
+    private List<NodeId> otherMembers = List.of();
+
+    /**
+     * Creates the peers without opening a connection.
+     *
+     * @param mailbox knows the status of this node's engine, and takes changes of the members
+     * @param clusterVersion the version that every member has to support; called on the loop
+     * @param lostDiskGuard decides whether this node may exchange messages with its peers
+     * @param listener is notified of link events
+     * @param movedTo the new peer addresses of members that have moved, according to the operator;
+     *     this node may be among them
+     */
+    public GrpcPeers(
+            EventLoop loop,
+            TlsDialler tls,
+            LocalNodeInfo self,
+            ReplicaMailbox mailbox,
+            IntSupplier clusterVersion,
+            PeerCodec codec,
+            IncarnationCheck.PeerIncarnations known,
+            LostDiskGuard lostDiskGuard,
+            PeerListener listener,
+            SortedMap<NodeId, String> movedTo) {
+        this.loop = loop;
+        this.tls = tls;
+        this.self = self;
+        this.codec = codec;
+        this.lostDiskGuard = lostDiskGuard;
+        this.mailbox = mailbox;
+        this.movedTo = movedTo;
+        this.moves = new AddressChanges(mailbox);
+        this.clusterVersion = clusterVersion;
+        this.directory = new PeerDirectory(self.clusterId(), listener);
+        directory.setZone(self.node(), self.zone());
+        directory.setCapacity(self.node(), self.capacity());
+        this.handshake =
+                new Handshake(
+                        self,
+                        this::status,
+                        clusterVersion,
+                        known,
+                        node -> isInOtherGroup(node) || isFenced.test(node));
+    }
+
+    /** Sets which removed nodes may still connect, so that they learn of a site promotion. */
+    public void admit(Predicate<NodeId> fenced) {
+        isFenced = fenced;
+    }
+
+    private EngineStatus status() {
+        return mailbox.status().engine();
+    }
+
+    /** A builder for a channel to a peer. The host name is resolved for each connection. */
+    public static NettyChannelBuilder channelTo(
+            EventLoop loop, TlsDialler tls, NodeId peer, Address address) {
+        var builder = Sockets.channelTo(loop, address, tls, Optional.of(peer));
+        Sockets.setTcpUserTimeout(builder);
+        return builder;
+    }
+
+    /** Opens the links. Each reopens itself when it breaks. On the loop. */
+    public void open() {
+        isOpen = true;
+        links.values().forEach(PeerLink::open);
+    }
+
+    /** Links to all members at their addresses in the membership, and closes other links. */
+    @Override
+    public void connect(Members now) {
+        if (members.find(self.node()).isEmpty()) now.find(self.node()).ifPresent(this::onSelfInLog);
+        members = now;
+        var others = new ArrayList<>(now.ids());
+        boolean isMember = others.remove(self.node());
+        otherMembers = isMember ? others : List.of();
+        directory.clocks().setPeers(otherMembers, now.learners(), isMember);
+        lostDiskGuard.members(now);
+        for (Member member : now.members()) {
+            if (!member.id().equals(self.node())) link(member.id(), member.address());
+        }
+        scheduleUnlinks();
+    }
+
+    /**
+     * Keeps links to a group's members. The group needs the vote of a node that group 1 has
+     * removed, until it has removed that node too.
+     */
+    private void connect(GroupId group, Members now) {
+        otherGroups.put(group, now);
+        for (Member member : now.members()) {
+            if (!member.id().equals(self.node())) linkTo(member.id(), member.address());
+        }
+        scheduleUnlinks();
+    }
+
+    /** Forgets a deleted group, and closes the links that only it needed. */
+    public void removeGroup(GroupId group) {
+        otherGroups.remove(group);
+        scheduleUnlinks();
+    }
+
+    /**
+     * Whether a group other than group 1 may need this node. One whose members are still unknown
+     * may need any node.
+     */
+    private boolean isInOtherGroup(NodeId node) {
+        return otherGroups.values().stream()
+                .anyMatch(group -> group.find(node).isPresent() || group.isEmpty());
+    }
+
+    /** The outbox of one group. Its messages leave with those of all groups, at {@link #flush}. */
+    public Outbox of(GroupId group) {
+        return new Outbox() {
+            @Override
+            public void send(GroupId of, NodeId to, PeerMessage message) {
+                GrpcPeers.this.send(of, to, message);
+            }
+
+            @Override
+            public void connect(Members now) {
+                if (group.isFirst()) GrpcPeers.this.connect(now);
+                else GrpcPeers.this.connect(group, now);
+            }
+
+            @Override
+            public void flush() {}
+        };
+    }
+
+    private void scheduleUnlinks() {
+        for (NodeId nonMember : List.copyOf(links.keySet())) {
+            if (members.find(nonMember).isPresent() || isInOtherGroup(nonMember)) continue;
+            loop.schedule(() -> unlink(nonMember), REMOVED_LINK_SECONDS, TimeUnit.SECONDS);
+        }
+    }
+
+    /** Called when this node first appears in the log. Records a move if its address differs. */
+    private void onSelfInLog(Member here) {
+        if (!movedTo.containsKey(self.node()) || here.address().equals(self.peerAddress())) return;
+        moves.onMoved(self.node(), here.address(), self.peerAddress());
+    }
+
+    private void unlink(NodeId nonMember) {
+        PeerLink link = links.get(nonMember);
+        if (link == null || members.find(nonMember).isPresent()) return;
+        if (members.isEmpty() || isInOtherGroup(nonMember)) return;
+        link.close();
+        links.remove(nonMember);
+    }
+
+    /**
+     * Uses the address that a peer has advertised. This node's log may lack the peer or its move,
+     * and then this is the only address at which to reply and get the rest of the log.
+     */
+    void onHello(NodeId peer, String address) {
+        linkTo(peer, address).ifPresent(link -> link.useAdvertisedAddress(Address.parse(address)));
+    }
+
+    /**
+     * Handles a peer that restarted at an address other than the one in its log.
+     *
+     * @param from the address in its log
+     */
+    void moved(NodeId peer, String from, String to) {
+        Optional<PeerLink> link = linkTo(peer, to);
+        if (link.isEmpty()) return;
+        link.get().moveTo(Address.parse(to));
+        moves.onMoved(peer, from, to);
+    }
+
+    /**
+     * Finds or makes the link to a peer that has advertised an address; empty if that is invalid.
+     */
+    private Optional<PeerLink> linkTo(NodeId peer, String address) {
+        if (!links.containsKey(peer) && links.size() < LINKS_MAX) link(peer, address);
+        return Optional.ofNullable(links.get(peer)).filter(_ -> Address.isFit(address));
+    }
+
+    private void link(NodeId peer, String address) {
+        if (!address.isEmpty() && !Address.isFit(address)) {
+            LOG.warn(
+                    "cannot connect to {}: {} is no valid address; change it with 'kvctl member"
+                            + " update'",
+                    peer,
+                    address);
+        }
+        Optional<Address> logged = Optional.of(address).filter(Address::isFit).map(Address::parse);
+        if (links.containsKey(peer)) {
+            logged.ifPresent(links.get(peer)::useLoggedAddress);
+            return;
+        }
+        var addresses = new PeerAddresses();
+        logged.ifPresent(addresses::loggedAt);
+        String moved = movedTo.get(peer);
+        if (moved != null) addresses.movedTo(Address.parse(moved));
+        if (addresses.isEmpty()) return;
+        var link =
+                new PeerLink(
+                        peer,
+                        addresses,
+                        to -> channelTo(loop, tls, peer, to).build(),
+                        incarnation -> matchesIncarnation(peer, incarnation),
+                        loop,
+                        () -> helloTo(peer),
+                        directory,
+                        lostDiskGuard,
+                        current -> onRemoved(peer, current));
+        links.put(peer, link);
+        if (isOpen) link.open();
+    }
+
+    /**
+     * Handles a member's report that this node was removed. Links to the listed members, which this
+     * node's rings may need although its log lacks them.
+     */
+    private void onRemoved(NodeId by, Map<String, String> addresses) {
+        if (members.isRemoved(by)) return; // A sole survivor has left that cluster behind.
+        isReportedRemoved = true;
+        addresses.forEach(
+                (name, address) -> {
+                    if (NodeId.isValid(name) && !name.equals(self.node().name()))
+                        onHello(new NodeId(name), address);
+                });
+    }
+
+    /** Whether this node was removed from the cluster, as its log or a member says. */
+    public boolean isRemoved() {
+        return isReportedRemoved || members.isRemoved(self.node());
+    }
+
+    private Hello helloTo(NodeId peer) {
+        String movedFrom = moves.from(self.node()).orElse("");
+        return handshake.helloTo(peer).toBuilder().setMovedFrom(movedFrom).build();
+    }
+
+    /** Whether a peer's incarnation (disk id) matches the one in the log, if the log has one. */
+    private boolean matchesIncarnation(NodeId peer, long incarnation) {
+        return members.find(peer).stream()
+                .flatMapToLong(member -> member.incarnation().stream())
+                .allMatch(known -> known == incarnation);
+    }
+
+    /** Whether a member was found at an address that all members can dial. */
+    private boolean isAt(NodeId member, String address) {
+        Address there = Address.parse(address);
+        if (there.isSix() && !supportsIpv6()) return false;
+        return member.equals(self.node())
+                || links.containsKey(member)
+                        && links.get(member).connectedAddress().equals(Optional.of(there));
+    }
+
+    /**
+     * A group's leader, if it is known and is another node. Empty while the lost-disk guard keeps
+     * this node out of the cluster.
+     */
+    public Optional<Member> otherLeader(EngineView now) {
+        if (!lostDiskGuard.participates()) return Optional.empty();
+
+        return now.leader()
+                .filter(leader -> !leader.equals(self.node()))
+                .flatMap(leader -> now.members().find(leader))
+                .map(this::withConnectedAddress);
+    }
+
+    /** The member, with the address at which it answers. */
+    private Member withConnectedAddress(Member member) {
+        return Optional.ofNullable(links.get(member.id()))
+                .flatMap(PeerLink::connectedAddress)
+                .map(there -> member.withAddress(there.toString()))
+                .orElse(member);
+    }
+
+    /** The peers that seem to be up, with the addresses at which they answer. */
+    public SortedMap<NodeId, String> reachable() {
+        var onSelfInLog = new TreeMap<NodeId, String>();
+        links.forEach(
+                (peer, link) ->
+                        link.connectedAddress()
+                                .filter(_ -> directory.probes().on(peer) != MemberLiveness.DEAD)
+                                .ifPresent(there -> onSelfInLog.put(peer, there.toString())));
+        return onSelfInLog;
+    }
+
+    /** This node, and the peers that seem to be up. */
+    public SortedSet<NodeId> up() {
+        var up = new TreeSet<>(reachable().keySet());
+        up.add(self.node());
+        return up;
+    }
+
+    /** The peers to which this node can send, ascending. */
+    Set<NodeId> linked() {
+        return Collections.unmodifiableSet(links.keySet());
+    }
+
+    @Override
+    public void send(GroupId group, NodeId to, PeerMessage message) {
+        if (!lostDiskGuard.participates()) return;
+        PeerLink link = links.get(to);
+        if (link != null) link.add(codec.encode(group, message), message.bytes());
+    }
+
+    @Override
+    public void flush() {
+        long now = System.nanoTime();
+        lostDiskGuard.tick(now);
+        moves.record(now, members, this::isAt);
+        links.values().forEach(PeerLink::flush);
+        directory.probes().setMembers(probed());
+    }
+
+    /** The members to probe. Those of an older release answer no probes, and would look dead. */
+    private List<NodeId> probed() {
+        if (!lostDiskGuard.participates()) return List.of();
+        if (clusterVersion.getAsInt() >= ClusterVersion.WITH_PROBES) return otherMembers;
+        return otherMembers.stream()
+                .filter(peer -> directory.clusterVersion(peer) >= ClusterVersion.WITH_PROBES)
+                .toList();
+    }
+
+    /** Closes the links for good. On the loop. */
+    public void close() {
+        links.values().forEach(PeerLink::close);
+    }
+
+    LostDiskGuard lostDiskGuard() {
+        return lostDiskGuard;
+    }
+
+    /**
+     * Whether every member supports IPv6 addresses. Members of the first release stop when they see
+     * one.
+     */
+    public boolean supportsIpv6() {
+        return clusterVersion.getAsInt() > ClusterVersion.FIRST;
+    }
+
+    public LocalNodeInfo self() {
+        return self;
+    }
+
+    PeerCodec codec() {
+        return codec;
+    }
+
+    public PeerDirectory directory() {
+        return directory;
+    }
+
+    Handshake handshake() {
+        return handshake;
+    }
+}

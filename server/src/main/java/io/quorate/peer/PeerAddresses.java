@@ -1,0 +1,90 @@
+package io.quorate.peer;
+
+import io.quorate.wire.Address;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The candidate addresses of a peer: the one in the log, the one that it has moved to, and the one
+ * that its hello advertises. An address only says where to dial. The handshake proves who answers
+ * there. Owned by the loop.
+ */
+final class PeerAddresses {
+
+    /**
+     * The connect timeout while a peer has several candidate addresses. An old address may drop the
+     * connection silently instead of refusing it.
+     */
+    private static final long CONNECT_TIMEOUT_MILLIS = 500;
+
+    /** The timeout doubles at most this many times, for slow networks. */
+    private static final int DOUBLINGS_MAX = 5;
+
+    private Optional<Address> moved = Optional.empty();
+    private Optional<Address> logged = Optional.empty();
+    private Optional<Address> advertised = Optional.empty();
+    private int cursor;
+    private int failures;
+
+    /** Records the address to which the peer has moved, and dials it next. */
+    void movedTo(Address address) {
+        moved = Optional.of(address);
+        cursor = all().indexOf(address);
+    }
+
+    /** Records the peer's address in the log. Returns whether it is new. */
+    boolean loggedAt(Address address) {
+        if (logged.equals(Optional.of(address))) return false;
+        logged = Optional.of(address);
+        cursor = all().indexOf(address);
+        return true;
+    }
+
+    /**
+     * Records the address that the peer advertises. Returns whether it is new. A loopback address
+     * is ignored unless another candidate is one, since a node that listens on all interfaces may
+     * name it.
+     */
+    boolean advertisedAt(Address address) {
+        if (advertised.equals(Optional.of(address))) return false;
+        if (address.isLoopback() && all().stream().noneMatch(Address::isLoopback)) return false;
+        advertised = Optional.of(address);
+        cursor = all().indexOf(address);
+        return true;
+    }
+
+    private List<Address> all() {
+        return Stream.of(moved, logged, advertised).flatMap(Optional::stream).distinct().toList();
+    }
+
+    /** Whether no address of the peer is known. */
+    boolean isEmpty() {
+        return all().isEmpty();
+    }
+
+    /** Where to dial next. There must be a known address. */
+    Address next() {
+        List<Address> all = all();
+        return all.get(cursor % all.size());
+    }
+
+    /** The timeout for the next attempt; empty if the peer has only one candidate address. */
+    Optional<Long> connectTimeoutMillis() {
+        if (all().size() == 1) return Optional.empty();
+        return Optional.of(
+                CONNECT_TIMEOUT_MILLIS << Math.min(failures / all().size(), DOUBLINGS_MAX));
+    }
+
+    /** The peer has answered. */
+    void onConnected() {
+        failures = 0;
+    }
+
+    /** Records a failed attempt, and moves on to the next address. */
+    void onFailed() {
+        failures++;
+        cursor++;
+    }
+}

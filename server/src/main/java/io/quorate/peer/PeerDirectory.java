@@ -1,0 +1,122 @@
+package io.quorate.peer;
+
+import io.quorate.core.NodeId;
+
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** What peers have reported about themselves. Owned by the loop. */
+public final class PeerDirectory {
+
+    private final long clusterId;
+    private final PeerListener listener;
+    private final ProbeLinks probes = new ProbeLinks();
+    private final PeerClocks clocks = new PeerClocks();
+    private final Map<NodeId, String> clientAddresses = new TreeMap<>();
+    private final Map<NodeId, Long> incarnations = new TreeMap<>();
+    private final Map<NodeId, Integer> clusterVersions = new TreeMap<>();
+    private final Map<NodeId, StoreCapacity> capacities = new TreeMap<>();
+    private final Map<NodeId, String> zones = new TreeMap<>();
+    private final Map<NodeId, String> sites = new TreeMap<>();
+    private final Map<NodeId, Boolean> connected = new TreeMap<>();
+
+    /** A directory without a listener. */
+    public PeerDirectory() {
+        this(0, PeerListener.NO_OP);
+    }
+
+    /**
+     * @param clusterId the cluster of the peers
+     * @param listener is notified of link events
+     */
+    PeerDirectory(long clusterId, PeerListener listener) {
+        this.clusterId = clusterId;
+        this.listener = listener;
+    }
+
+    public long clusterId() {
+        return clusterId;
+    }
+
+    public ProbeLinks probes() {
+        return probes;
+    }
+
+    public PeerClocks clocks() {
+        return clocks;
+    }
+
+    PeerListener listener() {
+        return listener;
+    }
+
+    void announced(NodeId peer, String clientAddress, long incarnation) {
+        clientAddresses.put(peer, clientAddress);
+        incarnations.put(peer, incarnation);
+    }
+
+    /** The number of the peer's data directory; 0 if this node has not heard from it yet. */
+    public long incarnation(NodeId peer) {
+        return incarnations.getOrDefault(peer, 0L);
+    }
+
+    /** A peer has reported the highest cluster version that it supports. */
+    void setClusterVersion(NodeId peer, int clusterVersion) {
+        clusterVersions.put(peer, clusterVersion);
+    }
+
+    /**
+     * The highest cluster version that the peer supports; 0 if this node has not heard from it yet.
+     */
+    public int clusterVersion(NodeId peer) {
+        return clusterVersions.getOrDefault(peer, 0);
+    }
+
+    void setCapacity(NodeId node, StoreCapacity capacity) {
+        capacities.put(node, capacity);
+    }
+
+    /** How many groups and rings a node can hold, as it last reported. */
+    public StoreCapacity capacity(NodeId node) {
+        return capacities.getOrDefault(node, StoreCapacity.UNLIMITED);
+    }
+
+    void setZone(NodeId node, String zone) {
+        zones.put(node, zone);
+    }
+
+    /** The zones of this node, and of the peers that it has heard from. */
+    public Map<NodeId, String> zones() {
+        return Collections.unmodifiableMap(zones);
+    }
+
+    void setSite(NodeId peer, String site) {
+        sites.put(peer, site);
+    }
+
+    /** The sites that peers have announced. */
+    public Map<NodeId, String> sites() {
+        return Collections.unmodifiableMap(sites);
+    }
+
+    void connected(NodeId peer, boolean isConnected) {
+        connected.put(peer, isConnected);
+        if (!isConnected) probes.closed(peer);
+        listener.connected(peer, isConnected);
+    }
+
+    public Optional<String> clientAddress(NodeId peer) {
+        return Optional.ofNullable(clientAddresses.get(peer));
+    }
+
+    public boolean isConnected(NodeId peer) {
+        return connected.getOrDefault(peer, false);
+    }
+
+    /** Whether the link to a peer has broken. False for this node. */
+    public boolean isDisconnected(NodeId peer) {
+        return !connected.getOrDefault(peer, true);
+    }
+}

@@ -1,0 +1,35 @@
+package io.quorate.peer;
+
+import io.quorate.core.NodeId;
+
+/** Is notified of events on the links to the peers. Called on the loop. */
+public interface PeerListener {
+
+    /** A listener that ignores everything. */
+    PeerListener NO_OP =
+            new PeerListener() {
+                @Override
+                public void connected(NodeId peer, boolean isConnected) {}
+
+                @Override
+                public void roundTripTook(NodeId peer, long nanos) {}
+
+                @Override
+                public void sent(NodeId peer, long bytes) {}
+
+                @Override
+                public void dropped(NodeId peer) {}
+            };
+
+    /** A link has opened or broken. */
+    void connected(NodeId peer, boolean isConnected);
+
+    /** A peer has answered a ping. The time includes the wait for the peer's loop. */
+    void roundTripTook(NodeId peer, long nanos);
+
+    /** Messages were sent to a peer. */
+    void sent(NodeId peer, long bytes);
+
+    /** Messages to a peer were dropped, because too many bytes wait for its connection. */
+    void dropped(NodeId peer);
+}

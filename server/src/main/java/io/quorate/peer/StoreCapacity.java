@@ -1,0 +1,54 @@
+package io.quorate.peer;
+
+import io.quorate.core.NodeId;
+import io.quorate.peer.v1.Hello;
+
+/**
+ * How many groups and rings a node can hold. Each has a store.
+ *
+ * @param stores the number of stores, including group 1's
+ * @param limitedBy the resource that runs out first
+ */
+public record StoreCapacity(int stores, Hello.Resource limitedBy) {
+
+    /** The capacity assumed for a node that has not reported one. */
+    public static final StoreCapacity UNLIMITED = byOpenFiles(Integer.MAX_VALUE);
+
+    public static StoreCapacity byOpenFiles(int stores) {
+        return new StoreCapacity(stores, Hello.Resource.OPEN_FILES);
+    }
+
+    public static StoreCapacity byHeap(int stores) {
+        return new StoreCapacity(stores, Hello.Resource.HEAP);
+    }
+
+    public static StoreCapacity byDirectMemory(int stores) {
+        return new StoreCapacity(stores, Hello.Resource.DIRECT_MEMORY);
+    }
+
+    static StoreCapacity of(Hello hello) {
+        if (hello.getStoresMax() <= 0) return UNLIMITED;
+        return new StoreCapacity(hello.getStoresMax(), hello.getStoresLimitedBy());
+    }
+
+    /** Why a member takes no further keyspace, and what its operator can do. */
+    public String explain(NodeId member) {
+        int keyspaces = stores - 1;
+        String some =
+                " for only "
+                        + keyspaces
+                        + (keyspaces == 1 ? " keyspace" : " keyspaces")
+                        + " outside group 1: raise ";
+        String reason =
+                switch (limitedBy) {
+                    case OPEN_FILES -> "may open files" + some + "its limit (ulimit -n)";
+                    case HEAP -> "has heap memory" + some + "-Xmx in KVD_JAVA_OPTS";
+                    case DIRECT_MEMORY ->
+                            "has off-heap memory"
+                                    + some
+                                    + "-XX:MaxDirectMemorySize in KVD_JAVA_OPTS";
+                    case UNRECOGNIZED -> "has resources" + some + "its limits";
+                };
+        return "member " + member + " " + reason + " and restart it";
+    }
+}

@@ -1,0 +1,113 @@
+package io.quorate.peer.codec;
+
+import io.quorate.core.Bytes;
+import io.quorate.core.command.Digest;
+import io.quorate.core.command.DigestReport.Result;
+import io.quorate.peer.MalformedMessage;
+import io.quorate.peer.MessageKind;
+import io.quorate.peer.v1.DigestSum;
+import io.quorate.peer.v1.Health;
+import io.quorate.peer.v1.PeerMessage.BodyCase;
+import io.quorate.replica.api.ReplicaHealth;
+import io.quorate.replica.digest.DigestMessage;
+import io.quorate.transport.Payloads;
+
+import java.util.Optional;
+
+/** Encodes and decodes the members' digest and health reports. */
+public final class DigestCodec {
+
+    public static final MessageKind<DigestMessage> DIGEST =
+            new MessageKind<>(
+                    DigestMessage.class,
+                    BodyCase.DIGEST,
+                    (wire, message) -> wire.setDigest(encode(message)),
+                    wire -> decodeDigest(wire.getDigest()));
+
+    public static final MessageKind<ReplicaHealth.Report> HEALTH =
+            new MessageKind<>(
+                    ReplicaHealth.Report.class,
+                    BodyCase.HEALTH,
+                    (wire, message) -> wire.setHealth(encode(message.health())),
+                    wire -> new ReplicaHealth.Report(decode(wire.getHealth())));
+
+    private DigestCodec() {}
+
+    private static io.quorate.peer.v1.DigestMessage encode(DigestMessage message) {
+        var wire = io.quorate.peer.v1.DigestMessage.newBuilder().setIndex(message.index());
+        return switch (message.claim()) {
+            case Result.Computed comes -> wire.setComes(sum(comes)).build();
+            case Result.Corrupt(Optional<Result.Computed> kept) -> {
+                kept.ifPresent(comes -> wire.setKept(sum(comes)));
+                yield wire.setDamaged(true).build();
+            }
+            case Result.Missing _ -> throw new IllegalArgumentException("nobody says that");
+        };
+    }
+
+    private static Health encode(ReplicaHealth health) {
+        return switch (health) {
+            case FIT -> Health.HEALTH_FIT;
+            case DIVIDED -> Health.HEALTH_DIVIDED;
+            case BEHIND -> Health.HEALTH_BEHIND;
+            case STORE_STALLED -> Health.HEALTH_STORE_STALLED;
+            case DISK_STALLED -> Health.HEALTH_DISK_STALLED;
+            case DISK_FULL -> Health.HEALTH_DISK_FULL;
+            case CORRUPT -> Health.HEALTH_CORRUPT;
+            case STOPPING -> Health.HEALTH_STOPPING;
+        };
+    }
+
+    /**
+     * Decodes a health report. A later release's unknown problem still bars a member from leading.
+     */
+    private static ReplicaHealth decode(Health health) {
+        return switch (health) {
+            case HEALTH_FIT -> ReplicaHealth.FIT;
+            case HEALTH_DIVIDED -> ReplicaHealth.DIVIDED;
+            case HEALTH_BEHIND, UNRECOGNIZED -> ReplicaHealth.BEHIND;
+            case HEALTH_STORE_STALLED -> ReplicaHealth.STORE_STALLED;
+            case HEALTH_DISK_STALLED -> ReplicaHealth.DISK_STALLED;
+            case HEALTH_DISK_FULL -> ReplicaHealth.DISK_FULL;
+            case HEALTH_CORRUPT -> ReplicaHealth.CORRUPT;
+            case HEALTH_STOPPING -> ReplicaHealth.STOPPING;
+        };
+    }
+
+    private static DigestSum sum(Result.Computed comes) {
+        return DigestSum.newBuilder()
+                .setRevision(comes.revision())
+                .setDigest(Payloads.toWire(comes.digest().encode()))
+                .build();
+    }
+
+    private static DigestMessage decodeDigest(io.quorate.peer.v1.DigestMessage digest)
+            throws MalformedMessage {
+        return new DigestMessage(nonNegative("index", digest.getIndex()), said(digest));
+    }
+
+    private static Result said(io.quorate.peer.v1.DigestMessage message) throws MalformedMessage {
+        return switch (message.getSaidCase()) {
+            case COMES -> comes(message.getComes());
+            case DAMAGED ->
+                    message.hasKept()
+                            ? new Result.Corrupt(Optional.of(comes(message.getKept())))
+                            : new Result.Corrupt();
+            case SAID_NOT_SET -> throw new MalformedMessage("a digest's message without a body");
+        };
+    }
+
+    private static Result.Computed comes(DigestSum sum) throws MalformedMessage {
+        Bytes digest = Payloads.fromWire(sum.getDigest());
+        if (digest.size() != Digest.BYTES) {
+            throw new MalformedMessage("a digest of " + digest.size() + " bytes");
+        }
+        return new Result.Computed(
+                nonNegative("revision", sum.getRevision()), Digest.decode(digest));
+    }
+
+    private static long nonNegative(String name, long value) throws MalformedMessage {
+        if (value >= 0) return value;
+        throw new MalformedMessage(name + " " + Long.toUnsignedString(value));
+    }
+}

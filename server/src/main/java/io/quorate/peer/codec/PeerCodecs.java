@@ -1,0 +1,52 @@
+package io.quorate.peer.codec;
+
+import io.quorate.core.state.mvcc.KeySpan;
+import io.quorate.peer.MessageKind;
+import io.quorate.peer.PeerCodec;
+import io.quorate.peer.paxos.PaxosCodec;
+import io.quorate.peer.raft.RaftCodec;
+import io.quorate.peer.v1.PeerMessage.BodyCase;
+import io.quorate.replica.api.ReadBarrier;
+import io.quorate.transport.Payloads;
+
+/** The table of all kinds of messages that members send to each other. */
+public final class PeerCodecs {
+
+    private static final MessageKind<ReadBarrier> READ_BARRIER =
+            new MessageKind<>(
+                    ReadBarrier.class,
+                    BodyCase.READ_BARRIER,
+                    (wire, barrier) ->
+                            wire.getReadBarrierBuilder()
+                                    .setFrom(Payloads.toWire(barrier.keys().from()))
+                                    .setTo(Payloads.toWire(barrier.keys().to())),
+                    wire ->
+                            new ReadBarrier(
+                                    new KeySpan(
+                                            Payloads.fromWire(wire.getReadBarrier().getFrom()),
+                                            Payloads.fromWire(wire.getReadBarrier().getTo()))));
+
+    /** What a leader sends to learners. */
+    private static final PeerCodec RELAYED =
+            new PeerCodec(
+                    RaftCodec.KIND,
+                    PaxosCodec.KIND,
+                    DigestCodec.DIGEST,
+                    DigestCodec.HEALTH,
+                    READ_BARRIER);
+
+    public static final PeerCodec ALL =
+            new PeerCodec(
+                    RaftCodec.KIND,
+                    PaxosCodec.KIND,
+                    DynamoCodec.ENVELOPE,
+                    DynamoCodec.CHANGE_REQUEST,
+                    SnapshotCodec.KIND,
+                    DigestCodec.DIGEST,
+                    DigestCodec.HEALTH,
+                    READ_BARRIER,
+                    StandbyKinds.MESSAGE,
+                    StandbyKinds.relayed(RELAYED));
+
+    private PeerCodecs() {}
+}

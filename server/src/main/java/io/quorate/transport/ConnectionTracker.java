@@ -1,0 +1,108 @@
+package io.quorate.transport;
+
+import io.grpc.Grpc;
+import io.grpc.ServerCall;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelPipeline;
+
+import java.net.SocketAddress;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Tracks and limits the connections of one listener. Each costs a file descriptor, and the store
+ * must always find a free one. A connection beyond the limit takes the place of one that has not
+ * finished its handshake, or is closed at once. Owned by the loop, but any thread may read the
+ * counts.
+ */
+public final class ConnectionTracker extends ChannelInboundHandlerAdapter {
+
+    private volatile int connectionsMax;
+    private final Consumer<ChannelPipeline> prepare;
+    private final BooleanSupplier evict;
+    private final Set<Channel> open = new LinkedHashSet<>();
+    private volatile int count;
+    private volatile long refused;
+
+    /** Creates a tracker that never evicts, for a port without TLS handshakes. */
+    public ConnectionTracker(int connectionsMax, Consumer<ChannelPipeline> prepare) {
+        this(connectionsMax, prepare, () -> false);
+    }
+
+    /**
+     * @param prepare adds this node's own handlers to a new connection
+     * @param evict closes a connection to make room for a new one, and returns whether it found one
+     */
+    public ConnectionTracker(
+            int connectionsMax, Consumer<ChannelPipeline> prepare, BooleanSupplier evict) {
+        this.evict = evict;
+        this.connectionsMax = connectionsMax;
+        this.prepare = prepare;
+    }
+
+    /** Changes the limit for new connections. Any thread may call this. */
+    public void limit(int max) {
+        connectionsMax = max;
+    }
+
+    /** The number of open connections. */
+    public int count() {
+        return count;
+    }
+
+    /** The number of connections that were refused at the limit. */
+    public long refused() {
+        return refused;
+    }
+
+    /** The open connections. */
+    public List<Channel> open() {
+        return List.copyOf(open);
+    }
+
+    /** Closes all connections, and any new one, before their handlers can send anything more. */
+    public void dropAll() {
+        connectionsMax = 0;
+        for (Channel connection : open()) {
+            if (connection.isRegistered()) connection.unsafe().close(connection.voidPromise());
+        }
+    }
+
+    /** The connection on which a call has come, if it is one of these. */
+    public Optional<Channel> of(ServerCall<?, ?> call) {
+        SocketAddress here = call.getAttributes().get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR);
+        SocketAddress caller = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+        return open.stream()
+                .filter(connection -> Objects.equals(connection.remoteAddress(), caller))
+                .filter(connection -> Objects.equals(connection.localAddress(), here))
+                .findAny();
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object accepted) {
+        if (!(accepted instanceof Channel connection)) {
+            context.fireChannelRead(accepted);
+        } else if (open.size() >= connectionsMax && !evict.getAsBoolean()) {
+            refused = refused + 1;
+            connection.unsafe().closeForcibly();
+        } else {
+            open.add(connection);
+            count = open.size();
+            connection.closeFuture().addListener(_ -> closed(connection));
+            prepare.accept(connection.pipeline());
+            context.fireChannelRead(accepted);
+        }
+    }
+
+    private void closed(Channel connection) {
+        open.remove(connection);
+        count = open.size();
+    }
+}

@@ -1,0 +1,133 @@
+package io.quorate.transport;
+
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.ChannelConfig;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoop;
+
+import java.util.ArrayDeque;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Shares the event loop fairly among clients under overload. One pass (iteration) of the loop reads
+ * every connection that has data, and other members' heartbeats wait for its end. So while clients
+ * send more than a short pass can handle, their connections are read in round-robin order. Owned by
+ * the event loop.
+ */
+public final class FairReadScheduler {
+
+    /** The least time that one pass of the event loop may spend reading from clients. */
+    private static final long PASS_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    /** The most time that one pass of the event loop may spend reading from clients. */
+    private static final long PASS_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /**
+     * While clients wait, reading them gets at least the loop's time divided by this. Otherwise a
+     * loop that is slow for other reasons would read each client so rarely that it considers the
+     * client gone.
+     */
+    private static final int LOOP_SHARE_DIVISOR = 4;
+
+    /** How many buffers of up to 64 KiB are read in one turn from a client that has waited. */
+    private static final int BUFFERS_MAX = 16;
+
+    private final EventLoop loop;
+    private final LongSupplier clock;
+    private final ArrayDeque<ConnectionHandler> waiting = new ArrayDeque<>();
+    private long passNanos = PASS_NANOS;
+    private long passBegunNanos;
+    private long spentNanos;
+    private boolean isEndScheduled;
+
+    /**
+     * @param clock monotonic, in nanoseconds
+     */
+    public FairReadScheduler(EventLoop loop, LongSupplier clock) {
+        this.loop = loop;
+        this.clock = clock;
+    }
+
+    /** A handler that schedules one connection's reads. It must be first in the pipeline. */
+    public ChannelHandler newHandler() {
+        return new ConnectionHandler();
+    }
+
+    /**
+     * Plans the next pass. It resumes the connections that have waited longest, as many as fit into
+     * the pass by the time that their last reads took.
+     */
+    private void endPass() {
+        isEndScheduled = false;
+        spentNanos = 0;
+        long now = clock.getAsLong();
+        long partNanos = waiting.isEmpty() ? 0 : (now - passBegunNanos) / LOOP_SHARE_DIVISOR;
+        passNanos = Math.clamp(partNanos, PASS_NANOS, PASS_NANOS_MAX);
+        passBegunNanos = now;
+        long expectedNanos = 0;
+        while (!waiting.isEmpty() && expectedNanos < passNanos) {
+            ConnectionHandler next = waiting.poll();
+            expectedNanos += next.tookNanos;
+            next.buffers.maxMessagesPerRead(BUFFERS_MAX);
+            next.connection.setAutoRead(true);
+        }
+        if (waiting.isEmpty()) return;
+        isEndScheduled = true;
+        loop.schedule(this::endPass, 1, TimeUnit.MILLISECONDS);
+    }
+
+    /** Controls when one connection is read. */
+    private final class ConnectionHandler extends ChannelInboundHandlerAdapter {
+
+        /** Allocates the read buffers: one per read, or more after the client has waited. */
+        private final AdaptiveRecvByteBufAllocator buffers = new AdaptiveRecvByteBufAllocator();
+
+        private ChannelConfig connection;
+        private boolean isReading;
+        private boolean isCut;
+        private long begunNanos;
+        private long tookNanos;
+
+        @Override
+        public void handlerAdded(ChannelHandlerContext ctx) {
+            connection = ctx.channel().config();
+            buffers.maxMessagesPerRead(1);
+            connection.setRecvByteBufAllocator(buffers);
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object bytes) {
+            if (!isReading) begunNanos = clock.getAsLong();
+            isReading = true;
+            ctx.fireChannelRead(bytes);
+            // Small requests cost far more than their bytes suggest, so the turn ends by time too.
+            if (clock.getAsLong() - begunNanos < passNanos || !connection.isAutoRead()) return;
+            isCut = true;
+            connection.setAutoRead(false);
+        }
+
+        @Override
+        public void channelReadComplete(ChannelHandlerContext ctx) {
+            // Turn auto-read on for a moment, or HTTP/2 would request a read that cannot be
+            // canceled.
+            if (isCut) connection.setAutoRead(true);
+            isCut = false;
+            ctx.fireChannelReadComplete();
+            if (!isReading) return;
+            isReading = false;
+            buffers.maxMessagesPerRead(1);
+            tookNanos = clock.getAsLong() - begunNanos;
+            spentNanos += tookNanos;
+            if (!waiting.isEmpty() || spentNanos >= passNanos) {
+                connection.setAutoRead(false);
+                waiting.add(this);
+            }
+            if (isEndScheduled) return;
+            isEndScheduled = true;
+            loop.execute(FairReadScheduler.this::endPass);
+        }
+    }
+}

@@ -1,0 +1,35 @@
+package io.quorate.transport;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.timeout.IdleStateEvent;
+import io.netty.handler.timeout.IdleStateHandler;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Closes the connection of a client that sends nothing, not even the response to a ping. The time
+ * in which the client waits for {@link FairReadScheduler} does not count. On the loop.
+ */
+public final class IdleClientCloser extends IdleStateHandler {
+
+    /** The idle timeout is split into this many periods, so that paused ones can be skipped. */
+    private static final int PERIODS = 5;
+
+    private int silentPeriods;
+
+    public IdleClientCloser(KeepAlive times) {
+        super(
+                times.idleTime().plus(times.timeout()).toNanos() / PERIODS,
+                0,
+                0,
+                TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    protected void channelIdle(ChannelHandlerContext context, IdleStateEvent period) {
+        if (period.isFirst()) silentPeriods = 0;
+        if (context.channel().config().isAutoRead() && ++silentPeriods == PERIODS) {
+            var _ = context.close();
+        }
+    }
+}

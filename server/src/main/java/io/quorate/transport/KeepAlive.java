@@ -1,0 +1,42 @@
+package io.quorate.transport;
+
+import io.grpc.netty.NettyServerBuilder;
+
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The keepalive settings, by which a server and its clients find out whether the other end of a
+ * silent connection is still there. Otherwise the connections of vanished machines would keep their
+ * file descriptors, watches and responses.
+ *
+ * @param idleTime if a client or a member has been silent for this long, the server pings it
+ * @param timeout how long the server then waits for a response before it closes the connection
+ * @param pingIntervalMin how often a client may ping, even without an open call
+ */
+public record KeepAlive(Duration idleTime, Duration timeout, Duration pingIntervalMin) {
+
+    public static final KeepAlive DEFAULT =
+            new KeepAlive(Duration.ofSeconds(30), Duration.ofSeconds(20), Duration.ofSeconds(5));
+
+    /**
+     * The settings for the client port, where gRPC only pings and {@link IdleClientCloser} does the
+     * closing. An overloaded member reads its clients in turn, so a ping's response can lie unread
+     * for long, which gRPC would take for silence.
+     */
+    public static final KeepAlive FOR_CLIENTS =
+            new KeepAlive(DEFAULT.idleTime, Duration.ofDays(1), DEFAULT.pingIntervalMin);
+
+    /**
+     * A peer connection without a stream is closed after this time, because it occupies a slot that
+     * a member needs. A member opens its stream at once and keeps it open.
+     */
+    public static final long PEER_IDLE_SECONDS_MAX = 10;
+
+    public NettyServerBuilder applyTo(NettyServerBuilder server) {
+        return server.keepAliveTime(idleTime.toNanos(), TimeUnit.NANOSECONDS)
+                .keepAliveTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
+                .permitKeepAliveTime(pingIntervalMin.toNanos(), TimeUnit.NANOSECONDS)
+                .permitKeepAliveWithoutCalls(true);
+    }
+}

@@ -1,0 +1,37 @@
+package io.quorate.transport;
+
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.netty.channel.Channel;
+import io.netty.channel.MaxMessagesRecvByteBufAllocator;
+
+/**
+ * Raises the read limit of peer connections, so that each event loop iteration reads all that a
+ * member has sent. Netty's default is 1 MiB, so under client load entries would wait for seconds,
+ * and the heartbeats behind them.
+ */
+public final class PeerReadAhead implements ServerInterceptor {
+
+    /** Buffers read per iteration. At 64 KiB each, they hold a leader's 8 MiB in flight. */
+    static final int BUFFERS_MAX = 128;
+
+    private final ConnectionTracker connections;
+
+    public PeerReadAhead(ConnectionTracker connections) {
+        this.connections = connections;
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        connections.of(call).ifPresent(PeerReadAhead::readFurther);
+        return next.startCall(call, headers);
+    }
+
+    private static void readFurther(Channel connection) {
+        MaxMessagesRecvByteBufAllocator reads = connection.config().getRecvByteBufAllocator();
+        reads.maxMessagesPerRead(BUFFERS_MAX);
+    }
+}

@@ -1,0 +1,34 @@
+package io.quorate.transport;
+
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+
+/** Sends responses to calls. It drops a response if the call was cancelled in the meantime. */
+public final class Responses {
+
+    private Responses() {}
+
+    /** Runs the checks of a request, and fails the call with the status that they throw, if any. */
+    public static void checked(StreamObserver<?> responses, Runnable request) {
+        try {
+            request.run();
+        } catch (StatusRuntimeException invalid) {
+            fail(responses, invalid);
+        }
+    }
+
+    public static <T> void send(StreamObserver<T> responses, T response) {
+        if (isCancelled(responses)) return;
+        responses.onNext(response);
+        responses.onCompleted();
+    }
+
+    public static void fail(StreamObserver<?> responses, StatusRuntimeException status) {
+        if (!isCancelled(responses)) responses.onError(status);
+    }
+
+    public static boolean isCancelled(StreamObserver<?> responses) {
+        return responses instanceof ServerCallStreamObserver<?> call && call.isCancelled();
+    }
+}

@@ -1,0 +1,95 @@
+package io.quorate.transport;
+
+import io.grpc.Status;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollChannelOption;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.quorate.adapter.tls.TlsDialler;
+import io.quorate.adapter.tls.TlsFailures;
+import io.quorate.adapter.tls.TlsMode;
+import io.quorate.core.NodeId;
+import io.quorate.wire.Address;
+
+import java.util.Optional;
+
+/**
+ * Uses epoll's sockets where they are available, and NIO's otherwise. They must be of the same kind
+ * as the event loop.
+ */
+public final class Sockets {
+
+    /** How long sent bytes may stay unacknowledged before a peer's connection counts as broken. */
+    private static final int UNACKNOWLEDGED_MILLIS = 2_000;
+
+    private Sockets() {}
+
+    /** An event loop for such sockets, whose thread does not keep the process alive. */
+    public static EventLoopGroup newLoop(String threadName) {
+        return new MultiThreadIoEventLoopGroup(
+                1,
+                new DefaultThreadFactory(threadName, true),
+                Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+    }
+
+    /** A listening socket. */
+    public static ServerChannel server(ConnectionTracker connections) {
+        ServerChannel listening =
+                Epoll.isAvailable() ? new EpollServerSocketChannel() : new NioServerSocketChannel();
+        listening.pipeline().addLast(connections);
+        return listening;
+    }
+
+    public static Class<? extends Channel> client() {
+        return Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class;
+    }
+
+    /**
+     * A builder for a channel to a node. Each new connection uses the then current certificates.
+     *
+     * @param node the node that the remote certificate must name; if empty, any node of this
+     *     cluster
+     */
+    public static NettyChannelBuilder channelTo(
+            EventLoopGroup loop, Address address, TlsDialler tls, Optional<NodeId> node) {
+        var builder =
+                NettyChannelBuilder.forTarget(address.target())
+                        .eventLoopGroup(loop)
+                        .directExecutor()
+                        .disableRetry()
+                        .usePlaintext();
+        if (tls.mode() == TlsMode.OFF) return builder.channelType(client());
+        return builder.channelFactory(
+                () -> {
+                    Channel socket =
+                            Epoll.isAvailable() ? new EpollSocketChannel() : new NioSocketChannel();
+                    socket.pipeline().addLast(tls.newHandler(node), new GreetingGate());
+                    return socket;
+                });
+    }
+
+    /** Describes a failed call's status, with the TLS failure if that was the cause. */
+    public static String describe(Status status) {
+        return status.getCode()
+                + " "
+                + TlsFailures.explain(status.getCause())
+                        .map(why -> "TLS: " + why)
+                        .orElse(status.getDescription());
+    }
+
+    /** Makes a connection notice that its other end has vanished. */
+    public static void setTcpUserTimeout(NettyChannelBuilder builder) {
+        if (!Epoll.isAvailable()) return;
+        builder.withOption(EpollChannelOption.TCP_USER_TIMEOUT, UNACKNOWLEDGED_MILLIS);
+    }
+}

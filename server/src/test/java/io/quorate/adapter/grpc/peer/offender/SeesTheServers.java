@@ -1,5 +1,0 @@
-package io.quorate.adapter.grpc.peer.offender;
-
-import io.quorate.adapter.grpc.GrpcServers;
-
-public record SeesTheServers(GrpcServers seen) {}

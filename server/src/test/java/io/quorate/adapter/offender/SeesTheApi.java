@@ -1,0 +1,5 @@
+package io.quorate.adapter.offender;
+
+import io.quorate.api.grpc.GrpcServers;
+
+public record SeesTheApi(GrpcServers seen) {}

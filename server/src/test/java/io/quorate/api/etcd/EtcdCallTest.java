@@ -1,0 +1,189 @@
+package io.quorate.api.etcd;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import com.google.protobuf.ByteString;
+
+import io.grpc.Attributes;
+import io.grpc.Context;
+import io.grpc.ServerCallHandler;
+import io.grpc.Status;
+import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.quorate.api.group.ServiceFixture;
+import io.quorate.auth.RightsSync;
+import io.quorate.core.engine.EngineStatus;
+import io.quorate.core.engine.Members;
+import io.quorate.etcd.Etcd;
+import io.quorate.etcd.EtcdLock;
+import io.quorate.replica.api.Failure;
+import io.quorate.transport.Responses;
+import io.quorate.v1.ErrorReason;
+import io.quorate.v1.Fence;
+import io.quorate.v1.KvGrpc;
+import io.quorate.v1.LockRequest;
+import io.quorate.v1.LockResponse;
+import io.quorate.v1.LocksGrpc;
+import io.quorate.v1.RangeContent;
+import io.quorate.v1.RangeRequest;
+import io.quorate.v1.RangeResponse;
+import io.quorate.v1.ResponseHeader;
+import io.quorate.v1.UnlockRequest;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** A write is done, and the follower that was asked has not applied it yet. */
+final class EtcdCallTest {
+
+    private static final ResponseHeader WRITE = ResponseHeader.newBuilder().setRevision(5).build();
+    private static final Fence PLACE =
+            Fence.newBuilder().setKey(ByteString.copyFromUtf8("name/1")).build();
+    private static final EtcdLock.LockRequest LOCK =
+            EtcdLock.LockRequest.newBuilder().setLease(1).build();
+
+    private final EmbeddedChannel loop = new EmbeddedChannel();
+    private final ServiceFixture follower = new ServiceFixture();
+    private final List<Fence> unlocked = new ArrayList<>();
+    private boolean isFenced;
+    private int counts;
+    private final EtcdCall call =
+            new EtcdCall(node(), Attributes.EMPTY, Optional.empty(), Context.ROOT);
+
+    private EtcdNode node() {
+        var engine =
+                new EngineStatus(
+                        EngineStatus.Role.FOLLOWER,
+                        3,
+                        Optional.empty(),
+                        0,
+                        0,
+                        new TreeMap<>(),
+                        Members.NONE);
+        var first =
+                new EtcdApi.FirstGroup(
+                        follower.state,
+                        engine,
+                        follower.turns,
+                        follower.reads,
+                        List::of,
+                        () -> isFenced,
+                        () -> false);
+        var sync =
+                new RightsSync(
+                        loop.eventLoop(), follower.turns::post, System::nanoTime, Optional.empty());
+        return new EtcdNode(
+                loop.eventLoop(),
+                leader(),
+                first,
+                sync,
+                new EtcdAvailability(loop.eventLoop(), first, sync),
+                follower.responseBudget,
+                7,
+                1,
+                "3.5.0");
+    }
+
+    /** It grants each lock at once. A compaction passes the first count of a range. */
+    private Map<String, ServerCallHandler<?, ?>> leader() {
+        var held = LockResponse.newBuilder().setHeader(WRITE).setFence(PLACE).setHeld(true).build();
+        return Map.of(
+                LocksGrpc.getLockMethod().getFullMethodName(),
+                ServerCalls.<LockRequest, LockResponse>asyncUnaryCall(
+                        (_, to) -> Responses.send(to, held)),
+                LocksGrpc.getUnlockMethod().getFullMethodName(),
+                ServerCalls.<UnlockRequest, Void>asyncUnaryCall(
+                        (request, _) -> unlocked.add(request.getFence())),
+                KvGrpc.getRangeMethod().getFullMethodName(),
+                ServerCalls.asyncServerStreamingCall(this::range));
+    }
+
+    private void range(RangeRequest request, StreamObserver<RangeResponse> to) {
+        if (request.getContent() == RangeContent.RANGE_CONTENT_COUNT && counts++ == 0)
+            to.onError(follower.failures.of(new Failure.Compacted(5, 6)));
+        else
+            Responses.send(
+                    to,
+                    RangeResponse.newBuilder().setHeader(WRITE).setMore(true).setCount(9).build());
+    }
+
+    @Test
+    void aCompactionBetweenTheKeysAndTheirCountFailsOnlyARangeOfThePast() {
+        var range =
+                Etcd.RangeRequest.newBuilder()
+                        .setKey(ByteString.copyFromUtf8("a"))
+                        .setRangeEnd(ByteString.copyFromUtf8("b"))
+                        .setLimit(1)
+                        .setSerializable(true);
+        var current = new EtcdRanges().range(call, range.build());
+        loop.runPendingTasks();
+        assertEquals(9, current.resultNow().getCount());
+
+        counts = 0;
+        var past = new EtcdRanges().range(call, range.setRevision(5).build());
+        loop.runPendingTasks();
+        assertEquals(ErrorReason.COMPACTED, EtcdErrors.detail(past.exceptionNow()).getReason());
+    }
+
+    private void turn(Optional<Failure> failure) {
+        follower.turns.failure = failure;
+        follower.turns.turn();
+        loop.advanceTimeBy(1, TimeUnit.SECONDS);
+        loop.runPendingTasks();
+    }
+
+    @Test
+    void theResponseOutwaitsAnElectionAndASlowStore() {
+        CompletableFuture<Etcd.ResponseHeader> header = call.applied(WRITE);
+        turn(Optional.of(new Failure.NotConfirmed()));
+        turn(Optional.of(new Failure.Overloaded("store")));
+        assertFalse(header.isDone());
+
+        turn(Optional.empty());
+        assertEquals(5, header.resultNow().getRevision());
+    }
+
+    @Test
+    void aFencedMemberGivesUpAtOnce() {
+        CompletableFuture<Etcd.ResponseHeader> header = call.applied(WRITE);
+        isFenced = true;
+        turn(Optional.of(new Failure.NotConfirmed()));
+
+        assertEquals(
+                "etcdserver: request timed out",
+                Status.fromThrowable(header.exceptionNow()).getDescription());
+    }
+
+    @Test
+    void theHolderOfALockLearnsItEvenIfTheMemberGivesUp() {
+        CompletableFuture<EtcdLock.LockResponse> response = EtcdLocks.lock(call, LOCK);
+        loop.runPendingTasks();
+        assertFalse(response.isDone());
+        isFenced = true;
+        turn(Optional.of(new Failure.NotConfirmed()));
+        assertEquals(PLACE.getKey(), response.resultNow().getKey());
+
+        call.end();
+        loop.runPendingTasks();
+        assertEquals(List.of(), unlocked);
+    }
+
+    @Test
+    void aHolderThatLeavesBeforeItsResponseGivesUpTheLockAtOnce() {
+        var _ = EtcdLocks.lock(call, LOCK);
+        loop.runPendingTasks();
+        call.end();
+        loop.runPendingTasks();
+
+        assertEquals(List.of(PLACE), unlocked);
+    }
+}

@@ -1,0 +1,90 @@
+package io.quorate.api.ring;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.quorate.call.ResponseHeaders;
+import io.quorate.core.Bytes;
+import io.quorate.core.NodeId;
+import io.quorate.core.causal.Ring;
+import io.quorate.core.causal.RingSettings;
+import io.quorate.core.command.Keyspace;
+import io.quorate.core.command.KeyspaceLimits;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.placement.Zones;
+import io.quorate.peer.LocalNodeInfo;
+import io.quorate.v1.ConsistencyLevel;
+import io.quorate.v1.PutRequest;
+import io.quorate.v1.RequestContext;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+
+/** What a ring's machine is told of a request on the wire. */
+final class RingRequestValidatorTest {
+
+    private static final GroupId RING = new GroupId(2);
+
+    private final RequestContext.Builder context = RequestContext.newBuilder().setKeyspace("carts");
+    private boolean isRemoved;
+    private final RingRequestValidator validator =
+            new RingRequestValidator(
+                    new ServedRing(
+                            RING,
+                            new Keyspace(
+                                    2,
+                                    "carts",
+                                    1,
+                                    Keyspace.Replication.QUORUM,
+                                    KeyspaceLimits.NONE,
+                                    null,
+                                    null),
+                            () -> 0,
+                            null,
+                            () ->
+                                    Ring.create(
+                                            new RingSettings(
+                                                    1, 1, 1, RingSettings.Conflict.SIBLINGS),
+                                            Bytes.wrap(new byte[Ring.SECRET_BYTES]),
+                                            List.of(new NodeId("n1")),
+                                            Zones.NONE),
+                            null,
+                            null,
+                            () -> isRemoved,
+                            () -> KeyspaceLimits.NONE),
+                    new ResponseHeaders(
+                            new LocalNodeInfo(7, new NodeId("n1"), 11, "", "", "", "raft", ""),
+                            RING));
+
+    private PutRequest put() {
+        return PutRequest.newBuilder().setContext(context).build();
+    }
+
+    @Test
+    void readsAndWritesOfASessionWaitAsLongAsWaitMsSays() {
+        context.setLevel(ConsistencyLevel.SESSION).setWaitMs(30);
+
+        assertEquals(30_000_000, validator.read(context.build()).terms().sessionWaitNanos());
+        assertEquals(30_000_000, validator.put(put()).terms().sessionWaitNanos());
+        assertEquals(
+                Long.MAX_VALUE,
+                validator.read(context.clearWaitMs().build()).terms().sessionWaitNanos());
+    }
+
+    @Test
+    void aRemovedNodeNeitherReadsNorWrites() {
+        isRemoved = true;
+
+        var read =
+                assertThrows(StatusRuntimeException.class, () -> validator.read(context.build()));
+        var write = assertThrows(StatusRuntimeException.class, () -> validator.put(put()));
+
+        assertEquals(Status.Code.UNAVAILABLE, read.getStatus().getCode());
+        assertEquals(
+                "this node was removed from the cluster; not done",
+                write.getStatus().getDescription());
+    }
+}

@@ -1,0 +1,104 @@
+package io.quorate.api.watch;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.protobuf.ByteString;
+
+import io.grpc.Status;
+import io.quorate.api.group.ServiceFixture;
+import io.quorate.core.Bytes;
+import io.quorate.core.command.Command;
+import io.quorate.core.command.Keyspaces;
+import io.quorate.transport.FakeCall;
+import io.quorate.v1.WatchRequest;
+import io.quorate.v1.WatchResponse;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+
+/** A watch of one key, whose client reads, waits or leaves. */
+final class WatchStreamTest {
+
+    private static final String KEY = "k";
+
+    private final ServiceFixture served = new ServiceFixture();
+    private final WatchService service =
+            new WatchService(
+                    served.context,
+                    served.watches,
+                    served.responseBudget,
+                    new WireEventCache(1 << 20));
+    private final FakeCall<WatchResponse> call = new FakeCall<>();
+
+    @BeforeEach
+    void open() {
+        var request = WatchRequest.newBuilder().setKey(ByteString.copyFromUtf8(KEY));
+        service.watch(request.build(), call);
+    }
+
+    private void put(String value) {
+        var put = new Command.Put(Keyspaces.DEFAULT, Bytes.utf8(KEY), Bytes.utf8(value));
+        served.apply(put);
+        served.settle();
+    }
+
+    private List<String> seen() {
+        return call.responses.stream()
+                .flatMap(response -> response.getEventsList().stream())
+                .map(event -> event.getKv().getValue().toStringUtf8())
+                .toList();
+    }
+
+    @Test
+    void aWatchEndsWithItsCall() {
+        served.settle();
+        assertEquals(1, served.watches.size());
+        call.cancel();
+        served.settle();
+        assertEquals(0, served.watches.size());
+        put("unseen");
+        assertEquals(List.of(), seen());
+    }
+
+    @Test
+    void aClientThatLeavesBeforeItsWatchBeginsHasNone() {
+        call.cancel();
+        served.settle();
+        assertEquals(0, served.watches.size());
+    }
+
+    @Test
+    void aClientThatReadsOnGetsWhatItMissed() {
+        served.settle();
+        call.stopReading();
+        put("1");
+        put("2");
+        assertEquals(List.of(), seen());
+        call.resumeReading();
+        served.settle();
+        assertEquals(List.of("1", "2"), seen());
+    }
+
+    @Test
+    void aWatchWaitsForTheResponseBudget() {
+        served.settle();
+        served.responseBudget.sent(1 << 20);
+        served.unreadBytes = 1 << 20;
+        put("1");
+        served.advanceTime(10);
+        assertEquals(List.of(), seen());
+        served.unreadBytes = 0;
+        served.advanceTime(10);
+        assertEquals(List.of("1"), seen());
+    }
+
+    @Test
+    void aClientLearnsWhyItsWatchEnded() {
+        served.settle();
+        served.watches.stop();
+        assertEquals(Status.Code.UNAVAILABLE, call.failure.orElseThrow().getCode());
+        assertEquals(0, served.watches.size());
+    }
+}

@@ -1,0 +1,88 @@
+package io.quorate.call.memory;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.List;
+
+class ResponseBudgetTest {
+
+    private static final long MIB = 1 << 20;
+
+    private long inBuffers;
+    private long looks;
+    private long nowNanos;
+    private final ResponseBudget room =
+            new ResponseBudget(
+                    4 * MIB,
+                    () -> {
+                        looks++;
+                        return inBuffers;
+                    },
+                    () -> nowNanos += 1_000_000);
+
+    @Test
+    void buffersAreCheckedOnlyWhenSentBytesReachTheLimit() {
+        room.sent(3 * MIB);
+        assertTrue(room.hasCapacity());
+        assertEquals(0, looks);
+        room.sent(MIB);
+        assertTrue(room.hasCapacity(), "all of it was taken");
+        assertEquals(1, looks);
+    }
+
+    @Test
+    void unreadResponsesUseUpTheBudget() {
+        room.sent(4 * MIB);
+        inBuffers = 4 * MIB;
+        assertFalse(room.hasCapacity());
+        inBuffers = MIB;
+        assertTrue(room.hasCapacity());
+    }
+
+    @Test
+    void pendingResultsCountUntilTheyAreSent() {
+        room.pending(4 * MIB);
+        assertFalse(room.hasCapacity());
+        room.pending(-4 * MIB);
+        assertTrue(room.hasCapacity());
+    }
+
+    @Test
+    void thereIsOneTickAtATimeAndOnlyWhileTasksWait() {
+        List<Runnable> ticks = new ArrayList<>();
+        List<String> ran = new ArrayList<>();
+        room.setTimer(ticks::add);
+        room.pending(4 * MIB);
+        assertEquals(List.of(), ticks);
+        room.whenAvailable(() -> ran.add("first"));
+        room.whenAvailable(() -> ran.add("second"));
+        ticks.removeFirst().run();
+        assertEquals(1, ticks.size());
+        room.pending(-4 * MIB);
+        ticks.removeFirst().run();
+        assertEquals(List.of("first", "second"), ran);
+        ticks.removeFirst().run();
+        assertEquals(List.of(), ticks);
+    }
+
+    @Test
+    void waitersResumeInOrderAsFarAsTheBudgetAllows() {
+        room.sent(4 * MIB);
+        inBuffers = 4 * MIB;
+        List<Integer> told = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+            int number = i;
+            room.whenAvailable(() -> told.add(number));
+        }
+        room.tick();
+        assertEquals(List.of(), told);
+        inBuffers = 2 * MIB;
+        room.tick();
+        assertEquals(List.of(0, 1), told);
+    }
+}

@@ -1,0 +1,129 @@
+package io.quorate.call.memory;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.protobuf.ByteString;
+
+import io.grpc.ManagedChannel;
+import io.grpc.stub.ClientCallStreamObserver;
+import io.grpc.stub.ClientResponseObserver;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.quorate.transport.ConnectionTracker;
+import io.quorate.transport.LoopbackGrpcServer;
+import io.quorate.transport.TestEventLoop;
+import io.quorate.v1.KeyValue;
+import io.quorate.v1.KvGrpc;
+import io.quorate.v1.RangeRequest;
+import io.quorate.v1.RangeResponse;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+/** A client with a long response, at a member whose response budget is used up. */
+@Timeout(60)
+final class SlowClientEvictorTest {
+
+    private static final int PAGES = 20;
+
+    /** A client accepts less than a page at once. */
+    private static final int WINDOW_BYTES = 65_535;
+
+    private static final int PAGE_BYTES = 100_000;
+
+    private final TestEventLoop loop = new TestEventLoop();
+    private final ConnectionTracker connections = new ConnectionTracker(1, _ -> {});
+    private final SlowClientEvictor unread =
+            new SlowClientEvictor(connections, new ResponseBudget(0, () -> 1, System::nanoTime));
+    private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
+    private LoopbackGrpcServer server;
+    private ManagedChannel channel;
+    private long seconds;
+
+    @BeforeEach
+    void start() {
+        server = new LoopbackGrpcServer(loop, connections, its -> its.addService(new Pages()));
+        channel = server.dial(its -> its.flowControlWindow(WINDOW_BYTES));
+    }
+
+    @AfterEach
+    void stop() {
+        server.close();
+        loop.close();
+    }
+
+    /** Sends all pages at once. */
+    private final class Pages extends KvGrpc.KvImplBase {
+        @Override
+        public void range(RangeRequest request, StreamObserver<RangeResponse> responses) {
+            ((ServerCallStreamObserver<RangeResponse>) responses)
+                    .setOnCancelHandler(() -> events.add("ended"));
+            var value = ByteString.copyFrom(new byte[PAGE_BYTES]);
+            var page =
+                    RangeResponse.newBuilder()
+                            .addKvs(KeyValue.newBuilder().setValue(value))
+                            .build();
+            for (int i = 0; i < PAGES; i++) responses.onNext(page);
+            responses.onCompleted();
+        }
+    }
+
+    /** Asks for a first page, and for no other by itself. */
+    private final class Reader implements ClientResponseObserver<RangeRequest, RangeResponse> {
+
+        private ClientCallStreamObserver<RangeRequest> call;
+
+        @Override
+        public void beforeStart(ClientCallStreamObserver<RangeRequest> begun) {
+            call = begun;
+            call.disableAutoRequestWithInitial(1);
+        }
+
+        @Override
+        public void onNext(RangeResponse page) {
+            events.add("page");
+        }
+
+        @Override
+        public void onError(Throwable why) {}
+
+        @Override
+        public void onCompleted() {}
+    }
+
+    @Test
+    void aSlowClientThatReadsKeepsItsCall() throws InterruptedException {
+        Reader reader = open();
+        for (int i = 1; i < PAGES; i++) {
+            assertEquals("page", events.take());
+            tenSecondsPass();
+            reader.call.request(1);
+        }
+        assertEquals("page", events.take());
+    }
+
+    @Test
+    void theCallOfAClientThatReadsNothingEnds() throws InterruptedException {
+        open();
+        assertEquals("page", events.take());
+        while (events.isEmpty()) tenSecondsPass();
+        assertEquals("ended", events.take());
+    }
+
+    private Reader open() {
+        var reader = new Reader();
+        KvGrpc.newStub(channel).range(RangeRequest.getDefaultInstance(), reader);
+        return reader;
+    }
+
+    private void tenSecondsPass() {
+        seconds += 10;
+        loop.run(() -> unread.check(TimeUnit.SECONDS.toNanos(seconds)));
+    }
+}
