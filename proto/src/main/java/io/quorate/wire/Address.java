@@ -45,7 +45,7 @@ public record Address(String host, int port) {
     }
 
     /** Whether {@link #parse} accepts the text. */
-    public static boolean isFit(String text) {
+    public static boolean isValid(String text) {
         try {
             return parse(text).port() > 0;
         } catch (IllegalArgumentException invalid) {

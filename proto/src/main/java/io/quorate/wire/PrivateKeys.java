@@ -40,7 +40,7 @@ final class PrivateKeys {
                     certificate,
                     "its key is " + pair.getAlgorithm() + "; use RSA, ECDSA or Ed25519");
         }
-        String misfit = "the key does not fit the first certificate in " + certificate;
+        String mismatch = "the key does not fit the first certificate in " + certificate;
         try {
             byte[] pkcs8 =
                     block.label().equals("PRIVATE KEY")
@@ -51,9 +51,9 @@ final class PrivateKeys {
                             .generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
             if (fits(key, pair)) return key;
         } catch (GeneralSecurityException | IllegalArgumentException cause) {
-            throw file.problem(misfit + ": it is no valid " + pair.getAlgorithm() + " key");
+            throw file.problem(mismatch + ": it is no valid " + pair.getAlgorithm() + " key");
         }
-        throw file.problem(misfit);
+        throw file.problem(mismatch);
     }
 
     private static boolean fits(PrivateKey key, PublicKey pair) throws GeneralSecurityException {

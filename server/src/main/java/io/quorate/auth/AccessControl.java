@@ -73,7 +73,7 @@ public final class AccessControl {
     private volatile boolean areUsersOn;
     private boolean isOpen;
     private boolean requiresUsers;
-    private long judgedVersion;
+    private long authorizedVersion;
     private long ticks;
     private long awaitedIndex;
 
@@ -157,7 +157,7 @@ public final class AccessControl {
      *
      * @param authorization the value of the authorization header
      */
-    public boolean isStranger(ServerCall<?, ?> call, Optional<String> authorization) {
+    public boolean isUnauthenticated(ServerCall<?, ?> call, Optional<String> authorization) {
         return rights.first().isEnabled()
                 && authenticator
                         .known(authorization, RemoteEnd.of(call))
@@ -165,7 +165,7 @@ public final class AccessControl {
                         .isEmpty();
     }
 
-    /** Verifies a token that is new to this node, and caches it for {@link #isStranger}. */
+    /** Verifies a token that is new to this node, and caches it for {@link #isUnauthenticated}. */
     public void verify(ServerCall<?, ?> call, Optional<String> authorization, Runnable then) {
         var headers = new Metadata();
         authorization.ifPresent(its -> headers.put(AuthorizationHeader.KEY, its));
@@ -253,8 +253,8 @@ public final class AccessControl {
         boolean wasTooStale = sync.isTooStale();
         sync.tick(followsLeader());
         boolean isChanged =
-                rights.first().version() != judgedVersion || sync.isTooStale() != wasTooStale;
-        judgedVersion = rights.first().version();
+                rights.first().version() != authorizedVersion || sync.isTooStale() != wasTooStale;
+        authorizedVersion = rights.first().version();
         areUsersOn = rights.first().isEnabled();
         if (isChanged) limiter.ifPresent(its -> its.retain(rights.first().users()::containsKey));
         if (isChanged) warnIfOpen();

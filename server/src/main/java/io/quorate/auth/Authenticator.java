@@ -8,7 +8,7 @@ import io.quorate.core.access.Access;
 import io.quorate.core.access.Accounts;
 import io.quorate.core.access.Caller;
 import io.quorate.core.access.User;
-import io.quorate.core.command.Demands;
+import io.quorate.core.command.RequiredPermissions;
 import io.quorate.transport.RemoteEnd;
 import io.quorate.wire.AuthorizationHeader;
 
@@ -138,7 +138,8 @@ final class Authenticator {
     boolean isSignedIn(Credential credential) {
         Optional<Caller> caller = caller(credential);
         return caller.isPresent()
-                && known.judge(known.first(), caller.get(), Demands::isSignedIn) == Access.ALLOWED;
+                && known.authorize(known.first(), caller.get(), RequiredPermissions::isSignedIn)
+                        == Access.ALLOWED;
     }
 
     @SuppressWarnings("ReferenceEquality") // Each change makes a new instance.

@@ -21,14 +21,18 @@ import java.util.Optional;
 final class CallAuditor implements AuditedCall.Origin {
 
     private final AccessControl node;
-    private final CallJudge judge;
+    private final CallAuthorizer authorizer;
     private final AccessControl.Port port;
     private final RemoteEnd remote;
     private Optional<String> signingIn = Optional.empty();
 
-    CallAuditor(AccessControl node, CallJudge judge, AccessControl.Port port, RemoteEnd remote) {
+    CallAuditor(
+            AccessControl node,
+            CallAuthorizer authorizer,
+            AccessControl.Port port,
+            RemoteEnd remote) {
         this.node = node;
-        this.judge = judge;
+        this.authorizer = authorizer;
         this.port = port;
         this.remote = remote;
     }
@@ -83,10 +87,11 @@ final class CallAuditor implements AuditedCall.Origin {
 
     @Override
     public AuditLine addTo(AuditLine line) {
-        String user = signingIn.or(judge::userName).orElse("");
-        boolean isOfNode = port == AccessControl.Port.PEERS || judge.permit().caller().isEmpty();
+        String user = signingIn.or(authorizer::userName).orElse("");
+        boolean isOfNode =
+                port == AccessControl.Port.PEERS || authorizer.permit().caller().isEmpty();
         return line.text("user", user)
-                .text("address", judge.permit().address())
+                .text("address", authorizer.permit().address())
                 .text("via", isOfNode ? remote.node().orElseGet(remote::ipAddress) : "");
     }
 }

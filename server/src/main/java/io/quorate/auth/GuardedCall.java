@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
 
     private final AccessControl node;
-    private final CallJudge judge;
+    private final CallAuthorizer authorizer;
     private final EndableCall call;
     private final Context context;
     private final CallMeter meter = CallMeter.ofCall();
@@ -51,18 +51,18 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
     /** Whether the service has learned that the call is over. */
     private boolean isOver;
 
-    GuardedCall(AccessControl node, CallJudge judge, ServerCall<Q, A> call) {
+    GuardedCall(AccessControl node, CallAuthorizer authorizer, ServerCall<Q, A> call) {
         this.node = node;
-        this.judge = judge;
+        this.authorizer = authorizer;
         this.call = new EndableCall(call);
-        this.context = Context.current().withValue(Permit.OF_CALL, judge.permit());
+        this.context = Context.current().withValue(Permit.OF_CALL, authorizer.permit());
         this.isWaiting = true;
     }
 
     /** Starts the service, if the credential and the method allow it. */
     void begin(Credential credential, Metadata headers, ServerCallHandler<Q, A> next) {
         if (isOver) return;
-        judge.setCredential(credential);
+        authorizer.setCredential(credential);
         admit(
                 Optional.empty(),
                 () -> {
@@ -74,7 +74,7 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
 
     /** A call of etcd's API counts as a stranger's until here if this node has lagged. */
     private void start(Metadata headers, ServerCallHandler<Q, A> next) {
-        if (judge.isIdentified()) meter.setStranger(false);
+        if (authorizer.isIdentified()) meter.setUnauthenticated(false);
         service = Optional.of(next.startCall(call, headers));
     }
 
@@ -87,7 +87,7 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
                             Optional.of(request),
                             () -> {
                                 if (!isWithinLimits(request)) return;
-                                judge.admitted();
+                                authorizer.admitted();
                                 if (type().clientSendsOneMessage())
                                     standingRequest = Optional.of(request);
                                 toService(its -> its.onMessage(request));
@@ -98,7 +98,7 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
     /** Counts a request toward its user's limits, or else refuses it. */
     private boolean isWithinLimits(Q request) {
         Optional<StatusRuntimeException> excess =
-                judge.chargeOwnChange().or(() -> chargeUsage(request));
+                authorizer.chargeOwnChange().or(() -> chargeUsage(request));
         excess.ifPresent(this::refuse);
         return excess.isEmpty();
     }
@@ -107,7 +107,8 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
         if (node.limiter().isEmpty()) return Optional.empty();
         if (usage.isEmpty())
             usage =
-                    judge.limitedCaller()
+                    authorizer
+                            .limitedCaller()
                             .map(caller -> node.limiter().orElseThrow().open(caller.user(), call));
         return usage.flatMap(its -> its.admit(request, meter));
     }
@@ -117,7 +118,7 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
     public void onHalfClose() {
         inOrder(
                 () -> {
-                    if (standingRequest.isPresent() && judge.isOutdated())
+                    if (standingRequest.isPresent() && authorizer.isOutdated())
                         admit(standingRequest, this::halfClose);
                     else halfClose();
                 });
@@ -167,14 +168,14 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
 
     /** This node may lag, so it catches up before it refuses. */
     private void admit(Optional<Object> request, Runnable then) {
-        CallJudge.Verdict verdict = judge.judge(request);
-        if (verdict instanceof CallJudge.Verdict.Allowed
-                || verdict instanceof CallJudge.Verdict.Rejected) {
+        CallAuthorizer.Verdict verdict = authorizer.authorize(request);
+        if (verdict instanceof CallAuthorizer.Verdict.Allowed
+                || verdict instanceof CallAuthorizer.Verdict.Rejected) {
             conclude(verdict, true, then);
             return;
         }
         isWaiting = true;
-        afterCatchUp = isCurrent -> conclude(judge.judge(request), isCurrent, then);
+        afterCatchUp = isCurrent -> conclude(authorizer.authorize(request), isCurrent, then);
         int bytes = request.map(RequestCost::bytesOf).orElse(0);
         node.sync().catchUp(bytes, this::caughtUp);
     }
@@ -185,15 +186,15 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
         next.caughtUp(isCurrent);
     }
 
-    private void conclude(CallJudge.Verdict verdict, boolean isCurrent, Runnable then) {
+    private void conclude(CallAuthorizer.Verdict verdict, boolean isCurrent, Runnable then) {
         // A service that asks for a request may get it at once, before it has returned.
         isWaiting = true;
         switch (verdict) {
-            case CallJudge.Verdict.Allowed() -> then.run();
-            case CallJudge.Verdict.Rejected(StatusRuntimeException why) -> refuse(why);
-            case CallJudge.Verdict.Refused(StatusRuntimeException why) ->
+            case CallAuthorizer.Verdict.Allowed() -> then.run();
+            case CallAuthorizer.Verdict.Rejected(StatusRuntimeException why) -> refuse(why);
+            case CallAuthorizer.Verdict.Refused(StatusRuntimeException why) ->
                     refuse(isCurrent ? why : AccessErrors.notConfirmed());
-            case CallJudge.Verdict.Doubtful() -> {
+            case CallAuthorizer.Verdict.Doubtful() -> {
                 if (isCurrent) then.run();
                 else refuse(AccessErrors.notConfirmed());
             }
@@ -211,17 +212,17 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
     }
 
     boolean hasExpired() {
-        return judge.hasExpired();
+        return authorizer.hasExpired();
     }
 
     /** Ends an open stream that is no longer allowed. Rights only get newer, so that is final. */
     void judgeAgain() {
         if (isWaiting || isOver) return;
         boolean isWatch = standingRequest.filter(WatchRequest.class::isInstance).isPresent();
-        switch (isWatch ? judge.judgeCredential() : judge.judge(standingRequest)) {
-            case CallJudge.Verdict.Allowed(), CallJudge.Verdict.Doubtful() -> {}
-            case CallJudge.Verdict.Refused(StatusRuntimeException why) -> refuse(why);
-            case CallJudge.Verdict.Rejected(StatusRuntimeException why) -> refuse(why);
+        switch (isWatch ? authorizer.checkCredential() : authorizer.authorize(standingRequest)) {
+            case CallAuthorizer.Verdict.Allowed(), CallAuthorizer.Verdict.Doubtful() -> {}
+            case CallAuthorizer.Verdict.Refused(StatusRuntimeException why) -> refuse(why);
+            case CallAuthorizer.Verdict.Rejected(StatusRuntimeException why) -> refuse(why);
         }
     }
 
@@ -233,7 +234,7 @@ final class GuardedCall<Q, A> extends ServerCall.Listener<Q> {
      */
     void refuse(StatusRuntimeException why) {
         if (isOver) return;
-        if (judge.isBound() && !type().clientSendsOneMessage()) {
+        if (authorizer.isBound() && !type().clientSendsOneMessage()) {
             if (!isHalfClosed) call.lastWord = Optional.of(why);
             halfClose();
         } else {

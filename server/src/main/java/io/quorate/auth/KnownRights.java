@@ -56,18 +56,20 @@ public final class KnownRights {
     }
 
     /**
-     * Like {@link Accounts#judge}, but caches the last caller's privileges, because calls come in
-     * bursts and each is checked several times.
+     * Like {@link Accounts#authorize}, but caches the last caller's privileges, because calls come
+     * in bursts and each is checked several times.
      */
     @SuppressWarnings("ReferenceEquality") // Each change makes a new instance.
-    Access judge(Accounts accounts, Caller caller, Predicate<Privileges> demands) {
+    Access authorize(Accounts accounts, Caller caller, Predicate<Privileges> required) {
         if (!accounts.isEnabled()) return Access.ALLOWED;
         Lookup known = last;
         if (known.accounts != accounts || !known.caller.equals(caller)) {
             known = new Lookup(accounts, caller, accounts.privileges(caller));
             last = known;
         }
-        return known.found.isPresent() ? known.found.get().judge(demands) : Access.UNAUTHENTICATED;
+        return known.found.isPresent()
+                ? known.found.get().authorize(required)
+                : Access.UNAUTHENTICATED;
     }
 
     /** The newer of group 1's accounts and a group's copy. Either replica may lag. */

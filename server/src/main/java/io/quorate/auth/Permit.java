@@ -11,8 +11,8 @@ import io.quorate.core.access.Owner;
 import io.quorate.core.access.Privileges;
 import io.quorate.core.access.Right;
 import io.quorate.core.command.Command;
-import io.quorate.core.command.Demands;
 import io.quorate.core.command.Keys;
+import io.quorate.core.command.RequiredPermissions;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.state.KeyValueMachine;
@@ -108,12 +108,14 @@ public final class Permit {
      * Authorizes a read by the rights in the state that serves it, or by newer ones if this node
      * knows them.
      */
-    public Access judge(KeyValueMachine state, Predicate<Privileges> demands) {
-        return judge(state.accounts().orNewer(known.first()), demands);
+    public Access authorize(KeyValueMachine state, Predicate<Privileges> required) {
+        return authorize(state.accounts().orNewer(known.first()), required);
     }
 
-    private Access judge(Accounts accounts, Predicate<Privileges> demands) {
-        return caller.isPresent() ? known.judge(accounts, caller.get(), demands) : Access.ALLOWED;
+    private Access authorize(Accounts accounts, Predicate<Privileges> required) {
+        return caller.isPresent()
+                ? known.authorize(accounts, caller.get(), required)
+                : Access.ALLOWED;
     }
 
     /**
@@ -122,9 +124,10 @@ public final class Permit {
     public ReadGuard reading(IntFunction<Keys> keys) {
         return new ReadGuard() {
             @Override
-            public Access judge(KeyValueMachine state, int keyspace) {
-                return Permit.this.judge(
-                        state, user -> Demands.covers(Right.READ, keys.apply(keyspace), user));
+            public Access authorize(KeyValueMachine state, int keyspace) {
+                return Permit.this.authorize(
+                        state,
+                        user -> RequiredPermissions.covers(Right.READ, keys.apply(keyspace), user));
             }
 
             @Override
@@ -136,7 +139,7 @@ public final class Permit {
 
     /** A guard that authorizes a read of a lock's queue again when it is served. */
     public ReadGuard locking(Bytes name) {
-        return (state, keyspace) -> judge(state, user -> user.coversLock(keyspace, name));
+        return (state, keyspace) -> authorize(state, user -> user.coversLock(keyspace, name));
     }
 
     /**
@@ -145,7 +148,7 @@ public final class Permit {
      */
     public Access revoking(KeyValueMachine state, long lease) {
         if (!state.isEverybodysLease(lease)) return Access.ALLOWED;
-        return judge(
+        return authorize(
                 state,
                 user -> {
                     if (user.covers(Right.WRITE, Grant.ALL_KEYSPACES, Bytes.EMPTY, Bytes.EMPTY))
@@ -163,13 +166,13 @@ public final class Permit {
     }
 
     /** Authorizes one operation of a pipeline on arrival. It is checked again when it runs. */
-    public Access judge(PipelineOperation operation) {
-        return judge(
+    public Access authorize(PipelineOperation operation) {
+        return authorize(
                 known.newest(group),
                 user -> {
-                    var demands = new RequestDemands(user, known, group);
-                    Object request = RequestDemands.request(operation);
-                    return demands.areMet(request) || demands.isLeftToTheLog(request);
+                    var required = new RequestPermissions(user, known, group);
+                    Object request = RequestPermissions.request(operation);
+                    return required.areMet(request) || required.isLeftToTheLog(request);
                 });
     }
 
@@ -180,12 +183,12 @@ public final class Permit {
 
     /** Whether the caller may learn that a keyspace exists. */
     public boolean sees(int keyspace) {
-        return judge(known.first(), user -> user.sees(keyspace)) == Access.ALLOWED;
+        return authorize(known.first(), user -> user.sees(keyspace)) == Access.ALLOWED;
     }
 
     /** Whether the caller may learn that a group or ring exists. */
     public boolean sees(GroupId other) {
-        return judge(known.first(), user -> known.sees(user, other)) == Access.ALLOWED;
+        return authorize(known.first(), user -> known.sees(user, other)) == Access.ALLOWED;
     }
 
     /** Names the caller in the headers of a call that is forwarded to another member. */

@@ -95,12 +95,14 @@ final class PortGuard implements ServerInterceptor {
                 shown.isPresent() ? shown : node.authenticator().known(headers, remote);
         if (credential.isEmpty()) return Optional.empty();
         AccessPolicy policy = policies.of(call.getMethodDescriptor());
-        var judge = new CallJudge(node, port, policy, group, remote, node.address(headers, remote));
-        judge.setCredential(credential.get());
-        if (!(judge.judge(Optional.of(request)) instanceof CallJudge.Verdict.Allowed))
+        var authorizer =
+                new CallAuthorizer(
+                        node, port, policy, group, remote, node.address(headers, remote));
+        authorizer.setCredential(credential.get());
+        if (!(authorizer.authorize(Optional.of(request)) instanceof CallAuthorizer.Verdict.Allowed))
             return Optional.empty();
-        judge.admitted();
-        return Optional.of(judge.permit());
+        authorizer.admitted();
+        return Optional.of(authorizer.permit());
     }
 
     /** A forwarded call needs its client's address, for the audit log of the other member. */
@@ -121,22 +123,22 @@ final class PortGuard implements ServerInterceptor {
                         .map(CallerHeader::address)
                         .filter(its -> !its.isEmpty())
                         .orElseGet(() -> node.address(headers, remote));
-        var judge = new CallJudge(node, port, policy, group, remote, address);
+        var authorizer = new CallAuthorizer(node, port, policy, group, remote, address);
         ServerCallHandler<Q, A> judged =
-                (audited, _) -> judge(policy, judge, forwarded, audited, headers, next);
+                (audited, _) -> authorize(policy, authorizer, forwarded, audited, headers, next);
         if (node.audit().isEmpty()) return judged.startCall(call, headers);
-        var auditor = new CallAuditor(node, judge, port, remote);
+        var auditor = new CallAuditor(node, authorizer, port, remote);
         return auditor.start(policy, call, headers, judged);
     }
 
-    private <Q, A> ServerCall.Listener<Q> judge(
+    private <Q, A> ServerCall.Listener<Q> authorize(
             AccessPolicy policy,
-            CallJudge judge,
+            CallAuthorizer authorizer,
             Optional<CallerHeader> forwarded,
             ServerCall<Q, A> call,
             Metadata headers,
             ServerCallHandler<Q, A> next) {
-        var guarded = new GuardedCall<>(node, judge, call);
+        var guarded = new GuardedCall<>(node, authorizer, call);
         Consumer<Credential> begin = credential -> guarded.begin(credential, headers, next);
         if (forwarded.isPresent()) begin.accept(new Credential.Forwarded(forwarded.get().caller()));
         else if (port == Port.PEERS || policy == AccessPolicy.ACCESS_OPEN)
@@ -144,17 +146,17 @@ final class PortGuard implements ServerInterceptor {
         else if (CHECKED.get() != null) begin.accept(CHECKED.get());
         else {
             RemoteEnd remote = RemoteEnd.of(call);
-            String address = judge.permit().address();
+            String address = authorizer.permit().address();
             Runnable authenticate =
                     () -> {
-                        if (judge.areUsersOn())
+                        if (authorizer.areUsersOn())
                             node.authenticator()
                                     .read(headers, remote, address, guarded::refuse, begin);
                         else begin.accept(Authenticator.certificate(remote));
                     };
             // A new member does not know yet that users are on, and must not ignore a secret.
             boolean mayBeOn =
-                    !judge.areUsersOn()
+                    !authorizer.areUsersOn()
                             && !node.sync().hasCaughtUp()
                             && headers.containsKey(AuthorizationHeader.KEY);
             if (mayBeOn) node.sync().catchUp(_ -> authenticate.run());

@@ -11,7 +11,7 @@ import java.util.Optional;
 /** Authorizes a read against the state that serves it. */
 public interface ReadGuard {
 
-    Access judge(KeyValueMachine state, int keyspace);
+    Access authorize(KeyValueMachine state, int keyspace);
 
     /** The keys that a linearizable read must find unlocked. */
     default Optional<KeySpan> keys(int keyspace) {
@@ -20,7 +20,7 @@ public interface ReadGuard {
 
     /** Whether the read may be served. If not, this has told its caller why. */
     default boolean admits(KeyValueMachine state, int keyspace, FailureCallback caller) {
-        Access access = judge(state, keyspace);
+        Access access = authorize(state, keyspace);
         if (access != Access.ALLOWED) caller.refused(AccessErrors.of(access));
         return access == Access.ALLOWED;
     }

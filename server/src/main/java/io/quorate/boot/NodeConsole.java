@@ -5,7 +5,7 @@ import io.quorate.adapter.loop.LoopValue;
 import io.quorate.adapter.metrics.NodeStats;
 import io.quorate.api.console.InternalClient;
 import io.quorate.auth.AccessControl;
-import io.quorate.auth.PageJudge;
+import io.quorate.auth.PageAuthorizer;
 import io.quorate.boot.console.ClusterConsole;
 import io.quorate.boot.console.ConsoleAuthority;
 import io.quorate.wire.Address;
@@ -38,13 +38,13 @@ record NodeConsole(
                         () -> ownAddress(node),
                         keyspace -> replicas.roster().directory().named(keyspace));
         var pages = new ClusterConsole(node.config(), client, node.metrics(), stats, node.events());
-        var judge = new PageJudge(access, node.threads().eventLoop());
+        var authorizer = new PageAuthorizer(access, node.threads().eventLoop());
         return new NodeConsole(
                 loops,
                 client,
                 stats,
                 pages,
-                new ConsoleAuthority(access::areUsersOn, judge, client));
+                new ConsoleAuthority(access::areUsersOn, authorizer, client));
     }
 
     /** The address at which this node reaches itself, whatever address others use. */

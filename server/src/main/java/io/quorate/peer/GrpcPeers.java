@@ -251,18 +251,19 @@ public final class GrpcPeers implements Outbox {
      */
     private Optional<PeerLink> linkTo(NodeId peer, String address) {
         if (!links.containsKey(peer) && links.size() < LINKS_MAX) link(peer, address);
-        return Optional.ofNullable(links.get(peer)).filter(_ -> Address.isFit(address));
+        return Optional.ofNullable(links.get(peer)).filter(_ -> Address.isValid(address));
     }
 
     private void link(NodeId peer, String address) {
-        if (!address.isEmpty() && !Address.isFit(address)) {
+        if (!address.isEmpty() && !Address.isValid(address)) {
             LOG.warn(
                     "cannot connect to {}: {} is no valid address; change it with 'kvctl member"
                             + " update'",
                     peer,
                     address);
         }
-        Optional<Address> logged = Optional.of(address).filter(Address::isFit).map(Address::parse);
+        Optional<Address> logged =
+                Optional.of(address).filter(Address::isValid).map(Address::parse);
         if (links.containsKey(peer)) {
             logged.ifPresent(links.get(peer)::useLoggedAddress);
             return;

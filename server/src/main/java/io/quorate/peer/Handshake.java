@@ -112,7 +112,7 @@ final class Handshake {
                     ("%s belongs to cluster %016x, not to %016x: do both nodes have the same"
                                             + " --initial-cluster?")
                                     .formatted(self.node(), self.clusterId(), hello.getClusterId())
-                            + lostDiskOfStranger(hello).map(why -> " " + why).orElse(""));
+                            + lostDiskOfNonMember(hello).map(why -> " " + why).orElse(""));
         }
         if (!hello.getTo().equals(self.node().name())) {
             return Optional.of(
@@ -162,7 +162,7 @@ final class Handshake {
      * member's. A restored cluster's id depends on its backup, so a member that restarts on an
      * empty disk computes a different one.
      */
-    private Optional<String> lostDiskOfStranger(Hello hello) {
+    private Optional<String> lostDiskOfNonMember(Hello hello) {
         if (!hello.getTo().equals(self.node().name()) || !NodeId.isValid(hello.getFrom()))
             return Optional.empty();
         var from = new NodeId(hello.getFrom());

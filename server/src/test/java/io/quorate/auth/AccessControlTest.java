@@ -17,7 +17,7 @@ import io.quorate.api.group.FakeReplica;
 import io.quorate.call.CallListener;
 import io.quorate.call.memory.CallMemory;
 import io.quorate.call.memory.CallMeter;
-import io.quorate.call.memory.StrangerLimiter;
+import io.quorate.call.memory.UnauthenticatedLimiter;
 import io.quorate.core.access.AccountChange;
 import io.quorate.core.access.Caller;
 import io.quorate.core.access.User;
@@ -410,7 +410,7 @@ final class AccessControlTest {
         var header = Optional.of(AuthorizationHeader.text(token));
         var memory =
                 CallMemory.within(Runtime.getRuntime().maxMemory(), CallMemory.directBytesMax());
-        assertTrue(node.isStranger(call, header));
+        assertTrue(node.isUnauthenticated(call, header));
 
         for (String secret : List.of(token, "qk_wrong")) {
             var meter =
@@ -418,12 +418,12 @@ final class AccessControlTest {
             meter.filterContext(Context.ROOT)
                     .call(
                             () -> {
-                                CallMeter.ofCall().setStranger(true);
+                                CallMeter.ofCall().setUnauthenticated(true);
                                 return watch(secret);
                             });
-            assertEquals(secret.equals(token) ? 0 : 1, memory.strangerCalls().get());
+            assertEquals(secret.equals(token) ? 0 : 1, memory.unauthenticatedCalls().get());
         }
-        assertFalse(node.isStranger(call, header));
+        assertFalse(node.isUnauthenticated(call, header));
     }
 
     @Test
@@ -435,8 +435,8 @@ final class AccessControlTest {
                 CallMemory.within(Runtime.getRuntime().maxMemory(), CallMemory.directBytesMax());
         var meter = CallMeter.factory(memory, loop::add).newServerStreamTracer("", new Metadata());
         var limiter =
-                new StrangerLimiter(
-                        (its, _) -> node.isStranger(its, header),
+                new UnauthenticatedLimiter(
+                        (its, _) -> node.isUnauthenticated(its, header),
                         (its, _, then) -> node.verify(its, header, then));
 
         meter.filterContext(Context.ROOT)
@@ -449,10 +449,10 @@ final class AccessControlTest {
                                             paused.request(2);
                                             return new ServerCall.Listener<>() {};
                                         }));
-        assertEquals(List.of(0, 1), List.of(call.requested, memory.strangerCalls().get()));
+        assertEquals(List.of(0, 1), List.of(call.requested, memory.unauthenticatedCalls().get()));
 
         while (call.requested == 0) loop.take().run();
-        assertEquals(List.of(2, 0), List.of(call.requested, memory.strangerCalls().get()));
+        assertEquals(List.of(2, 0), List.of(call.requested, memory.unauthenticatedCalls().get()));
     }
 
     @Test
@@ -583,17 +583,17 @@ final class AccessControlTest {
 
     private long refusedOwnChanges(String user) {
         var remote = RemoteEnd.plain(new InetSocketAddress(0));
-        var judge =
-                new CallJudge(
+        var authorizer =
+                new CallAuthorizer(
                         node,
                         AccessControl.Port.CLIENTS,
                         AccessPolicy.ACCESS_ROOT_OR_SELF,
                         GroupId.FIRST,
                         remote,
                         AFAR);
-        judge.setCredential(new Credential.Certificate(Optional.of(user), List.of()));
-        assertEquals(new CallJudge.Verdict.Allowed(), judge.judgeCredential());
-        return Stream.generate(judge::chargeOwnChange)
+        authorizer.setCredential(new Credential.Certificate(Optional.of(user), List.of()));
+        assertEquals(new CallAuthorizer.Verdict.Allowed(), authorizer.checkCredential());
+        return Stream.generate(authorizer::chargeOwnChange)
                 .limit(1_000)
                 .flatMap(Optional::stream)
                 .count();

@@ -63,7 +63,7 @@ class AddressTest {
                 "a..b:7201"
             })
     void isRefusedWithAReason(String text) {
-        assertFalse(Address.isFit(text));
+        assertFalse(Address.isValid(text));
         var why = assertThrows(IllegalArgumentException.class, () -> Address.parse(text));
         assertTrue(why.getMessage().startsWith("'" + text + "' is not an address: "));
     }
@@ -82,7 +82,7 @@ class AddressTest {
                 text.append(ALPHABET.charAt(random.nextInt(ALPHABET.length())));
             }
             String address = text + ":7201";
-            if (!Address.isFit(address)) continue;
+            if (!Address.isValid(address)) continue;
             if (dialled++ % 16 == 0) dial(address);
         }
         assertTrue(dialled > 1_000, "only " + dialled);

@@ -167,9 +167,9 @@ final class CacheFeed {
 
         void load() {
             client.metrics().cacheLoaded();
-            KvClient patient =
+            KvClient withLongTimeout =
                     client.withTimeoutNanos(Math.max(LOAD_NANOS, client.options().timeoutNanos()));
-            call = patient.calls.pages(RangeQuery.prefix(prefix), this);
+            call = withLongTimeout.calls.pages(RangeQuery.prefix(prefix), this);
             call.begin();
         }
 

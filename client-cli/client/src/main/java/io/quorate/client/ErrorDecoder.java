@@ -117,7 +117,8 @@ final class ErrorDecoder {
     private static Input.Refused refused(ErrorDetail detail, Reason reason, String message) {
         String address = detail.getLeader().getClientAddress();
         var hint =
-                new LeaderHint(detail.getLeader().getNode(), Address.isFit(address) ? address : "");
+                new LeaderHint(
+                        detail.getLeader().getNode(), Address.isValid(address) ? address : "");
         long retryAfterNanos = Math.min(detail.getRetryAfterMs(), 60_000L) * 1_000_000L;
         return new Input.Refused(
                 outcome(detail),

@@ -65,8 +65,8 @@ final class SslContexts {
         keys.ifPresent(builder::keyManager);
         try {
             return build(builder, SslProvider.JDK);
-        } catch (SSLException unfit) {
-            throw new IllegalArgumentException(unfit.getMessage(), unfit);
+        } catch (SSLException invalid) {
+            throw new IllegalArgumentException(invalid.getMessage(), invalid);
         }
     }
 

@@ -162,8 +162,8 @@ final class CertificateAuthority {
         try {
             var signer = new JcaContentSignerBuilder(algorithm).build(key);
             return new JcaX509CertificateConverter().getCertificate(draft.build(signer));
-        } catch (OperatorCreationException unfit) {
-            throw new GeneralSecurityException("the CA's key is neither EC nor RSA", unfit);
+        } catch (OperatorCreationException unsupported) {
+            throw new GeneralSecurityException("the CA's key is neither EC nor RSA", unsupported);
         }
     }
 

@@ -37,7 +37,7 @@ final class JoinCommandLine {
     static String command(String name, Address peer, List<Peer> members) {
         List<Peer> known =
                 members.stream()
-                        .filter(member -> Address.isFit(member.clientAddress()))
+                        .filter(member -> Address.isValid(member.clientAddress()))
                         .filter(member -> !member.id().equals(name))
                         .toList();
         int port = clientPort(peer, known);
@@ -72,7 +72,7 @@ final class JoinCommandLine {
      */
     private static int clientPort(Address peer, List<Peer> known) {
         Optional<Peer> example =
-                known.stream().filter(member -> Address.isFit(member.peerAddress())).findFirst();
+                known.stream().filter(member -> Address.isValid(member.peerAddress())).findFirst();
         int distance =
                 example.map(
                                 member ->
@@ -97,7 +97,7 @@ final class JoinCommandLine {
 
     /** Whether a member runs on the same machine, as far as addresses tell. */
     private static boolean isOnSameHost(Address peer, Peer member) {
-        return Address.isFit(member.peerAddress())
+        return Address.isValid(member.peerAddress())
                 && Address.parse(member.peerAddress()).host().equals(peer.host());
     }
 }

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 abstract class SiteChangeCommand extends Subcommand {
 
     /** How long a change may take to complete, beyond {@code --timeout}. */
-    static final Duration PATIENCE = Duration.ofMinutes(1);
+    static final Duration CHANGE_TIMEOUT = Duration.ofMinutes(1);
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -31,7 +31,7 @@ abstract class SiteChangeCommand extends Subcommand {
      */
     final Optional<Standby.Status> awaitPrimary(
             Supplier<Standby.Status> ask, long epoch, Streams streams) {
-        long deadline = System.nanoTime() + PATIENCE.plus(globals().timeout()).toNanos();
+        long deadline = System.nanoTime() + CHANGE_TIMEOUT.plus(globals().timeout()).toNanos();
         while (!wasInterrupted() && System.nanoTime() - deadline < 0) {
             try {
                 Standby.Status status = ask.get();

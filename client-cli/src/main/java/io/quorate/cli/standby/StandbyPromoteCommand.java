@@ -60,10 +60,12 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
         Standby.Status status = client.standby().status();
         Standby.Member coordinator = coordinator(status);
         Duration timeout =
-                PATIENCE.plus(status.timeout().orElse(Duration.ZERO)).plus(globals().timeout());
-        Standby patient = client.with(client.options().withTimeout(timeout)).standby();
+                CHANGE_TIMEOUT
+                        .plus(status.timeout().orElse(Duration.ZERO))
+                        .plus(globals().timeout());
+        Standby withLongTimeout = client.with(client.options().withTimeout(timeout)).standby();
         Standby.PromotionReport plan =
-                patient.promoteWithReport(site, coordinator, Standby.Mode.DRY_RUN);
+                withLongTimeout.promoteWithReport(site, coordinator, Standby.Mode.DRY_RUN);
         if (!wantsJson()) describe(plan, status, streams);
         if (isDryRun) {
             if (wantsJson()) streams.line(json(plan, status, false));
@@ -77,7 +79,7 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
         Standby.PromotionReport done;
         try {
             done =
-                    patient.promoteWithReport(
+                    withLongTimeout.promoteWithReport(
                             site,
                             coordinator,
                             allowsTorn ? Standby.Mode.ALLOW_TORN : Standby.Mode.WHOLE);

@@ -285,7 +285,7 @@ public final class WorkloadRun {
         return Optional.empty();
     }
 
-    /** Why a history is inconclusive, judged from its operations alone; empty if it is not. */
+    /** Why a history is inconclusive, going by its operations alone; empty if it is not. */
     public static Optional<String> whyInconclusiveOf(History seen) {
         boolean hasWritten =
                 seen.operations().stream().anyMatch(each -> each.isOk() && each.mayHaveWritten());

@@ -2,7 +2,7 @@ package io.quorate.adapter.http;
 
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.quorate.adapter.http.AccessRefusal.Kind;
-import io.quorate.adapter.http.Authority.Demand;
+import io.quorate.adapter.http.Authority.Permission;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,9 +44,11 @@ final class AccessCheck {
      *
      * @param page gets the user's name and the caller; both are empty while authentication is off
      */
-    CompletionStage<HttpReply> console(Visitor visitor, Demand demand, String path, Page page) {
+    CompletionStage<HttpReply> console(
+            Visitor visitor, Permission permission, String path, Page page) {
         if (!areUsersOn()) return page.reply("", Optional.empty());
-        return reply(admit(visitor, demand, path), user -> page.reply(user, Optional.of(visitor)));
+        return reply(
+                admit(visitor, permission, path), user -> page.reply(user, Optional.of(visitor)));
     }
 
     /** Produces the response of one console route for an authorized caller. */
@@ -55,10 +57,10 @@ final class AccessCheck {
     }
 
     /** Authorizes a console request. Sign-in is required, whatever anonymous users may do. */
-    CompletionStage<String> admit(Visitor visitor, Demand demand, String path) {
+    CompletionStage<String> admit(Visitor visitor, Permission permission, String path) {
         if (visitor.isOverheard()) return overheard();
         if (visitor.secret().isEmpty()) return refused(Kind.UNAUTHENTICATED, "sign in first");
-        return onThread(authority.admit(visitor, demand, path));
+        return onThread(authority.admit(visitor, permission, path));
     }
 
     /**
@@ -70,7 +72,7 @@ final class AccessCheck {
         return reply(
                 visitor.secret().isPresent() && visitor.isOverheard()
                         ? overheard()
-                        : onThread(authority.admit(visitor, Demand.OBSERVE, "/metrics")),
+                        : onThread(authority.admit(visitor, Permission.OBSERVE, "/metrics")),
                 _ -> CompletableFuture.completedStage(page.get()));
     }
 

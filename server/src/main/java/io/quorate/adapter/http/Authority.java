@@ -10,7 +10,7 @@ import java.util.concurrent.CompletionStage;
 public interface Authority {
 
     /** The permission that a page requires. */
-    enum Demand {
+    enum Permission {
         SIGNED_IN,
         OBSERVE
     }
@@ -23,7 +23,7 @@ public interface Authority {
      *
      * @param path the page, for the audit log
      */
-    CompletionStage<String> admit(Visitor visitor, Demand demand, String path);
+    CompletionStage<String> admit(Visitor visitor, Permission permission, String path);
 
     /** Exchanges a password for a token. Wrong passwords throttle the caller's address. */
     CompletionStage<String> signIn(Visitor visitor, String user, String password);

@@ -53,7 +53,7 @@ final class ConsoleChanges {
         }
         return access.console(
                 request.visitor(),
-                Authority.Demand.SIGNED_IN,
+                Authority.Permission.SIGNED_IN,
                 path,
                 (_, visitor) -> change(visitor, request, path));
     }

@@ -3,7 +3,7 @@ package io.quorate.adapter.http;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.QueryStringDecoder;
-import io.quorate.adapter.http.Authority.Demand;
+import io.quorate.adapter.http.Authority.Permission;
 import io.quorate.adapter.http.Console.Freshness;
 import io.quorate.adapter.http.Console.Query;
 
@@ -83,7 +83,7 @@ final class ConsoleRoutes {
     /** The error response, unless the caller may observe this node's metrics and events. */
     CompletionStage<Optional<HttpReply>> refusalOfStream(HttpRouter.Request request) {
         if (!access.areUsersOn()) return CompletableFuture.completedStage(Optional.empty());
-        return access.admit(request.visitor(), Demand.OBSERVE, STREAM)
+        return access.admit(request.visitor(), Permission.OBSERVE, STREAM)
                 .handle(
                         (_, failure) ->
                                 Optional.ofNullable(failure).map(AccessCheck::failureReply));
@@ -102,10 +102,10 @@ final class ConsoleRoutes {
                                     + " address of this node"));
         }
         if (isFile) return completed(FILES.get(path));
-        Demand demand = path.equals(STREAM) ? Demand.OBSERVE : Demand.SIGNED_IN;
+        Permission permission = path.equals(STREAM) ? Permission.OBSERVE : Permission.SIGNED_IN;
         return access.console(
                 request.visitor(),
-                demand,
+                permission,
                 path,
                 (user, visitor) -> data(request, path, user, visitor));
     }

@@ -103,7 +103,7 @@ final class EventStreams {
 
     private CompletionStage<String> state(Optional<Visitor> visitor) {
         if (visitor.isEmpty()) return console.clusterState(visitor);
-        return access.admit(visitor.get(), Authority.Demand.OBSERVE, ConsoleRoutes.STREAM)
+        return access.admit(visitor.get(), Authority.Permission.OBSERVE, ConsoleRoutes.STREAM)
                 .thenCompose(_ -> console.clusterState(visitor));
     }
 

@@ -154,7 +154,7 @@ public final class InternalClient implements AutoCloseable {
             return status(withHeaders(channel(), headers));
         }
         String address = member.clientAddress();
-        if (!Address.isFit(address)) {
+        if (!Address.isValid(address)) {
             var nobody = new IllegalArgumentException("nobody can dial " + address);
             return CompletableFuture.failedStage(new CallFailedException(nobody));
         }

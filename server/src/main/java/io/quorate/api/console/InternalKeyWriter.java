@@ -164,7 +164,7 @@ public final class InternalKeyWriter {
         String leader = detail.map(said -> said.getLeader().getClientAddress()).orElse("");
         boolean isNotDone =
                 detail.filter(said -> said.getOutcome() == OperationOutcome.NOT_DONE).isPresent();
-        if (isNotDone && Address.isFit(leader) && attempts > 1) {
+        if (isNotDone && Address.isValid(leader) && attempts > 1) {
             return send(call, client.channel(leader), attempts - 1);
         }
         String why = thrown.getMessage();

@@ -60,7 +60,7 @@ final class EtcdCall {
      * How long to retry, as long as etcd itself waits. This covers an election, because etcd's
      * clients do not retry writes.
      */
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(7);
+    private static final long RETRY_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(7);
 
     private static final long RETRY_MILLIS = 25;
 
@@ -255,7 +255,7 @@ final class EtcdCall {
                         Optional.of(
                                 isIdempotent()
                                         ? ATTEMPT_MILLIS
-                                        : TimeUnit.NANOSECONDS.toMillis(PATIENCE_NANOS));
+                                        : TimeUnit.NANOSECONDS.toMillis(RETRY_TIMEOUT_NANOS));
             };
         }
 
@@ -306,7 +306,7 @@ final class EtcdCall {
                 return;
             }
             ErrorDetail detail = EtcdErrors.detail(failure.get());
-            boolean hasTime = isPatient(waitsInItsPlace() ? System.nanoTime() : startNanos);
+            boolean hasTime = mayRetry(waitsInItsPlace() ? System.nanoTime() : startNanos);
             if (!hasResponded && mayPass(detail) && node.first().isRemoved().getAsBoolean()) {
                 result.completeExceptionally(EtcdAvailability.TURNED_AWAY.asRuntimeException());
                 return;
@@ -340,10 +340,10 @@ final class EtcdCall {
     }
 
     /** Whether an operation that started at this time may still be retried. */
-    boolean isPatient(long startNanos) {
+    boolean mayRetry(long startNanos) {
         return !hasEnded()
                 && !node.first().isFenced().getAsBoolean()
-                && System.nanoTime() - startNanos < PATIENCE_NANOS;
+                && System.nanoTime() - startNanos < RETRY_TIMEOUT_NANOS;
     }
 
     CompletableFuture<Void> pause(long millis) {
@@ -370,7 +370,7 @@ final class EtcdCall {
                 .thenCompose(
                         hasSucceeded -> {
                             if (hasSucceeded) return completedFuture(null);
-                            if (!isPatient(startNanos)) throw tooLate.exception();
+                            if (!mayRetry(startNanos)) throw tooLate.exception();
                             return pause(RETRY_MILLIS)
                                     .thenCompose(_ -> await(wait, tooLate, startNanos));
                         });

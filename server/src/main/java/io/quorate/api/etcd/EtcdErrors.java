@@ -73,7 +73,7 @@ final class EtcdErrors implements ServerInterceptor {
         // A caller with an expired token may exceed the small budget for unauthenticated calls.
         // Tell it to sign in again, not that the member is overloaded.
         boolean hasEndedToken =
-                meter.isStranger()
+                meter.isUnauthenticated()
                         && EtcdCall.authorization(headers).isPresent()
                         && !name.equals("Authenticate");
         if (hasEndedToken && meter.isOverloaded()) return EtcdError.INVALID_TOKEN.status();

@@ -58,7 +58,7 @@ final class EtcdRanges {
                                 !query.isOfPast()
                                                 && EtcdErrors.detail(why).getReason()
                                                         == ErrorReason.COMPACTED
-                                                && call.isPatient(startNanos)
+                                                && call.mayRetry(startNanos)
                                         ? readUncompacted(call, query, startNanos)
                                         : CompletableFuture.failedFuture(why));
     }

@@ -165,7 +165,7 @@ final class EtcdTxn {
                                                         plan.response(request)
                                                                 .setHeader(header)
                                                                 .build());
-                            if (!call.isPatient(startNanos))
+                            if (!call.mayRetry(startNanos))
                                 throw EtcdError.TOO_MANY_REQUESTS.exception();
                             return new EtcdTxn(call, ranges, request).attempt(startNanos);
                         });

@@ -66,7 +66,7 @@ public final class ForwardingChannels {
     Optional<Target> to(Member leader) {
         CachedChannel cached = open.get(leader.id());
         if (cached == null || !cached.address().equals(leader.address())) {
-            if (!Address.isFit(leader.address())) return Optional.empty();
+            if (!Address.isValid(leader.address())) return Optional.empty();
             if (cached != null) cached.target().channel().shutdown();
             cached = open(leader);
             open.put(leader.id(), cached);

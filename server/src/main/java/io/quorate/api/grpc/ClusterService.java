@@ -78,7 +78,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
                         StatusResponse status = description.of(mailbox.status(), state, position);
 
                         boolean observes =
-                                permit.judge(state, user -> user.has(Right.OBSERVE))
+                                permit.authorize(state, user -> user.has(Right.OBSERVE))
                                         == Access.ALLOWED;
                         Responses.send(
                                 responses,

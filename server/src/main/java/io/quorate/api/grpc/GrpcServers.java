@@ -41,7 +41,7 @@ import io.quorate.call.memory.MemoryLimiter;
 import io.quorate.call.memory.RequestMarshaller;
 import io.quorate.call.memory.RequestStreams;
 import io.quorate.call.memory.SlowClientEvictor;
-import io.quorate.call.memory.StrangerLimiter;
+import io.quorate.call.memory.UnauthenticatedLimiter;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.peer.GrpcPeers;
@@ -237,17 +237,18 @@ public final class GrpcServers {
         own.addAll(REFLECTION);
         var router = new KeyspaceRouter(context.localGroups(), access);
         var ownStrangers =
-                new StrangerLimiter(
+                new UnauthenticatedLimiter(
                         (call, headers) ->
                                 POLICIES.isOpen(call.getMethodDescriptor())
-                                        && access.isStranger(
+                                        && access.isUnauthenticated(
                                                 call,
                                                 Optional.ofNullable(
                                                         headers.get(AuthorizationHeader.KEY))),
                         (_, _, then) -> then.run());
         var etcdStrangers =
-                new StrangerLimiter(
-                        (call, headers) -> access.isStranger(call, EtcdApi.authorization(headers)),
+                new UnauthenticatedLimiter(
+                        (call, headers) ->
+                                access.isUnauthenticated(call, EtcdApi.authorization(headers)),
                         (call, headers, then) ->
                                 access.verify(call, EtcdApi.authorization(headers), then));
         clients =
@@ -402,7 +403,7 @@ public final class GrpcServers {
     public CallMemoryStats calls() {
         return new CallMemoryStats(
                 memory.calls().get(),
-                memory.requests().held() + memory.strangerRequests().held(),
+                memory.requests().held() + memory.unauthenticatedRequests().held(),
                 memory.responses().held(),
                 memory.reads().views().get());
     }

@@ -214,7 +214,7 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
                 new ReadCallback() {
                     @Override
                     public void serve(KeyValueMachine state, ReplicaPosition position) {
-                        Access access = permit.judge(state, user -> user.has(Right.LEASE));
+                        Access access = permit.authorize(state, user -> user.has(Right.LEASE));
                         if (access != Access.ALLOWED) {
                             Responses.fail(responses, AccessErrors.of(access));
                             return;

@@ -101,7 +101,7 @@ final class PipelineGet extends PipelineStep implements ReadCallback {
     }
 
     private void read(KeyValueMachine state, ReplicaPosition position, int keyspace) {
-        Access access = request.guard().judge(state, keyspace);
+        Access access = request.guard().authorize(state, keyspace);
         if (access != Access.ALLOWED) refused(AccessErrors.of(access));
         else complete(request.read(state, keyspace, position, stream().pipelines().headers()));
     }

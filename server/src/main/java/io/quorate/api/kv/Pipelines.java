@@ -181,7 +181,7 @@ public final class Pipelines {
      * @param bytes what the operation is charged in the request budget
      */
     PipelineStep step(PipelineStream stream, int bytes, PipelineOperation operation) {
-        Access access = stream.permit().judge(operation);
+        Access access = stream.permit().authorize(operation);
         if (access != Access.ALLOWED)
             return PipelineStep.refused(stream, bytes, AccessErrors.of(access));
         return names.ofWrite(context(operation))

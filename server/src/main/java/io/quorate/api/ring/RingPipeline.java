@@ -110,7 +110,7 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
 
     private void begin(PipelineOperation operation) {
         if (operation.hasGet()) gets++;
-        Access access = permit.judge(operation);
+        Access access = permit.authorize(operation);
         if (access != Access.ALLOWED) {
             fail(AccessErrors.of(access));
             return;

@@ -85,8 +85,9 @@ public final class AccountChanges {
      */
     private void requireUsers(Permit permit, Command.ChangeAccounts command) {
         if (command.change().enables()) return;
-        boolean isJudged = permit.caller().isEmpty() || permit.bind(command) instanceof Command.By;
-        if (!isJudged || !access.rights().first().isEnabled())
+        boolean isAuthorizedAtApply =
+                permit.caller().isEmpty() || permit.bind(command) instanceof Command.By;
+        if (!isAuthorizedAtApply || !access.rights().first().isEnabled())
             throw AccessErrors.of(AccountRefusal.USERS_OFF);
     }
 
@@ -160,7 +161,7 @@ public final class AccountChanges {
     void read(StreamObserver<?> call, BiConsumer<KeyValueMachine, ResponseHeader> then) {
         Permit permit = Permit.ofCall();
         FailureCallback caller = FailureCallback.of(call, group.failures());
-        ReadGuard guard = (state, _) -> permit.judge(state, user -> user.has(Right.ROOT));
+        ReadGuard guard = (state, _) -> permit.authorize(state, user -> user.has(Right.ROOT));
         group.names()
                 .read(
                         ReadLevel.LINEARIZABLE::read,

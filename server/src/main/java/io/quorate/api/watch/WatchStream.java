@@ -133,8 +133,8 @@ final class WatchStream implements WatchSink {
     }
 
     @Override
-    public Access judge(KeyValueMachine state) {
-        return guard.judge(state, keyspaceId);
+    public Access authorize(KeyValueMachine state) {
+        return guard.authorize(state, keyspaceId);
     }
 
     @Override

@@ -38,7 +38,7 @@ public final class AdvertisedAddresses {
                             + " in 'kvctl member add'");
         }
         for (Address each : List.of(client, peer)) {
-            if (!Address.isFit(each.toString())) {
+            if (!Address.isValid(each.toString())) {
                 warnings.add(
                         "this node tells others to dial "
                                 + each

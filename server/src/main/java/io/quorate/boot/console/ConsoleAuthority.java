@@ -4,7 +4,7 @@ import io.quorate.adapter.http.AccessRefusal;
 import io.quorate.adapter.http.Authority;
 import io.quorate.adapter.http.Visitor;
 import io.quorate.api.console.InternalClient;
-import io.quorate.auth.PageJudge;
+import io.quorate.auth.PageAuthorizer;
 import io.quorate.call.CallFailedException;
 
 import java.util.Optional;
@@ -17,12 +17,13 @@ import java.util.function.BooleanSupplier;
 public final class ConsoleAuthority implements Authority {
 
     private final BooleanSupplier areUsersOn;
-    private final PageJudge judge;
+    private final PageAuthorizer authorizer;
     private final InternalClient client;
 
-    public ConsoleAuthority(BooleanSupplier areUsersOn, PageJudge judge, InternalClient client) {
+    public ConsoleAuthority(
+            BooleanSupplier areUsersOn, PageAuthorizer authorizer, InternalClient client) {
         this.areUsersOn = areUsersOn;
-        this.judge = judge;
+        this.authorizer = authorizer;
         this.client = client;
     }
 
@@ -32,12 +33,12 @@ public final class ConsoleAuthority implements Authority {
     }
 
     @Override
-    public CompletionStage<String> admit(Visitor visitor, Demand demand, String path) {
-        var request = new PageJudge.Request(path, visitor.address(), visitor.secret());
+    public CompletionStage<String> admit(Visitor visitor, Permission permission, String path) {
+        var request = new PageAuthorizer.Request(path, visitor.address(), visitor.secret());
         return withRefusals(
-                switch (demand) {
-                    case SIGNED_IN -> judge.requireUser(request);
-                    case OBSERVE -> judge.requireObserver(request);
+                switch (permission) {
+                    case SIGNED_IN -> authorizer.requireUser(request);
+                    case OBSERVE -> authorizer.requireObserver(request);
                 });
     }
 

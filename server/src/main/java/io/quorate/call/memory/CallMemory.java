@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * @param streams the budget of open pipelines; each group takes a share
  * @param reads the open views
  * @param requests the budget for requests that have arrived
- * @param strangerCalls the number of open calls that are not yet authenticated
- * @param strangerRequests the separate budget for their requests
+ * @param unauthenticatedCalls the number of open calls that are not yet authenticated
+ * @param unauthenticatedRequests the separate budget for their requests
  * @param responses the budget for unsent responses
  * @param buffers the buffers of clients' connections
  */
@@ -26,8 +26,8 @@ public record CallMemory(
         BudgetShare streams,
         OpenReads reads,
         RequestBudget requests,
-        AtomicInteger strangerCalls,
-        RequestBudget strangerRequests,
+        AtomicInteger unauthenticatedCalls,
+        RequestBudget unauthenticatedRequests,
         ResponseBudget responses,
         PooledByteBufAllocator buffers) {
 
@@ -38,10 +38,10 @@ public record CallMemory(
     private static final int HEAP_DIVISOR = 8;
 
     /** Unauthenticated callers may have the limit on open calls divided by this. */
-    private static final int STRANGER_CALLS_DIVISOR = 4;
+    private static final int UNAUTHENTICATED_CALLS_DIVISOR = 4;
 
     /** The request budget for unauthenticated callers is that of users divided by this. */
-    private static final int STRANGER_BYTES_DIVISOR = 8;
+    private static final int UNAUTHENTICATED_BYTES_DIVISOR = 8;
 
     /** The heap per open call, from which the limit on open calls is derived. */
     private static final int BYTES_PER_CALL = 8 << 10;
@@ -68,8 +68,8 @@ public record CallMemory(
         if (buffers instanceof BufferAllocator own) own.recycle();
     }
 
-    boolean hasTooManyStrangers() {
-        return strangerCalls.get() > callsMax / STRANGER_CALLS_DIVISOR;
+    boolean hasTooManyUnauthenticated() {
+        return unauthenticatedCalls.get() > callsMax / UNAUTHENTICATED_CALLS_DIVISOR;
     }
 
     /** Computes the limits from the memory of a node, in the heap and outside it. */
@@ -105,7 +105,8 @@ public record CallMemory(
                 new OpenReads(),
                 new RequestBudget(requestBytesMax),
                 new AtomicInteger(),
-                new RequestBudget(Math.max(BYTES_MIN, requestBytesMax / STRANGER_BYTES_DIVISOR)),
+                new RequestBudget(
+                        Math.max(BYTES_MIN, requestBytesMax / UNAUTHENTICATED_BYTES_DIVISOR)),
                 new ResponseBudget(bufferBytesMax, buffers::pinnedDirectMemory, System::nanoTime),
                 buffers);
     }

@@ -36,7 +36,7 @@ public final class CallMeter extends ServerStreamTracer {
     private Runnable onOverload = () -> {};
     private Consumer<Status> onMalformed = _ -> {};
     private int parsedBytes;
-    private boolean isStranger;
+    private boolean isUnauthenticated;
     private boolean isOverloaded;
     private boolean hasDropped;
     private volatile boolean isClosed;
@@ -98,20 +98,20 @@ public final class CallMeter extends ServerStreamTracer {
     /**
      * Moves the call to the budgets for unauthenticated callers, or back. Call on the event loop.
      */
-    public void setStranger(boolean is) {
-        if (is == isStranger || isClosed) return;
+    public void setUnauthenticated(boolean is) {
+        if (is == isUnauthenticated || isClosed) return;
         budget().release(held.get());
-        isStranger = is;
+        isUnauthenticated = is;
         var _ = budget().acquire(held.get());
-        memory.strangerCalls().addAndGet(is ? 1 : -1);
+        memory.unauthenticatedCalls().addAndGet(is ? 1 : -1);
     }
 
-    public boolean isStranger() {
-        return isStranger;
+    public boolean isUnauthenticated() {
+        return isUnauthenticated;
     }
 
     private RequestBudget budget() {
-        return isStranger ? memory.strangerRequests() : memory.requests();
+        return isUnauthenticated ? memory.unauthenticatedRequests() : memory.requests();
     }
 
     /** Tells the service to end the call for lack of request memory. Call on the event loop. */
@@ -216,7 +216,7 @@ public final class CallMeter extends ServerStreamTracer {
     @Override
     public void streamClosed(Status status) {
         release();
-        setStranger(false);
+        setUnauthenticated(false);
         isClosed = true;
         memory.calls().decrementAndGet();
     }

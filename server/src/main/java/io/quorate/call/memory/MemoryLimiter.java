@@ -50,7 +50,8 @@ public final class MemoryLimiter implements ServerInterceptor {
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         CallMeter meter = CallMeter.ofCall();
-        if (memory.hasTooManyCalls() || (meter.isStranger() && memory.hasTooManyStrangers())) {
+        if (memory.hasTooManyCalls()
+                || (meter.isUnauthenticated() && memory.hasTooManyUnauthenticated())) {
             StatusRuntimeException why = failures.of(TOO_MANY_CALLS);
             call.close(why.getStatus(), why.getTrailers());
             return new ServerCall.Listener<>() {};

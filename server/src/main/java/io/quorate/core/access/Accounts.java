@@ -40,10 +40,12 @@ public record Accounts(
     private static final long RESTORE_JUMP = 1_000_000;
 
     /** Checks a caller for the required permissions. Allows all if authentication is off. */
-    public Access judge(Caller caller, Predicate<Privileges> demands) {
+    public Access authorize(Caller caller, Predicate<Privileges> required) {
         if (!isEnabled) return Access.ALLOWED;
         Optional<Privileges> privileges = privileges(caller);
-        return privileges.isPresent() ? privileges.get().judge(demands) : Access.UNAUTHENTICATED;
+        return privileges.isPresent()
+                ? privileges.get().authorize(required)
+                : Access.UNAUTHENTICATED;
     }
 
     /** A caller's permissions; empty if its user is deleted or its credential is revoked. */
@@ -57,14 +59,15 @@ public record Accounts(
 
     /** Whether authentication is on, but anonymous callers have the root permission. */
     public boolean isOpen() {
-        return isEnabled && judge(Caller.ANONYMOUS, its -> its.has(Right.ROOT)) == Access.ALLOWED;
+        return isEnabled
+                && authorize(Caller.ANONYMOUS, its -> its.has(Right.ROOT)) == Access.ALLOWED;
     }
 
     /** The owner under which a caller creates and looks up leases and registered clients. */
     public Owner owner(Caller caller) {
         if (!isEnabled) return Owner.ANYONE;
         return new Owner(
-                caller.user(), judge(caller, its -> its.has(Right.ROOT)) == Access.ALLOWED);
+                caller.user(), authorize(caller, its -> its.has(Right.ROOT)) == Access.ALLOWED);
     }
 
     /** Finds a user by name, with a linear scan. */

@@ -51,8 +51,8 @@ public final class Privileges {
     }
 
     /** Checks whether the user has the permissions that a request requires. */
-    public Access judge(Predicate<Privileges> demands) {
-        if (demands.test(this)) return Access.ALLOWED;
+    public Access authorize(Predicate<Privileges> required) {
+        if (required.test(this)) return Access.ALLOWED;
         return user.caller().isAnonymous() ? Access.UNAUTHENTICATED : Access.DENIED;
     }
 

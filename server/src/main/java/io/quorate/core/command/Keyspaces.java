@@ -35,8 +35,8 @@ public final class Keyspaces {
         }
         for (int i = 0; i < name.length(); i++) {
             char at = name.charAt(i);
-            boolean isFit = isLetterOrDigit(at) || i > 0 && (at == '.' || at == '_' || at == '-');
-            if (!isFit) {
+            boolean isValid = isLetterOrDigit(at) || i > 0 && (at == '.' || at == '_' || at == '-');
+            if (!isValid) {
                 return Optional.of(
                         "a keyspace's name consists of a-z, 0-9, '.', '_' and '-', and begins with"
                                 + " a letter or a digit");

@@ -19,6 +19,6 @@ public record TxnPart(GroupId group, Command.Txn txn) {
 
     /** The keys of this part's compares and operations. */
     public Stream<Keys> keys() {
-        return Demands.keys(txn);
+        return RequiredPermissions.keys(txn);
     }
 }

@@ -7,9 +7,9 @@ import io.quorate.core.access.Privileges;
 import io.quorate.core.access.Right;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
-import io.quorate.core.command.Demands;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Rejection;
+import io.quorate.core.command.RequiredPermissions;
 import io.quorate.core.state.table.AccountTable;
 import io.quorate.core.state.table.ClientTable;
 import io.quorate.core.state.table.ClusterVersionTable;
@@ -49,8 +49,8 @@ final class Authorizer {
         this.leases = leases;
     }
 
-    Verdict judge(Command command) {
-        if (!accounts.now().isEnabled() || Demands.isOfMembers(command)) {
+    Verdict authorize(Command command) {
+        if (!accounts.now().isEnabled() || RequiredPermissions.isOfMembers(command)) {
             return new Verdict.Execute(command.withoutUser(), Owner.ANYONE);
         }
         Command.By request =
@@ -65,7 +65,7 @@ final class Authorizer {
                         request.caller().user(),
                         user.filter(its -> its.has(Right.ROOT)).isPresent());
         Access access =
-                user.map(its -> its.judge(of -> Demands.areMet(request, of)))
+                user.map(its -> its.authorize(of -> RequiredPermissions.areMet(request, of)))
                         .orElse(Access.UNAUTHENTICATED);
         if (access != Access.ALLOWED) {
             Optional<Outcome> earlier =
@@ -90,8 +90,8 @@ final class Authorizer {
     }
 
     /** Authorizes this group's part of a transaction, as the user who began the transaction. */
-    Verdict judgePart(Command.Prepare prepare) {
-        return judge(
+    Verdict authorizePart(Command.Prepare prepare) {
+        return authorize(
                 new Command.By(prepare.caller(), Command.Purpose.DIRECT, prepare.part().txn()));
     }
 
@@ -104,7 +104,7 @@ final class Authorizer {
     private OptionalLong foreignLease(Command.By request, Owner owner) {
         return request.purpose() == Command.Purpose.LOCK
                         && request.command() instanceof Command.Change change
-                ? Demands.leasesOfLock(change)
+                ? RequiredPermissions.leasesOfLock(change)
                         .filter(lease -> leases.isForeign(lease, owner))
                         .findFirst()
                 : OptionalLong.empty();

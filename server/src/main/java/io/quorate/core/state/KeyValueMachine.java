@@ -284,8 +284,8 @@ public final class KeyValueMachine {
     public boolean denies(Command command) {
         Authorizer.Verdict verdict =
                 command instanceof Command.Prepare prepare
-                        ? authorizer.judgePart(prepare)
-                        : authorizer.judge(command);
+                        ? authorizer.authorizePart(prepare)
+                        : authorizer.authorize(command);
         return verdict instanceof Authorizer.Verdict.Refuse;
     }
 
@@ -428,7 +428,7 @@ public final class KeyValueMachine {
     /** Starts a deletion if the entry is an authorized bulk delete that no lock blocks. */
     private Optional<BulkDeletion> beginDeletion(Entry entry) {
         return isBulkDelete(entry)
-                        && authorizer.judge(CommandCodec.decode(entry.payload()))
+                        && authorizer.authorize(CommandCodec.decode(entry.payload()))
                                 instanceof Authorizer.Verdict.Execute(Command.BulkDelete delete, _)
                         && !txns.blocks(delete)
                 ? Optional.of(new BulkDeletion(ofDeletions, delete.keys()))
@@ -459,7 +459,7 @@ public final class KeyValueMachine {
                                 : CommandCodec.rules(entry.payload());
                 Command request = CommandCodec.decode(entry.payload());
                 Caller caller = request instanceof Command.By by ? by.caller() : Caller.ANONYMOUS;
-                yield switch (authorizer.judge(request)) {
+                yield switch (authorizer.authorize(request)) {
                     case Authorizer.Verdict.Execute(Command command, Owner owner) ->
                             outcome(entry.index(), command, rules, owner, caller);
                     case Authorizer.Verdict.Refuse(Rejection why) -> new Outcome.Refused(why);

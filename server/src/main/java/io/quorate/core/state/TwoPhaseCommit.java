@@ -90,7 +90,8 @@ final class TwoPhaseCommit {
         if (txns.hasReleased(prepare.id()) || txns.part(prepare.id()).isPresent()) return NOTHING;
         if (txns.blocks(prepare)) return CommandExecutor.KEY_LOCKED;
         PartState vote =
-                authorizer.judgePart(prepare) instanceof Authorizer.Verdict.Refuse(Rejection why)
+                authorizer.authorizePart(prepare)
+                                instanceof Authorizer.Verdict.Refuse(Rejection why)
                         ? new PartState.Refused(new Outcome.Refused(why))
                         : vote(prepare.part(), prepare.writers());
         if (vote.equals(new PartState.Refused(CommandExecutor.KEY_LOCKED)))

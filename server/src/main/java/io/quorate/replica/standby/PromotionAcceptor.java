@@ -60,7 +60,7 @@ final class PromotionAcceptor {
      * state is not yet durable or final.
      */
     Optional<StandbyMessage.Reply> respond(long nowNanos, StandbyMessage.Request request) {
-        if (request.epoch() != nextEpoch() || state.epoch() >= request.epoch() || !isFit())
+        if (request.epoch() != nextEpoch() || state.epoch() >= request.epoch() || !isEligible())
             return Optional.empty();
         switch (request) {
             case StandbyMessage.Inspect _ -> {
@@ -100,7 +100,7 @@ final class PromotionAcceptor {
      * Whether this node is eligible for a promotion: it hosts all groups, none is corrupt or has
      * lost entries, and its keyspace directory is replayed.
      */
-    private boolean isFit() {
+    private boolean isEligible() {
         Directory directory = context.first().state().directory();
         return directory.version() == context.host.directory().version()
                 && context.groups.keySet().containsAll(StandbyContext.groupsOf(directory))

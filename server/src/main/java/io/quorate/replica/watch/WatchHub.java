@@ -152,19 +152,19 @@ public final class WatchHub {
         }
         state.events().clear();
         revision = state.revision();
-        judgeWatches();
+        authorizeWatches();
     }
 
     /**
      * Authorizes the watches again after a permission change, which always ends its apply batch. A
      * watch that is no longer allowed gets all events up to that revision, and then ends.
      */
-    private void judgeWatches() {
+    private void authorizeWatches() {
         if (state.accounts().version() == rightsVersion) return;
         rightsVersion = state.accounts().version();
         for (Watcher watcher : watchers.values()) {
             if (watcher.access != Access.ALLOWED) continue;
-            watcher.access = watcher.sink.judge(state);
+            watcher.access = watcher.sink.authorize(state);
             if (watcher.access == Access.ALLOWED) continue;
             watcher.lastRevision = revision;
             wake(watcher, ChangeId.first(revision + 1));
@@ -209,7 +209,7 @@ public final class WatchHub {
     public void installed() {
         endDeleted();
         if (watchers.isEmpty()) return;
-        judgeWatches();
+        authorizeWatches();
         continueFromStore(_ -> true);
     }
 

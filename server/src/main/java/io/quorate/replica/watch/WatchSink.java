@@ -13,7 +13,7 @@ public interface WatchSink {
     boolean isReady();
 
     /** Authorizes the watch again. The hub calls this whenever the group's permissions change. */
-    default Access judge(KeyValueMachine state) {
+    default Access authorize(KeyValueMachine state) {
         return Access.ALLOWED;
     }
 

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpVersion;
-import io.quorate.adapter.http.Authority.Demand;
+import io.quorate.adapter.http.Authority.Permission;
 import io.quorate.adapter.tls.TlsMode;
 
 import org.junit.jupiter.api.Test;
@@ -33,7 +33,7 @@ final class AccessCheckTest {
         }
 
         @Override
-        public CompletionStage<String> admit(Visitor visitor, Demand demand, String path) {
+        public CompletionStage<String> admit(Visitor visitor, Permission demand, String path) {
             return CompletableFuture.completedStage("root");
         }
 

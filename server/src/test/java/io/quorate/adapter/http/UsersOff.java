@@ -11,7 +11,7 @@ class UsersOff implements Authority {
     }
 
     @Override
-    public CompletionStage<String> admit(Visitor visitor, Demand demand, String path) {
+    public CompletionStage<String> admit(Visitor visitor, Permission demand, String path) {
         throw new AssertionError("asked about " + path);
     }
 

@@ -45,7 +45,7 @@ final class AccountEditorTest {
     }
 
     private Access reads(Caller caller) {
-        return accounts.judge(caller, user -> user.covers(READ, 1, Bytes.utf8("a")));
+        return accounts.authorize(caller, user -> user.covers(READ, 1, Bytes.utf8("a")));
     }
 
     private static Optional<AccountRefusal> invalid(String why) {
@@ -98,7 +98,7 @@ final class AccountEditorTest {
                 Stream.of(Right.values())
                         .filter(
                                 right ->
-                                        first.judge(Caller.ANONYMOUS, user -> user.has(right))
+                                        first.authorize(Caller.ANONYMOUS, user -> user.has(right))
                                                 != Access.ALLOWED)
                         .toList());
     }
@@ -118,11 +118,12 @@ final class AccountEditorTest {
     @Test
     void anOpenSetUpThatWasTurnedOffLeavesAnonymousNoRoot() {
         Accounts open = TestAccounts.after(Accounts.NONE, new AccountChange.EnableOpenly());
-        assertEquals(Access.ALLOWED, open.judge(Caller.ANONYMOUS, its -> its.has(Right.ROOT)));
+        assertEquals(Access.ALLOWED, open.authorize(Caller.ANONYMOUS, its -> its.has(Right.ROOT)));
         Accounts later =
                 TestAccounts.after(open, new AccountChange.Disable(), new AccountChange.Enable(""));
         assertEquals(
-                Access.UNAUTHENTICATED, later.judge(Caller.ANONYMOUS, its -> its.has(Right.ROOT)));
+                Access.UNAUTHENTICATED,
+                later.authorize(Caller.ANONYMOUS, its -> its.has(Right.ROOT)));
     }
 
     @Test

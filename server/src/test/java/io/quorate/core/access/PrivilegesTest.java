@@ -48,7 +48,7 @@ final class PrivilegesTest {
                     "\u00ff\u00ff");
 
     private static boolean holds(Predicate<Privileges> demand, Grant... grants) {
-        return TestAccounts.with(grants).judge(ANN, demand) == Access.ALLOWED;
+        return TestAccounts.with(grants).authorize(ANN, demand) == Access.ALLOWED;
     }
 
     private static Predicate<Privileges> reads(String start, String end) {
@@ -114,7 +114,7 @@ final class PrivilegesTest {
                                                                     grant -> letsRead(grant, key)));
                     assertEquals(
                             expected,
-                            accounts.judge(ANN, reads(start, end)) == Access.ALLOWED,
+                            accounts.authorize(ANN, reads(start, end)) == Access.ALLOWED,
                             () -> start + ".." + end + " by " + grants);
                     if (expected) covered++;
                 }

@@ -39,8 +39,8 @@ final class WatchRightsTest {
     private record UserSink(Caller caller, RecordingSink sink) implements WatchSink {
 
         @Override
-        public Access judge(KeyValueMachine state) {
-            return state.accounts().judge(caller, user -> user.has(READ));
+        public Access authorize(KeyValueMachine state) {
+            return state.accounts().authorize(caller, user -> user.has(READ));
         }
 
         @Override

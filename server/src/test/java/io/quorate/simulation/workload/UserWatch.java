@@ -5,8 +5,8 @@ import io.quorate.core.InvariantViolation;
 import io.quorate.core.access.Access;
 import io.quorate.core.access.Caller;
 import io.quorate.core.access.Right;
-import io.quorate.core.command.Demands;
 import io.quorate.core.command.Keys;
+import io.quorate.core.command.RequiredPermissions;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.mvcc.KeyEvent;
 import io.quorate.core.state.mvcc.KeySpan;
@@ -75,7 +75,7 @@ final class UserWatch implements ReadCallback, WatchSink {
     public void serve(KeyValueMachine state, ReplicaPosition position) {
         if (!state.keyspaces().isLive(keys.keyspace())) return;
         indexAtStart = state.applied().index();
-        Access access = judge(state);
+        Access access = authorize(state);
         InvariantViolation.require(
                 access == users().at(indexAtStart).judgeRead(caller, keys),
                 "%s is %s at its start",
@@ -117,8 +117,9 @@ final class UserWatch implements ReadCallback, WatchSink {
 
     /** As the gRPC layer judges. Only the checks use the model. */
     @Override
-    public Access judge(KeyValueMachine state) {
-        return state.accounts().judge(caller, user -> Demands.covers(Right.READ, keys, user));
+    public Access authorize(KeyValueMachine state) {
+        return state.accounts()
+                .authorize(caller, user -> RequiredPermissions.covers(Right.READ, keys, user));
     }
 
     @Override

@@ -373,8 +373,8 @@ public final class CallMachine {
                 sent == Sent.MAYBE && kind != CallKind.ASK_ONE && routing.seemsBalanced(target);
         boolean othersMayHelp = mayReconnect || routing.next(kind, excluded).isPresent();
         if (sent == Sent.NEVER && othersMayHelp) return abandon();
-        boolean isPatient = kind == CallKind.WRITE || kind == CallKind.WAIT;
-        if (isPatient || pagesArrived || !othersMayHelp) {
+        boolean mustWait = kind == CallKind.WRITE || kind == CallKind.WAIT;
+        if (mustWait || pagesArrived || !othersMayHelp) {
             dueNanos = deadlineNanos;
             return NOTHING;
         }

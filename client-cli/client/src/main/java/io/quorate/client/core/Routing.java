@@ -293,16 +293,16 @@ public final class Routing {
     private Optional<Endpoint> nextOf(long tried, boolean anywhere) {
         for (int i = 0; i < book.size(); i++) {
             Endpoint next = book.get(i < configured ? (preferred + i) % configured : i);
-            if (isFit(next, tried | book.silent(), anywhere)) return Optional.of(next);
+            if (isEligible(next, tried | book.silent(), anywhere)) return Optional.of(next);
         }
         for (int i = 0; i < book.size(); i++) {
             Endpoint next = book.get((firstOfSilent + i) % book.size());
-            if (isFit(next, tried, anywhere)) return Optional.of(next);
+            if (isEligible(next, tried, anywhere)) return Optional.of(next);
         }
         return Optional.empty();
     }
 
-    private boolean isFit(Endpoint endpoint, long excluded, boolean anywhere) {
+    private boolean isEligible(Endpoint endpoint, long excluded, boolean anywhere) {
         return isUntried(endpoint, excluded)
                 && (anywhere || endpoint.index() < configured || book.isAlsoGiven(endpoint));
     }

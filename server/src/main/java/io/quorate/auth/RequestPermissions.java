@@ -6,7 +6,7 @@ import io.quorate.call.Requests;
 import io.quorate.core.Bytes;
 import io.quorate.core.access.Privileges;
 import io.quorate.core.access.Right;
-import io.quorate.core.command.Demands;
+import io.quorate.core.command.RequiredPermissions;
 import io.quorate.core.engine.GroupId;
 import io.quorate.v1.CampaignRequest;
 import io.quorate.v1.Compare;
@@ -45,11 +45,11 @@ import java.util.stream.Stream;
 /**
  * Checks the permissions that a request requires, by the names of its keyspaces. This happens
  * before validation, so that no error tells a user about a keyspace that it may not see. {@link
- * Demands} has the same rules for commands.
+ * RequiredPermissions} has the same rules for commands.
  *
  * @param group the group or ring that the call is for
  */
-record RequestDemands(Privileges user, KnownRights known, GroupId group) {
+record RequestPermissions(Privileges user, KnownRights known, GroupId group) {
 
     boolean areMet(Object request) {
         return switch (request) {
@@ -164,7 +164,7 @@ record RequestDemands(Privileges user, KnownRights known, GroupId group) {
     }
 
     private boolean seesAll(MultiTxnRequest txn) {
-        return Demands.isSignedIn(user)
+        return RequiredPermissions.isSignedIn(user)
                 && txn.getPartsList().stream().allMatch(part -> user.sees(keyspace(part)));
     }
 

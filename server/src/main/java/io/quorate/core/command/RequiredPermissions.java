@@ -12,9 +12,9 @@ import java.util.stream.Stream;
  * The permissions that each command requires. A transaction requires those of all its branches. In
  * a transaction across groups, each group authorizes its own part.
  */
-public final class Demands {
+public final class RequiredPermissions {
 
-    private Demands() {}
+    private RequiredPermissions() {}
 
     public static boolean areMet(Command.By request, Privileges of) {
         return switch (request.purpose()) {
@@ -162,7 +162,7 @@ public final class Demands {
             case Command.Txn txn ->
                     Stream.concat(
                             txn.compares().stream().map(Compare::keys),
-                            branches(txn).flatMap(Demands::keys));
+                            branches(txn).flatMap(RequiredPermissions::keys));
         };
     }
 
@@ -176,8 +176,8 @@ public final class Demands {
             case Command.Delete _, Query _ -> LongStream.empty();
             case Command.Txn txn ->
                     LongStream.concat(
-                            txn.compares().stream().flatMapToLong(Demands::lease),
-                            branches(txn).flatMapToLong(Demands::leasesOfLock));
+                            txn.compares().stream().flatMapToLong(RequiredPermissions::lease),
+                            branches(txn).flatMapToLong(RequiredPermissions::leasesOfLock));
         };
     }
 

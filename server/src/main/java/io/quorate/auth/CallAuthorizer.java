@@ -8,7 +8,7 @@ import io.quorate.core.access.Privileges;
 import io.quorate.core.access.Right;
 import io.quorate.core.access.User;
 import io.quorate.core.command.Command;
-import io.quorate.core.command.Demands;
+import io.quorate.core.command.RequiredPermissions;
 import io.quorate.core.engine.GroupId;
 import io.quorate.transport.RemoteEnd;
 import io.quorate.v1.AccessPolicy;
@@ -24,7 +24,7 @@ import java.util.function.Predicate;
  * Authorizes one call by its method's policy and the rights that this node knows now: when the call
  * begins, at each request, and while it stays open. Runs on the event loop.
  */
-final class CallJudge {
+final class CallAuthorizer {
 
     /** The decision. */
     sealed interface Verdict {
@@ -58,12 +58,12 @@ final class CallJudge {
     /** Whether a request was admitted. From then on, the caller's identity must not change. */
     private boolean isBound;
 
-    private long judgedVersion;
+    private long authorizedVersion;
 
     /** Whether the credential has authenticated the permit's caller. */
     private boolean isIdentified;
 
-    CallJudge(
+    CallAuthorizer(
             AccessControl node,
             AccessControl.Port port,
             AccessPolicy policy,
@@ -106,7 +106,7 @@ final class CallJudge {
 
     /** Whether the last decision may no longer hold. */
     boolean isOutdated() {
-        return judgedVersion != node.rights().newest(group).version()
+        return authorizedVersion != node.rights().newest(group).version()
                 || hasExpired()
                 || node.sync().isTooStale();
     }
@@ -153,7 +153,7 @@ final class CallJudge {
                         caller ->
                                 node.rights()
                                                 .newest(group)
-                                                .judge(caller, user -> user.has(Right.ROOT))
+                                                .authorize(caller, user -> user.has(Right.ROOT))
                                         != Access.ALLOWED);
     }
 
@@ -162,13 +162,13 @@ final class CallJudge {
     }
 
     /** Authorizes the call, and the given request if one has arrived. */
-    Verdict judge(Optional<Object> request) {
-        judgedVersion = node.rights().newest(group).version();
+    Verdict authorize(Optional<Object> request) {
+        authorizedVersion = node.rights().newest(group).version();
         boolean isOfPeer = port == AccessControl.Port.PEERS;
         boolean isForwarded = credential instanceof Credential.Forwarded;
-        boolean isAlwaysJudged =
+        boolean isAlwaysChecked =
                 policy == AccessPolicy.ACCESS_MEMBER || policy == AccessPolicy.ACCESS_FIRST_USER;
-        if (!isAlwaysJudged && !areUsersOn()) return whileUsersAreOff();
+        if (!isAlwaysChecked && !areUsersOn()) return whileUsersAreOff();
         // Open mode would leave only anonymous access, which this node is set to refuse.
         if (node.requiresUsers()
                 && request.orElse(null) instanceof EnableAuthRequest enable
@@ -183,10 +183,13 @@ final class CallJudge {
                             ? ALLOWED
                             : rejected(Access.DENIED);
             case ACCESS_SIGNED_IN_OR_NODE ->
-                    hasOnlyNodeCertificate() ? ofNodeAsClient() : ofUser(Demands::isSignedIn);
-            case ACCESS_SIGNED_IN -> ofUser(Demands::isSignedIn);
+                    hasOnlyNodeCertificate()
+                            ? ofNodeAsClient()
+                            : ofUser(RequiredPermissions::isSignedIn);
+            case ACCESS_SIGNED_IN -> ofUser(RequiredPermissions::isSignedIn);
             case ACCESS_KEYS, ACCESS_ROOT_OR_SELF ->
-                    request.map(this::ofRequest).orElseGet(() -> ofUser(Demands::isSignedIn));
+                    request.map(this::ofRequest)
+                            .orElseGet(() -> ofUser(RequiredPermissions::isSignedIn));
             case ACCESS_LEASE -> ofUser(user -> user.has(Right.LEASE));
             case ACCESS_OBSERVE -> ofUser(user -> user.has(Right.OBSERVE));
             case ACCESS_OPERATE, ACCESS_RECOVER -> ofUser(user -> user.has(Right.OPERATE));
@@ -200,7 +203,7 @@ final class CallJudge {
      * Checks only the credential, not the rights. The replica itself ends a watch that has lost its
      * right, at the exact revision.
      */
-    Verdict judgeCredential() {
+    Verdict checkCredential() {
         return areUsersOn() ? identify().orElse(ALLOWED) : whileUsersAreOff();
     }
 
@@ -259,30 +262,30 @@ final class CallJudge {
                         || credential instanceof Credential.Forwarded;
         if (request instanceof SetPasswordRequest && !knowsPassword)
             return ofUser(user -> user.has(Right.ROOT));
-        Verdict verdict = ofUser(user -> demands(user).areMet(request));
+        Verdict verdict = ofUser(user -> required(user).areMet(request));
         if (verdict instanceof Verdict.Allowed) return verdict;
         Verdict lenient =
                 ofUser(
                         user ->
                                 request instanceof PipelineRequest
-                                        ? Demands.isSignedIn(user)
-                                        : demands(user).isLeftToTheLog(request));
+                                        ? RequiredPermissions.isSignedIn(user)
+                                        : required(user).isLeftToTheLog(request));
         return lenient instanceof Verdict.Allowed ? new Verdict.Doubtful() : verdict;
     }
 
-    private RequestDemands demands(Privileges user) {
-        return new RequestDemands(user, node.rights(), group);
+    private RequestPermissions required(Privileges user) {
+        return new RequestPermissions(user, node.rights(), group);
     }
 
-    private Verdict ofUser(Predicate<Privileges> demands) {
+    private Verdict ofUser(Predicate<Privileges> required) {
         Optional<Verdict> refusal = identify();
         if (refusal.isPresent()) return refusal.get();
         Access access =
                 node.rights()
-                        .judge(
+                        .authorize(
                                 node.rights().newest(group),
                                 permit.caller().orElseThrow(),
-                                user -> node.rights().sees(user, group) && demands.test(user));
+                                user -> node.rights().sees(user, group) && required.test(user));
         return access == Access.ALLOWED ? ALLOWED : refused(access);
     }
 

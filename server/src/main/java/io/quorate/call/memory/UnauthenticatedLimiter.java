@@ -12,33 +12,34 @@ import java.util.function.BiPredicate;
  * Moves unauthenticated calls to separate limits, so that they cannot crowd out users. It covers
  * requests that are read before authorization, and must precede {@link MemoryLimiter}.
  */
-public final class StrangerLimiter implements ServerInterceptor {
+public final class UnauthenticatedLimiter implements ServerInterceptor {
 
     /** Verifies a credential that this node has not seen. It may finish at once. */
     public interface Verifier {
         void verify(ServerCall<?, ?> call, Metadata headers, Runnable then);
     }
 
-    private final BiPredicate<ServerCall<?, ?>, Metadata> isStranger;
+    private final BiPredicate<ServerCall<?, ?>, Metadata> isUnauthenticated;
     private final Verifier verifier;
 
-    public StrangerLimiter(BiPredicate<ServerCall<?, ?>, Metadata> isStranger, Verifier verifier) {
-        this.isStranger = isStranger;
+    public UnauthenticatedLimiter(
+            BiPredicate<ServerCall<?, ?>, Metadata> isUnauthenticated, Verifier verifier) {
+        this.isUnauthenticated = isUnauthenticated;
         this.verifier = verifier;
     }
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        if (!isStranger.test(call, headers)) return next.startCall(call, headers);
+        if (!isUnauthenticated.test(call, headers)) return next.startCall(call, headers);
         CallMeter meter = CallMeter.ofCall();
-        meter.setStranger(true);
+        meter.setUnauthenticated(true);
         var paused = new PausedCall<>(call);
         verifier.verify(
                 call,
                 headers,
                 () -> {
-                    meter.setStranger(isStranger.test(call, headers));
+                    meter.setUnauthenticated(isUnauthenticated.test(call, headers));
                     paused.resume();
                 });
         return next.startCall(paused, headers);

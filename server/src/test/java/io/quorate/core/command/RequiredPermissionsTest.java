@@ -36,7 +36,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
-final class DemandsTest {
+final class RequiredPermissionsTest {
 
     private static final Bytes A = Bytes.utf8("a");
     private static final Keys.One KEY = new Keys.One(1, A);
@@ -50,7 +50,8 @@ final class DemandsTest {
 
     private static boolean isAllowed(Command.By request, List<Grant> grants) {
         return TestAccounts.with(grants.toArray(Grant[]::new))
-                        .judge(request.caller(), user -> Demands.areMet(request, user))
+                        .authorize(
+                                request.caller(), user -> RequiredPermissions.areMet(request, user))
                 == Access.ALLOWED;
     }
 
@@ -166,7 +167,7 @@ final class DemandsTest {
     @ParameterizedTest
     @MethodSource("commandsOfMembers")
     void notEvenRootMayDoWhatOnlyMembersDo(Command command) {
-        assertTrue(Demands.isOfMembers(command));
+        assertTrue(RequiredPermissions.isOfMembers(command));
         assertFalse(isAllowed(by(TestAccounts.ROOT, command), List.of()));
     }
 

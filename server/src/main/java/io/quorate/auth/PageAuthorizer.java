@@ -23,12 +23,12 @@ import java.util.concurrent.Executor;
  * Authorizes a request at the HTTP port like a gRPC call with the same secret. Thread-safe. Its
  * stages complete on the event loop with the user's name, or fail with {@link CallFailedException}.
  */
-public final class PageJudge {
+public final class PageAuthorizer {
 
     private final AccessControl node;
     private final Executor loop;
 
-    public PageJudge(AccessControl node, Executor loop) {
+    public PageAuthorizer(AccessControl node, Executor loop) {
         this.node = node;
         this.loop = loop;
     }
@@ -61,23 +61,23 @@ public final class PageJudge {
 
     private CompletionStage<String> require(AccessPolicy policy, Request request) {
         var user = new CompletableFuture<String>();
-        loop.execute(() -> new Judgement(policy, request, user).begin());
+        loop.execute(() -> new PageCheck(policy, request, user).begin());
         return user;
     }
 
-    private final class Judgement {
+    private final class PageCheck {
 
         private final Request request;
         private final CompletableFuture<String> user;
         private final RemoteEnd remote;
-        private final CallJudge judge;
+        private final CallAuthorizer authorizer;
 
-        Judgement(AccessPolicy policy, Request request, CompletableFuture<String> user) {
+        PageCheck(AccessPolicy policy, Request request, CompletableFuture<String> user) {
             this.request = request;
             this.user = user;
             this.remote = RemoteEnd.plain(new InetSocketAddress(request.address(), 0));
-            this.judge =
-                    new CallJudge(
+            this.authorizer =
+                    new CallAuthorizer(
                             node,
                             AccessControl.Port.CLIENTS,
                             policy,
@@ -95,30 +95,32 @@ public final class PageJudge {
                                             AuthorizationHeader.KEY,
                                             AuthorizationHeader.text(secret)));
             node.authenticator()
-                    .read(headers, remote, remote.ipAddress(), this::refuse, this::judge);
+                    .read(headers, remote, remote.ipAddress(), this::refuse, this::authorize);
         }
 
         /**
          * Authorizes the request, catching up before a refusal. The refusal stands even if the
          * catch-up fails, because a page is easy to reload.
          */
-        private void judge(Credential credential) {
-            judge.setCredential(credential);
+        private void authorize(Credential credential) {
+            authorizer.setCredential(credential);
             if (whyNot().isEmpty()) admit();
             else node.sync().catchUp(_ -> whyNot().ifPresentOrElse(this::refuse, this::admit));
         }
 
         private Optional<StatusRuntimeException> whyNot() {
-            return switch (judge.judge(Optional.empty())) {
-                case CallJudge.Verdict.Allowed(), CallJudge.Verdict.Doubtful() -> Optional.empty();
-                case CallJudge.Verdict.Refused(StatusRuntimeException why) -> Optional.of(why);
-                case CallJudge.Verdict.Rejected(StatusRuntimeException why) -> Optional.of(why);
+            return switch (authorizer.authorize(Optional.empty())) {
+                case CallAuthorizer.Verdict.Allowed(), CallAuthorizer.Verdict.Doubtful() ->
+                        Optional.empty();
+                case CallAuthorizer.Verdict.Refused(StatusRuntimeException why) -> Optional.of(why);
+                case CallAuthorizer.Verdict.Rejected(StatusRuntimeException why) ->
+                        Optional.of(why);
             };
         }
 
         private void admit() {
-            judge.admitted();
-            user.complete(judge.userName().orElse(""));
+            authorizer.admitted();
+            user.complete(authorizer.userName().orElse(""));
         }
 
         private void refuse(StatusRuntimeException why) {
@@ -133,7 +135,9 @@ public final class PageJudge {
                                                     new AuditLine()
                                                             .text(
                                                                     "user",
-                                                                    judge.userName().orElse(""))
+                                                                    authorizer
+                                                                            .userName()
+                                                                            .orElse(""))
                                                             .text("address", remote.ipAddress())
                                                             .text("call", request.path())
                                                             .text("outcome", reason.name())));
