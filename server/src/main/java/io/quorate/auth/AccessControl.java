@@ -1,6 +1,5 @@
 package io.quorate.auth;
 
-import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -12,12 +11,14 @@ import io.quorate.auth.limit.UserLimiter;
 import io.quorate.call.AccessErrors;
 import io.quorate.call.CallListener;
 import io.quorate.core.NodeId;
+import io.quorate.core.access.Access;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.state.KeyValueMachine;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.transport.RemoteEnd;
+import io.quorate.v1.AccessPolicy;
 import io.quorate.wire.AuthorizationHeader;
 
 import org.slf4j.Logger;
@@ -31,7 +32,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -51,6 +51,16 @@ public final class AccessControl {
         PEERS
     }
 
+    /** A stream that is authorized again while it stays open. */
+    public interface OpenStream {
+
+        /** Whether the token of its caller has expired. */
+        boolean hasExpired();
+
+        /** Ends the stream if it is no longer allowed. */
+        void reauthorize();
+    }
+
     private final CallListener calls;
     private final KnownRights rights;
     private final RightsSync sync;
@@ -65,7 +75,7 @@ public final class AccessControl {
     private final Throttle ownChanges =
             new Throttle("sign-outs and new passwords of this user", System::nanoTime);
 
-    private final Set<GuardedCall<?, ?>> streams = new LinkedHashSet<>();
+    private final Set<OpenStream> streams = new LinkedHashSet<>();
     private Optional<EngineView> cluster = Optional.empty();
     private final BrowserHeader browserHeader = new BrowserHeader();
     private Optional<AuditLog> audit = Optional.empty();
@@ -116,40 +126,22 @@ public final class AccessControl {
     }
 
     /**
-     * The interceptor that authorizes calls at one port. It must precede anything that forwards or
-     * serves a call. It runs while users are off too, because a call may still be open when they
-     * are turned on.
-     *
-     * @param groupOf the group that a call names; may throw a gRPC error
+     * Begins the authorization of one call. Calls are checked while users are off too, because one
+     * may still be open when they are turned on. Throws the call's status if a client claims to
+     * forward the call of another.
      */
-    public ServerInterceptor guard(
-            Port port, Policies policies, Function<Metadata, GroupId> groupOf) {
-        return new PortGuard(this, port, policies, groupOf);
-    }
-
-    /**
-     * Checks whether a call at the client port is signed in, for interceptors that read its request
-     * before authorization. Unauthenticated requests must take no memory.
-     *
-     * @param stranger runs if the call is unauthenticated, in a context in which the guard refuses
-     *     it without a second check
-     */
-    public void checkSignIn(
-            ServerCall<?, ?> call, Metadata headers, Runnable signedIn, Runnable stranger) {
-        if (!rights.first().isEnabled()) {
-            signedIn.run();
-            return;
-        }
-        Context context = Context.current();
-        Consumer<Credential> refuse =
-                shown -> context.withValue(PortGuard.CHECKED, shown).run(stranger);
-        RemoteEnd remote = RemoteEnd.of(call);
-        authenticator.read(
-                headers,
-                remote,
-                address(headers, remote),
-                why -> refuse.accept(new Credential.Unchecked(new Credential.Invalid(), why)),
-                shown -> awaitSignIn(shown, signedIn, refuse));
+    public CallAuthorizer authorizer(
+            Port port, AccessPolicy policy, GroupId group, RemoteEnd remote, Metadata headers) {
+        Optional<String> forwarded = Optional.ofNullable(headers.get(CallerHeader.KEY));
+        if (port == Port.CLIENTS && forwarded.isPresent()) throw AccessErrors.of(Access.DENIED);
+        Optional<CallerHeader> caller = forwarded.flatMap(CallerHeader::parse);
+        String address =
+                caller.map(CallerHeader::address)
+                        .filter(its -> !its.isEmpty())
+                        .orElseGet(() -> address(headers, remote));
+        var authorizer = new CallAuthorizer(this, port, policy, group, remote, address);
+        caller.ifPresent(its -> authorizer.setCredential(new Credential.Forwarded(its.caller())));
+        return authorizer;
     }
 
     /**
@@ -171,27 +163,6 @@ public final class AccessControl {
         authorization.ifPresent(its -> headers.put(AuthorizationHeader.KEY, its));
         RemoteEnd remote = RemoteEnd.of(call);
         authenticator.read(headers, remote, remote.ipAddress(), _ -> then.run(), _ -> then.run());
-    }
-
-    /**
-     * Checks that a credential is signed in. Before refusing, catches up with group 1, because this
-     * node may lag.
-     */
-    private void awaitSignIn(Credential shown, Runnable signedIn, Consumer<Credential> refuse) {
-        if (authenticator.isSignedIn(shown)) {
-            signedIn.run();
-            return;
-        }
-        sync.catchUp(
-                isCurrent -> {
-                    if (authenticator.isSignedIn(shown)) signedIn.run();
-                    else
-                        refuse.accept(
-                                isCurrent
-                                        ? shown
-                                        : new Credential.Unchecked(
-                                                shown, AccessErrors.notConfirmed()));
-                });
     }
 
     /** The IP address of a call's client, or of the browser for which the console calls. */
@@ -232,16 +203,11 @@ public final class AccessControl {
                 .isPresent();
     }
 
-    /** Whether this node leads group 1. */
-    boolean leads() {
-        return cluster.isPresent() && cluster.get().leads();
-    }
-
-    void opened(GuardedCall<?, ?> stream) {
+    public void opened(OpenStream stream) {
         streams.add(stream);
     }
 
-    void closed(GuardedCall<?, ?> stream) {
+    public void closed(OpenStream stream) {
         streams.remove(stream);
     }
 
@@ -260,8 +226,8 @@ public final class AccessControl {
         if (isChanged) warnIfOpen();
         boolean isExpiryDue = ++ticks % 10 == 0 && rights.first().isEnabled();
         if (!isChanged && !isExpiryDue) return;
-        for (GuardedCall<?, ?> stream : List.copyOf(streams)) {
-            if (isChanged || stream.hasExpired()) stream.judgeAgain();
+        for (OpenStream stream : List.copyOf(streams)) {
+            if (isChanged || stream.hasExpired()) stream.reauthorize();
         }
     }
 

@@ -114,7 +114,7 @@ final class Authenticator {
     Optional<Caller> caller(Credential credential) {
         return switch (credential) {
             case Credential.None() -> Optional.of(Caller.ANONYMOUS);
-            case Credential.Invalid(), Credential.Unchecked _ -> Optional.empty();
+            case Credential.Invalid() -> Optional.empty();
             case Credential.Forwarded(Caller caller) -> Optional.of(caller);
             case Credential.Token token ->
                     token.epoch() == known.epoch() && !tokens.hasExpired(token)

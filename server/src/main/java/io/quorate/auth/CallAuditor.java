@@ -3,7 +3,6 @@ package io.quorate.auth;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
-import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthGrpc;
 import io.quorate.auth.audit.AuditLine;
 import io.quorate.auth.audit.AuditLog;
@@ -12,6 +11,7 @@ import io.quorate.call.AccessErrors;
 import io.quorate.call.CallListener;
 import io.quorate.core.access.User;
 import io.quorate.transport.RemoteEnd;
+import io.quorate.transport.Responses;
 import io.quorate.v1.AccessPolicy;
 import io.quorate.v1.SignInRequest;
 
@@ -50,9 +50,7 @@ final class CallAuditor implements AuditedCall.Origin {
         if (!needsLine(policy) || log.file().isWritable())
             return audited.listener(next.startCall(audited, headers));
         node.calls().refused(CallListener.Refusal.AUDIT_FAILING);
-        StatusRuntimeException why = AccessErrors.auditFailing();
-        audited.close(why.getStatus(), why.getTrailers());
-        return new ServerCall.Listener<>() {};
+        return Responses.refuse(audited, AccessErrors.auditFailing());
     }
 
     /** Whether a call must be audited to proceed: sign-ins and administration, but not data. */

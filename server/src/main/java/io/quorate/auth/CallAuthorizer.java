@@ -1,6 +1,10 @@
 package io.quorate.auth;
 
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
 import io.grpc.StatusRuntimeException;
+import io.quorate.auth.limit.CallUsage;
 import io.quorate.call.AccessErrors;
 import io.quorate.core.access.Access;
 import io.quorate.core.access.Caller;
@@ -15,19 +19,22 @@ import io.quorate.v1.AccessPolicy;
 import io.quorate.v1.EnableAuthRequest;
 import io.quorate.v1.PipelineRequest;
 import io.quorate.v1.SetPasswordRequest;
+import io.quorate.wire.AuthorizationHeader;
 
 import java.util.Collections;
 import java.util.Optional;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
  * Authorizes one call by its method's policy and the rights that this node knows now: when the call
  * begins, at each request, and while it stays open. Runs on the event loop.
  */
-final class CallAuthorizer {
+public final class CallAuthorizer {
 
     /** The decision. */
-    sealed interface Verdict {
+    public sealed interface Verdict {
 
         record Allowed() implements Verdict {}
 
@@ -50,7 +57,6 @@ final class CallAuthorizer {
     private final AccessControl node;
     private final AccessControl.Port port;
     private final AccessPolicy policy;
-    private final GroupId group;
     private final RemoteEnd remote;
     private final Permit permit;
     private Credential credential = new Credential.None();
@@ -73,7 +79,6 @@ final class CallAuthorizer {
         this.node = node;
         this.port = port;
         this.policy = policy;
-        this.group = group;
         this.remote = remote;
         this.permit =
                 new Permit(
@@ -84,35 +89,89 @@ final class CallAuthorizer {
                         Command.Purpose.DIRECT);
     }
 
-    Permit permit() {
+    public Permit permit() {
         return permit;
+    }
+
+    /** The group or ring that the call is for. */
+    public GroupId group() {
+        return permit.group();
+    }
+
+    /** Moves the call to the group of the keyspace that its request names. */
+    public void setGroup(GroupId routed) {
+        permit.setGroup(routed);
+    }
+
+    /** Starts the call, and writes its lines if this node has an audit log. */
+    public <Q, A> ServerCall.Listener<Q> audit(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        return node.audit().isEmpty()
+                ? next.startCall(call, headers)
+                : new CallAuditor(node, this, port, remote).start(policy, call, headers, next);
+    }
+
+    /** Reads the call's credential. It finishes at once, unless a token has to be verified. */
+    public void authenticate(
+            Metadata headers, Consumer<StatusRuntimeException> refused, Runnable then) {
+        if (port == AccessControl.Port.PEERS || policy == AccessPolicy.ACCESS_OPEN) {
+            then.run();
+            return;
+        }
+        Consumer<Credential> accept =
+                shown -> {
+                    credential = shown;
+                    then.run();
+                };
+        Runnable read =
+                () -> {
+                    if (areUsersOn())
+                        node.authenticator()
+                                .read(headers, remote, permit.address(), refused, accept);
+                    else accept.accept(Authenticator.certificate(remote));
+                };
+        // A new member does not know yet that users are on, and must not ignore a secret.
+        boolean mayBeOn =
+                !areUsersOn()
+                        && !node.sync().hasCaughtUp()
+                        && headers.containsKey(AuthorizationHeader.KEY);
+        if (mayBeOn) node.sync().catchUp(_ -> read.run());
+        else read.run();
+    }
+
+    /** Begins to count the call toward its user's limits; empty if no limits apply. */
+    public Optional<CallUsage> openUsage(ServerCall<?, ?> call) {
+        return node.limiter()
+                .flatMap(
+                        limiter ->
+                                limitedCaller().map(caller -> limiter.open(caller.user(), call)));
     }
 
     void setCredential(Credential shown) {
         credential = shown;
     }
 
-    boolean isIdentified() {
+    public boolean isIdentified() {
         return isIdentified;
     }
 
-    boolean isBound() {
+    public boolean isBound() {
         return isBound;
     }
 
-    boolean hasExpired() {
+    public boolean hasExpired() {
         return credential instanceof Credential.Token token && node.tokens().hasExpired(token);
     }
 
     /** Whether the last decision may no longer hold. */
-    boolean isOutdated() {
-        return authorizedVersion != node.rights().newest(group).version()
+    public boolean isOutdated() {
+        return authorizedVersion != node.rights().newest(group()).version()
                 || hasExpired()
                 || node.sync().isTooStale();
     }
 
     /** Records that a request was admitted, which fixes the caller's identity. */
-    void admitted() {
+    public void admitted() {
         isBound = true;
         if (areUsersOn()
                 && policy != AccessPolicy.ACCESS_OPEN
@@ -128,7 +187,10 @@ final class CallAuthorizer {
                     .map(
                             number ->
                                     Optional.ofNullable(
-                                                    node.rights().newest(group).users().get(number))
+                                                    node.rights()
+                                                            .newest(group())
+                                                            .users()
+                                                            .get(number))
                                             .map(User::name)
                                             .orElse("#" + number));
         }
@@ -139,31 +201,36 @@ final class CallAuthorizer {
     }
 
     /** Rate-limits a user's change to its own account. Returns the refusal, if any. */
-    Optional<StatusRuntimeException> chargeOwnChange() {
+    public Optional<StatusRuntimeException> chargeOwnChange() {
         if (policy != AccessPolicy.ACCESS_ROOT_OR_SELF) return Optional.empty();
         return limitedCaller()
                 .flatMap(caller -> node.ownChanges().take(Long.toString(caller.user())));
     }
 
     /** The caller, if per-user limits apply to it: not to root, and not at the peer port. */
-    Optional<Caller> limitedCaller() {
+    private Optional<Caller> limitedCaller() {
         if (port != AccessControl.Port.CLIENTS || !isIdentified) return Optional.empty();
         return permit.caller()
                 .filter(
                         caller ->
                                 node.rights()
-                                                .newest(group)
+                                                .newest(group())
                                                 .authorize(caller, user -> user.has(Right.ROOT))
                                         != Access.ALLOWED);
     }
 
-    boolean areUsersOn() {
-        return node.rights().newest(group).isEnabled();
+    private boolean areUsersOn() {
+        return node.rights().newest(group()).isEnabled();
     }
 
-    /** Authorizes the call, and the given request if one has arrived. */
-    Verdict authorize(Optional<Object> request) {
-        authorizedVersion = node.rights().newest(group).version();
+    /**
+     * Authorizes the call, and one of its requests if that has arrived.
+     *
+     * @param permissions checks a request, for the policies that depend on what it names
+     */
+    public <Q> Verdict authorize(
+            Optional<Q> request, BiPredicate<RequestPermissions, Q> permissions) {
+        authorizedVersion = node.rights().newest(group()).version();
         boolean isOfPeer = port == AccessControl.Port.PEERS;
         boolean isForwarded = credential instanceof Credential.Forwarded;
         boolean isAlwaysChecked =
@@ -177,9 +244,9 @@ final class CallAuthorizer {
             return new Verdict.Refused(AccessErrors.notMember());
         if (isOfPeer && !isForwarded) return ofNode();
         return switch (policy) {
-            case ACCESS_OPEN -> group.isFirst() ? ALLOWED : rejected(Access.UNAUTHENTICATED);
+            case ACCESS_OPEN -> group().isFirst() ? ALLOWED : rejected(Access.UNAUTHENTICATED);
             case ACCESS_FIRST_USER ->
-                    group.isFirst() && (isForwarded || isLocalOrRoot())
+                    group().isFirst() && (isForwarded || isLocalOrRoot())
                             ? ALLOWED
                             : rejected(Access.DENIED);
             case ACCESS_SIGNED_IN_OR_NODE ->
@@ -188,7 +255,7 @@ final class CallAuthorizer {
                             : ofUser(RequiredPermissions::isSignedIn);
             case ACCESS_SIGNED_IN -> ofUser(RequiredPermissions::isSignedIn);
             case ACCESS_KEYS, ACCESS_ROOT_OR_SELF ->
-                    request.map(this::ofRequest)
+                    request.map(its -> ofRequest(its, permissions))
                             .orElseGet(() -> ofUser(RequiredPermissions::isSignedIn));
             case ACCESS_LEASE -> ofUser(user -> user.has(Right.LEASE));
             case ACCESS_OBSERVE -> ofUser(user -> user.has(Right.OBSERVE));
@@ -203,7 +270,7 @@ final class CallAuthorizer {
      * Checks only the credential, not the rights. The replica itself ends a watch that has lost its
      * right, at the exact revision.
      */
-    Verdict checkCredential() {
+    public Verdict checkCredential() {
         return areUsersOn() ? identify().orElse(ALLOWED) : whileUsersAreOff();
     }
 
@@ -239,7 +306,7 @@ final class CallAuthorizer {
     private Verdict ofNodeAsClient() {
         if (node.isMember(remote)) return ofNode();
         permit.setCaller(Optional.of(Caller.ANONYMOUS));
-        return group.isFirst() ? ALLOWED : refused(Access.DENIED);
+        return group().isFirst() ? ALLOWED : refused(Access.DENIED);
     }
 
     /** Authorizes a node's own call. A node may use only the methods meant for members. */
@@ -254,7 +321,7 @@ final class CallAuthorizer {
      * Authorizes one request. A missing right does not fail a whole pipeline, whose operations are
      * refused one by one, nor a write with a sequence number, which the state machine refuses.
      */
-    private Verdict ofRequest(Object request) {
+    private <Q> Verdict ofRequest(Q request, BiPredicate<RequestPermissions, Q> permissions) {
         // Setting a password needs a token or root. Otherwise a stolen API key or certificate could
         // set a password that outlives its revocation.
         boolean knowsPassword =
@@ -262,19 +329,19 @@ final class CallAuthorizer {
                         || credential instanceof Credential.Forwarded;
         if (request instanceof SetPasswordRequest && !knowsPassword)
             return ofUser(user -> user.has(Right.ROOT));
-        Verdict verdict = ofUser(user -> required(user).areMet(request));
+        Verdict verdict = ofUser(user -> permissions.test(permissionsOf(user), request));
         if (verdict instanceof Verdict.Allowed) return verdict;
         Verdict lenient =
                 ofUser(
                         user ->
                                 request instanceof PipelineRequest
                                         ? RequiredPermissions.isSignedIn(user)
-                                        : required(user).isLeftToTheLog(request));
+                                        : permissionsOf(user).isLeftToTheLog(request));
         return lenient instanceof Verdict.Allowed ? new Verdict.Doubtful() : verdict;
     }
 
-    private RequestPermissions required(Privileges user) {
-        return new RequestPermissions(user, node.rights(), group);
+    private RequestPermissions permissionsOf(Privileges user) {
+        return new RequestPermissions(user, node.rights(), group());
     }
 
     private Verdict ofUser(Predicate<Privileges> required) {
@@ -283,20 +350,15 @@ final class CallAuthorizer {
         Access access =
                 node.rights()
                         .authorize(
-                                node.rights().newest(group),
+                                node.rights().newest(group()),
                                 permit.caller().orElseThrow(),
-                                user -> node.rights().sees(user, group) && required.test(user));
+                                user -> node.rights().sees(user, group()) && required.test(user));
         return access == Access.ALLOWED ? ALLOWED : refused(access);
     }
 
     /** Authenticates the caller and stores it in the permit. Returns the refusal, if any. */
     private Optional<Verdict> identify() {
-        if (credential
-                instanceof Credential.Unchecked(Credential shown, StatusRuntimeException why)) {
-            // Identify the user anyway, for the audit log.
-            node.authenticator().caller(shown).ifPresent(this::setCaller);
-            return Optional.of(new Verdict.Rejected(why));
-        }
+
         if (node.sync().isTooStale() && !isOfRecovery())
             return Optional.of(new Verdict.Rejected(AccessErrors.notConfirmed()));
         Optional<Caller> caller = node.authenticator().caller(credential);

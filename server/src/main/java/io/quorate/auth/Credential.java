@@ -1,6 +1,5 @@
 package io.quorate.auth;
 
-import io.grpc.StatusRuntimeException;
 import io.quorate.core.Bytes;
 import io.quorate.core.access.Caller;
 
@@ -14,9 +13,6 @@ sealed interface Credential {
 
     /** No credential, or one that is ignored because users are off. */
     record None() implements Credential {}
-
-    /** A credential that this node could not check. */
-    record Unchecked(Credential shown, StatusRuntimeException why) implements Credential {}
 
     /** A malformed, forged or unknown credential. */
     record Invalid() implements Credential {}

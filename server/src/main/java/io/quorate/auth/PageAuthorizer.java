@@ -109,7 +109,7 @@ public final class PageAuthorizer {
         }
 
         private Optional<StatusRuntimeException> whyNot() {
-            return switch (authorizer.authorize(Optional.empty())) {
+            return switch (authorizer.authorize(Optional.empty(), (_, _) -> false)) {
                 case CallAuthorizer.Verdict.Allowed(), CallAuthorizer.Verdict.Doubtful() ->
                         Optional.empty();
                 case CallAuthorizer.Verdict.Refused(StatusRuntimeException why) -> Optional.of(why);

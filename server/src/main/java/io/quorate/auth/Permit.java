@@ -50,12 +50,12 @@ public final class Permit {
     public static final Permit NODE =
             new Permit(NO_RIGHTS, GroupId.FIRST, "", Optional.empty(), Command.Purpose.DIRECT);
 
-    static final Context.Key<Permit> OF_CALL = Context.keyWithDefault("permit", ANONYMOUS);
+    private static final Context.Key<Permit> OF_CALL = Context.keyWithDefault("permit", ANONYMOUS);
 
     private final KnownRights known;
-    private final GroupId group;
     private final String address;
     private final Command.Purpose purpose;
+    private GroupId group;
 
     /** The calling user; empty if the caller is a node. */
     private Optional<Caller> caller;
@@ -86,6 +86,19 @@ public final class Permit {
     /** The calling user; empty if the caller is a node. */
     public Optional<Caller> caller() {
         return caller;
+    }
+
+    GroupId group() {
+        return group;
+    }
+
+    void setGroup(GroupId routed) {
+        group = routed;
+    }
+
+    /** The context in which {@link #ofCall} returns this permit. */
+    public Context addTo(Context context) {
+        return context.withValue(OF_CALL, this);
     }
 
     void setCaller(Optional<Caller> identified) {
@@ -170,9 +183,9 @@ public final class Permit {
         return authorize(
                 known.newest(group),
                 user -> {
-                    var required = new RequestPermissions(user, known, group);
-                    Object request = RequestPermissions.request(operation);
-                    return required.areMet(request) || required.isLeftToTheLog(request);
+                    var permissions = new RequestPermissions(user, known, group);
+                    return permissions.mayRun(operation)
+                            || permissions.isLeftToTheLog(RequestPermissions.request(operation));
                 });
     }
 

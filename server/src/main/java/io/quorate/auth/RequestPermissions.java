@@ -8,35 +8,26 @@ import io.quorate.core.access.Privileges;
 import io.quorate.core.access.Right;
 import io.quorate.core.command.RequiredPermissions;
 import io.quorate.core.engine.GroupId;
-import io.quorate.v1.CampaignRequest;
 import io.quorate.v1.Compare;
 import io.quorate.v1.DeleteRequest;
-import io.quorate.v1.DescribeKeyspaceRequest;
 import io.quorate.v1.Fence;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.KeyRange;
 import io.quorate.v1.LeaderRequest;
-import io.quorate.v1.LockRequest;
 import io.quorate.v1.MultiTxnPart;
 import io.quorate.v1.MultiTxnRequest;
 import io.quorate.v1.PipelineOperation;
 import io.quorate.v1.PipelineRequest;
-import io.quorate.v1.ProclaimRequest;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.RangeRequest;
 import io.quorate.v1.RequestContext;
-import io.quorate.v1.ResignRequest;
-import io.quorate.v1.SetPasswordRequest;
-import io.quorate.v1.SkipRevisionsRequest;
 import io.quorate.v1.Txn;
 import io.quorate.v1.TxnDelete;
 import io.quorate.v1.TxnOperation;
 import io.quorate.v1.TxnPut;
 import io.quorate.v1.TxnRead;
 import io.quorate.v1.TxnRequest;
-import io.quorate.v1.UnlockRequest;
 import io.quorate.v1.UpdateRequest;
-import io.quorate.v1.UserRequest;
 import io.quorate.v1.WatchRequest;
 
 import java.util.function.Predicate;
@@ -49,78 +40,103 @@ import java.util.stream.Stream;
  *
  * @param group the group or ring that the call is for
  */
-record RequestPermissions(Privileges user, KnownRights known, GroupId group) {
+public record RequestPermissions(Privileges user, KnownRights known, GroupId group) {
 
-    boolean areMet(Object request) {
-        return switch (request) {
-            case GetRequest get when isOfBackup(get.getContext()) -> true;
-            case RangeRequest range when isOfBackup(range.getContext()) -> true;
-            case GetRequest get -> covers(Right.READ, keyspace(get.getContext()), get.getKey());
-            case RangeRequest range ->
-                    user.covers(
-                            Right.READ,
-                            keyspace(range.getContext()),
-                            bytes(range.getStart()),
-                            bytes(range.getEnd()));
-            case WatchRequest watch ->
-                    covers(
-                            Right.READ,
-                            keyspace(watch.getContext()),
-                            watch.hasRange(),
-                            watch.getKey(),
-                            watch.getRange());
-            case PutRequest put ->
-                    mayFence(put.getContext())
-                            && mayPut(
-                                    keyspace(put.getContext()),
-                                    put.getKey(),
-                                    put.getLease(),
-                                    put.getReturnPrevious());
-            case DeleteRequest delete ->
-                    mayFence(delete.getContext())
-                            && changes(
-                                    delete.getReturnPrevious(),
-                                    right ->
-                                            covers(
-                                                    right,
-                                                    keyspace(delete.getContext()),
-                                                    delete.hasRange(),
-                                                    delete.getKey(),
-                                                    delete.getRange()));
-            case UpdateRequest update ->
-                    changes(
-                            update.hasIncrement(),
-                            right -> covers(right, keyspace(update.getContext()), update.getKey()));
-            case TxnRequest txn ->
-                    mayFence(txn.getContext())
-                            && user.sees(keyspace(txn.getContext()))
-                            && mayRun(keyspace(txn.getContext()), txn.getTxn());
-            case MultiTxnRequest txn ->
-                    seesAll(txn)
-                            && txn.getPartsList().stream()
-                                    .allMatch(part -> mayRun(keyspace(part), part.getTxn()));
-            case PipelineRequest batch ->
-                    batch.getOperationsList().stream()
-                            .allMatch(operation -> areMet(request(operation)));
-            case SkipRevisionsRequest _ -> user.has(Right.WRITE);
-            case LockRequest lock -> mayLock(lock.getContext(), lock.getName());
-            case CampaignRequest campaign -> mayLock(campaign.getContext(), campaign.getName());
-            case UnlockRequest unlock -> mayUse(unlock.getFence());
-            case ProclaimRequest proclaim -> mayUse(proclaim.getFence());
-            case ResignRequest resign -> mayUse(resign.getFence());
-            case LeaderRequest leader ->
-                    user.covers(
-                            Right.READ,
-                            keyspace(leader.getContext()),
-                            after(leader.getName(), "/"),
-                            after(leader.getName(), "0"));
-            case DescribeKeyspaceRequest describe ->
-                    user.sees(known.keyspace(group, describe.getName()));
-            case SetPasswordRequest password -> user.isRootOr(password.getName());
-            case UserRequest signOut -> user.isRootOr(signOut.getName());
-            case PipelineOperation _ -> true; // It is empty, and fails as invalid.
-            default -> false;
+    public boolean mayGet(GetRequest get) {
+        return isOfBackup(get.getContext())
+                || covers(Right.READ, keyspace(get.getContext()), get.getKey());
+    }
+
+    public boolean mayRange(RangeRequest range) {
+        return isOfBackup(range.getContext())
+                || user.covers(
+                        Right.READ,
+                        keyspace(range.getContext()),
+                        bytes(range.getStart()),
+                        bytes(range.getEnd()));
+    }
+
+    public boolean mayWatch(WatchRequest watch) {
+        return covers(
+                Right.READ,
+                keyspace(watch.getContext()),
+                watch.hasRange(),
+                watch.getKey(),
+                watch.getRange());
+    }
+
+    public boolean mayPut(PutRequest put) {
+        return mayFence(put.getContext())
+                && mayPut(
+                        keyspace(put.getContext()),
+                        put.getKey(),
+                        put.getLease(),
+                        put.getReturnPrevious());
+    }
+
+    public boolean mayDelete(DeleteRequest delete) {
+        int keyspace = keyspace(delete.getContext());
+        return mayFence(delete.getContext())
+                && changes(
+                        delete.getReturnPrevious(),
+                        right ->
+                                covers(
+                                        right,
+                                        keyspace,
+                                        delete.hasRange(),
+                                        delete.getKey(),
+                                        delete.getRange()));
+    }
+
+    public boolean mayUpdate(UpdateRequest update) {
+        return changes(
+                update.hasIncrement(),
+                right -> covers(right, keyspace(update.getContext()), update.getKey()));
+    }
+
+    public boolean mayRunTxn(TxnRequest txn) {
+        int keyspace = keyspace(txn.getContext());
+        return mayFence(txn.getContext()) && user.sees(keyspace) && mayRun(keyspace, txn.getTxn());
+    }
+
+    public boolean mayRunMultiTxn(MultiTxnRequest txn) {
+        return seesAll(txn)
+                && txn.getPartsList().stream()
+                        .allMatch(part -> mayRun(keyspace(part), part.getTxn()));
+    }
+
+    public boolean mayRunBatch(PipelineRequest batch) {
+        return batch.getOperationsList().stream().allMatch(this::mayRun);
+    }
+
+    boolean mayRun(PipelineOperation operation) {
+        return switch (operation.getOperationCase()) {
+            case PUT -> mayPut(operation.getPut());
+            case DELETE -> mayDelete(operation.getDelete());
+            case TXN -> mayRunTxn(operation.getTxn());
+            case GET -> mayGet(operation.getGet());
+            case OPERATION_NOT_SET -> true; // An empty operation fails later, as invalid.
         };
+    }
+
+    public boolean maySeeLeader(LeaderRequest leader) {
+        return user.covers(
+                Right.READ,
+                keyspace(leader.getContext()),
+                after(leader.getName(), "/"),
+                after(leader.getName(), "0"));
+    }
+
+    public boolean mayWriteSomewhere() {
+        return user.has(Right.WRITE);
+    }
+
+    public boolean sees(String keyspace) {
+        return user.sees(known.keyspace(group, keyspace));
+    }
+
+    public boolean isRootOr(String name) {
+        return user.isRootOr(name);
     }
 
     /**
@@ -210,11 +226,11 @@ record RequestPermissions(Privileges user, KnownRights known, GroupId group) {
         return has.test(Right.WRITE) && (!returnsPrevious || has.test(Right.READ));
     }
 
-    private boolean mayLock(RequestContext context, ByteString name) {
+    public boolean mayLock(RequestContext context, ByteString name) {
         return user.has(Right.LEASE) && user.coversLock(keyspace(context), bytes(name));
     }
 
-    private boolean mayUse(Fence place) {
+    public boolean mayUse(Fence place) {
         return user.has(Right.LEASE) && coversLockOf(place);
     }
 

@@ -74,7 +74,7 @@ public final class RightsSync {
     /**
      * @param bytes the size of the request that the listener holds meanwhile
      */
-    void catchUp(int bytes, Listener listener) {
+    public void catchUp(int bytes, Listener listener) {
         if (waiting.size() >= WAITING_MAX || (bytes > 0 && waitingBytes >= WAITING_BYTES_MAX)) {
             listener.caughtUp(false);
             return;

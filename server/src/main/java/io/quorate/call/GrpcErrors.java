@@ -321,7 +321,7 @@ public final class GrpcErrors {
      * The error when a client has seen a later epoch than this member, which either lags or is in a
      * site replaced by a promotion. Another member may serve the client.
      */
-    static StatusRuntimeException epochNotReached(long epoch) {
+    public static StatusRuntimeException epochNotReached(long epoch) {
         return status(
                 Code.UNAVAILABLE,
                 "this member has not reached epoch "

@@ -1,8 +1,12 @@
 package io.quorate.transport;
 
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+
+import java.util.Objects;
 
 /** Sends responses to calls. It drops a response if the call was cancelled in the meantime. */
 public final class Responses {
@@ -26,6 +30,14 @@ public final class Responses {
 
     public static void fail(StreamObserver<?> responses, StatusRuntimeException status) {
         if (!isCancelled(responses)) responses.onError(status);
+    }
+
+    /** Ends a call before any service has it, and returns a listener that ignores the rest. */
+    public static <Q> ServerCall.Listener<Q> refuse(
+            ServerCall<Q, ?> call, StatusRuntimeException why) {
+        call.close(
+                why.getStatus(), Objects.requireNonNullElseGet(why.getTrailers(), Metadata::new));
+        return new ServerCall.Listener<>() {};
     }
 
     public static boolean isCancelled(StreamObserver<?> responses) {

@@ -12,7 +12,9 @@ import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
 import io.grpc.Status;
+import io.quorate.api.TestDispatcher;
 import io.quorate.api.group.FakeReplica;
 import io.quorate.call.CallListener;
 import io.quorate.call.memory.CallMemory;
@@ -47,6 +49,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Instant;
@@ -139,7 +142,7 @@ final class AccessControlTest {
         return token;
     }
 
-    /** OK if the call reaches its service. */
+    /** Makes a call with an empty request. Returns OK if it reaches its service. */
     private <Q, A> Status.Code call(
             AccessControl.Port port,
             MethodDescriptor<Q, A> method,
@@ -150,21 +153,26 @@ final class AccessControlTest {
         return await(
                 then -> {
                     var call = new RecordingCall<>(method, address, then.andThen(later));
-                    node.guard(
+                    ServerCall.Listener<Q> client =
+                            dispatch(
                                     port,
-                                    new Policies(
-                                            List.of(
-                                                    AuthGrpc.getServiceDescriptor(),
-                                                    WatchGrpc.getServiceDescriptor())),
-                                    _ -> GroupId.FIRST)
-                            .interceptCall(
                                     call,
                                     headers,
                                     (_, _) -> {
                                         then.accept(Status.Code.OK);
                                         return new ServerCall.Listener<>() {};
                                     });
+                    client.onMessage(method.parseRequest(InputStream.nullInputStream()));
+                    client.onHalfClose();
                 });
+    }
+
+    private <Q, A> ServerCall.Listener<Q> dispatch(
+            AccessControl.Port port,
+            ServerCall<Q, A> call,
+            Metadata headers,
+            ServerCallHandler<Q, A> service) {
+        return TestDispatcher.start(TestDispatcher.NOT_PAUSED, node, port, call, headers, service);
     }
 
     private Status.Code watch(String token, Consumer<Status.Code> later)
@@ -237,11 +245,9 @@ final class AccessControlTest {
         <A> OpenCall(MethodDescriptor<Q, A> method, Optional<String> secret, Metadata headers) {
             secret.ifPresent(
                     its -> headers.put(AuthorizationHeader.KEY, AuthorizationHeader.text(its)));
-            var policies = new Policies(List.of(KvGrpc.getServiceDescriptor()));
+
             var call = new RecordingCall<>(method, AFAR, ends::add);
-            client =
-                    node.guard(AccessControl.Port.CLIENTS, policies, _ -> GroupId.FIRST)
-                            .interceptCall(call, headers, (_, _) -> service());
+            client = dispatch(AccessControl.Port.CLIENTS, call, headers, (_, _) -> service());
         }
 
         private ServerCall.Listener<Q> service() {
@@ -467,25 +473,20 @@ final class AccessControlTest {
         assertEquals(Collections.nCopies(3_000, token.claims()), found);
     }
 
-    /** Each check of a wrong token counts against its address. */
     @Test
-    void theGuardTakesTheCredentialThatWasCheckedForARoutedCall() throws Exception {
+    void aRoutedCallWithAWrongTokenIsRefusedUnread() throws Exception {
         change(new AccountChange.Enable(HASH));
-        String token = tokenOf(node(CLUSTER));
-        var call = new RecordingCall<>(WatchGrpc.getWatchMethod(), AFAR, _ -> {});
         var wrong = new Metadata();
-        wrong.put(AuthorizationHeader.KEY, AuthorizationHeader.text(token + "AAAA"));
+        wrong.put(
+                AuthorizationHeader.KEY, AuthorizationHeader.text(tokenOf(node(CLUSTER)) + "AAAA"));
+        List<Status.Code> ends = new ArrayList<>();
+        var call = new RecordingCall<>(WatchGrpc.getWatchMethod(), AFAR, ends::add);
 
-        Context checked =
-                await(
-                        then ->
-                                node.checkSignIn(
-                                        call,
-                                        wrong,
-                                        Assertions::fail,
-                                        () -> then.accept(Context.current())));
+        dispatch(AccessControl.Port.CLIENTS, call, wrong, (_, _) -> Assertions.fail());
+        while (ends.isEmpty()) loop.take().run();
 
-        assertEquals(Status.Code.UNAUTHENTICATED, checked.call(() -> watch(token)));
+        assertEquals(List.of(Status.Code.UNAUTHENTICATED), ends);
+        assertEquals(0, call.requested);
     }
 
     @Test

@@ -24,13 +24,15 @@ import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
-import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
+import io.grpc.health.v1.HealthGrpc;
+import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.stub.ClientCalls;
-import io.quorate.api.grpc.GrpcServers;
-import io.quorate.auth.Policies;
+import io.quorate.api.MethodSpec;
+import io.quorate.api.MethodSpecs;
 import io.quorate.boot.UserCluster.Account;
 import io.quorate.call.GrpcErrors;
+import io.quorate.peer.v1.PeerGrpc;
 import io.quorate.v1.ErrorDetail;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.KvGrpc;
@@ -118,35 +120,42 @@ final class AccessPoliciesTest {
         return DEMANDS.getOrDefault(name, DEMANDS.get(name.substring(0, name.indexOf('/'))));
     }
 
+    private static Stream<MethodDescriptor<?, ?>> apiMethods() {
+        return MethodSpecs.SERVICES.stream().flatMap(service -> service.getMethods().stream());
+    }
+
     @Test
     void theProtoFilesHaveThesePolicies() {
-        GrpcServers.POLICIES
-                .all()
-                .forEach(
-                        (method, policy) ->
-                                assertEquals(
-                                        "ACCESS_"
-                                                + demand(method)
-                                                        .replaceAll(
-                                                                "READ|WRITE|LOCK|VISIBLE", "KEYS"),
-                                        policy.name(),
-                                        method));
+        Stream<MethodDescriptor<?, ?>> others =
+                Stream.of(
+                        PeerGrpc.getExchangeMethod(),
+                        HealthGrpc.getCheckMethod(),
+                        ServerReflectionGrpc.getServerReflectionInfoMethod());
+        for (MethodDescriptor<?, ?> method : Stream.concat(apiMethods(), others).toList()) {
+            String name = method.getFullMethodName();
+            assertEquals(
+                    "ACCESS_" + demand(name).replaceAll("READ|WRITE|LOCK|VISIBLE", "KEYS"),
+                    MethodSpec.of(method).policy().name(),
+                    name);
+        }
     }
 
     @Test
     void aMethodWithoutAPolicyKeepsTheServerFromStarting() {
         var bare = KvGrpc.getGetMethod().toBuilder().setSchemaDescriptor(new Object()).build();
-        var service = new ServiceDescriptor(KvGrpc.SERVICE_NAME, bare);
-
-        var failure =
-                assertThrows(IllegalStateException.class, () -> new Policies(List.of(service)));
-
+        var failure = assertThrows(IllegalStateException.class, () -> MethodSpec.of(bare));
         assertEquals("quorate.v1.Kv/Get has no option (access)", failure.getMessage());
     }
 
+    @Test
+    void aMethodWithoutARowKeepsTheServerFromStarting() {
+        var made = KvGrpc.getGetMethod().toBuilder().setFullMethodName("quorate.v1.Kv/New").build();
+        var failure = assertThrows(IllegalStateException.class, () -> MethodSpecs.of(made));
+        assertEquals("quorate.v1.Kv/New has no row in MethodSpecs", failure.getMessage());
+    }
+
     static Stream<String> methods() {
-        return GrpcServers.POLICIES.all().keySet().stream()
-                .filter(method -> method.startsWith("quorate.v1."));
+        return apiMethods().map(MethodDescriptor::getFullMethodName).sorted();
     }
 
     @ParameterizedTest

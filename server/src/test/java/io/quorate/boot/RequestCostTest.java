@@ -13,7 +13,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.StatusException;
 import io.grpc.stub.ClientCalls;
-import io.quorate.api.grpc.GrpcServers;
+import io.quorate.api.MethodSpecs;
 import io.quorate.core.command.Limits;
 import io.quorate.v1.AccountsResponse;
 import io.quorate.v1.PipelineResponse;
@@ -35,8 +35,8 @@ import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.TreeSet;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -199,10 +199,13 @@ final class RequestCostTest {
      */
     @Test
     @Order(7)
-    void theLargestMessageOfEveryMethod() throws Throwable {
-        for (String name : new TreeSet<>(GrpcServers.POLICIES.all().keySet())) {
-            if (name.startsWith("grpc.") || name.startsWith("quorate.peer.")) continue;
-            MethodDescriptor<?, ?> method = method(name);
+    void aLargeMessageOfEveryMethod() throws Throwable {
+        for (MethodDescriptor<?, ?> method :
+                MethodSpecs.SERVICES.stream()
+                        .flatMap(its -> its.getMethods().stream())
+                        .sorted(Comparator.comparing(MethodDescriptor::getFullMethodName))
+                        .toList()) {
+            String name = method.getFullMethodName();
             Message request = filled(builder(method), 1 << 20);
             measure(
                     name,

@@ -17,6 +17,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoop;
+import io.quorate.api.Router;
 import io.quorate.api.group.ViewReads;
 import io.quorate.auth.RightsSync;
 import io.quorate.call.memory.ResponseBudget;
@@ -125,13 +126,7 @@ public final class EtcdApi {
             RightsSync sync,
             ResponseBudget responses,
             String version) {
-        Map<String, ServerCallHandler<?, ?>> byName = new HashMap<>();
-        for (ServerServiceDefinition service : own) {
-            for (var method : service.getMethods())
-                byName.put(
-                        method.getMethodDescriptor().getFullMethodName(),
-                        method.getServerCallHandler());
-        }
+        Map<String, ServerCallHandler<?, ?>> byName = Router.handlers(own);
         newNode =
                 first ->
                         new EtcdNode(

@@ -11,6 +11,8 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.quorate.api.LocalCall;
+import io.quorate.api.MethodSpecs;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.memory.CallMeter;
 import io.quorate.core.command.Keyspaces;
@@ -27,7 +29,6 @@ import io.quorate.v1.CampaignRequest;
 import io.quorate.v1.ErrorDetail;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.GetRequest;
-import io.quorate.v1.KeepLeaseRequest;
 import io.quorate.v1.KeyspacesGrpc;
 import io.quorate.v1.LockRequest;
 import io.quorate.v1.OperationOutcome;
@@ -35,7 +36,6 @@ import io.quorate.v1.RangeRequest;
 import io.quorate.v1.ResponseHeader;
 import io.quorate.v1.SetPasswordRequest;
 import io.quorate.v1.SignInRequest;
-import io.quorate.v1.TimeToLiveRequest;
 import io.quorate.wire.AuthorizationHeader;
 
 import java.util.ArrayList;
@@ -147,7 +147,7 @@ final class EtcdCall {
 
         private Exchange(MethodDescriptor<Q, A> method, Context its, LocalCall.Caller<A> caller) {
             this.caller = caller;
-            this.call = new LocalCall<>(node.loop(), its, connection, method, this);
+            this.call = new LocalCall<>(node.loop(), its, connection, method, List.of(), this);
         }
 
         /** Starts the call. The caller may be notified of its end before this returns. */
@@ -159,7 +159,7 @@ final class EtcdCall {
             var headers = new Metadata();
             authorization.ifPresent(secret -> headers.put(AuthorizationHeader.KEY, secret));
             open.add(this);
-            call.start(node.handler(call.getMethodDescriptor()), headers, request);
+            call.start(node.handler(call.getMethodDescriptor()), headers, List.of(request));
         }
 
         void cancel() {
@@ -267,10 +267,7 @@ final class EtcdCall {
         }
 
         private boolean isIdempotent() {
-            return request instanceof KeepLeaseRequest
-                    || request instanceof TimeToLiveRequest
-                    || request instanceof LockRequest
-                    || request instanceof CampaignRequest;
+            return MethodSpecs.of(method).isRepeatable();
         }
 
         private void timeOut() {

@@ -2,6 +2,7 @@ package io.quorate.api.etcd;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.quorate.api.LocalCall;
 import io.quorate.api.watch.WatchService;
 import io.quorate.call.GrpcErrors;
 import io.quorate.etcd.Etcd;

@@ -62,7 +62,9 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     /** Why this node forwards no more of the stream. */
     private Optional<Failure> earlyEndCause = Optional.empty();
 
-    /** Begins to forward a call whose first message was already requested. */
+    private Runnable onEnd = () -> {};
+
+    /** Begins to forward a call to the leader. */
     ForwardedCall(
             EventLoop loop,
             ServerCall<Q, A> client,
@@ -110,6 +112,7 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
         Permit.ofCall().addTo(headers);
         leader.start(this.new ResponseListener(), headers);
         leader.request(1);
+        client.request(1);
         if (!isUnary())
             CallMeter.ofCall().onOverload(() -> endEarly(MemoryLimiter.TOO_MANY_REQUESTS));
     }
@@ -179,6 +182,17 @@ final class ForwardedCall<Q, A> extends ServerCall.Listener<Q> {
     @Override
     public void onCancel() {
         cancel("the client has ended the call");
+        onEnd.run();
+    }
+
+    @Override
+    public void onComplete() {
+        onEnd.run();
+    }
+
+    /** Sets what runs when the client's call is over. */
+    void onEnd(Runnable action) {
+        onEnd = action;
     }
 
     private void ended(Status status, Metadata trailers) {

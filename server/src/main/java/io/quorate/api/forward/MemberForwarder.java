@@ -3,65 +3,38 @@ package io.quorate.api.forward;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.netty.channel.EventLoop;
 import io.quorate.call.GrpcErrors;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Members;
-import io.quorate.peer.LocalNodeInfo;
 import io.quorate.v1.ErrorReason;
 import io.quorate.wire.MemberHeader;
 
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
  * Forwards a call that names another member to that member's peer address. So a client with one
  * address can ask each member for its status or its snapshots. On the loop.
  */
-public final class MemberForwarder implements ServerInterceptor {
+public record MemberForwarder(
+        EventLoop loop,
+        ForwardingChannels channels,
+        long clusterId,
+        NodeId self,
+        Supplier<Members> members) {
 
-    private final EventLoop loop;
-    private final ForwardingChannels channels;
-    private final LocalNodeInfo self;
-    private final Supplier<Members> members;
-    private final Function<Metadata, GrpcErrors> failures;
-
-    /**
-     * @param failures those of the group that a call names; may throw the call's status
-     */
-    public MemberForwarder(
-            EventLoop loop,
-            ForwardingChannels channels,
-            LocalNodeInfo self,
-            Supplier<Members> members,
-            Function<Metadata, GrpcErrors> failures) {
-        this.loop = loop;
-        this.channels = channels;
-        this.self = self;
-        this.members = members;
-        this.failures = failures;
-    }
-
-    @Override
-    public <Q, A> ServerCall.Listener<Q> interceptCall(
-            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+    /** Whether a call names another member than this one. */
+    public boolean isForOther(Metadata headers) {
         String requested = headers.get(MemberHeader.KEY);
-        if (requested == null || requested.equals(self.node().name()))
-            return next.startCall(call, headers);
-        try {
-            return forward(call, requested, failures.apply(headers));
-        } catch (StatusRuntimeException refusal) {
-            call.close(refusal.getStatus(), refusal.getTrailers());
-            return new ServerCall.Listener<>() {};
-        }
+        return requested != null && !requested.equals(self.name());
     }
 
-    private <Q, A> ForwardedCall<Q, A> forward(
-            ServerCall<Q, A> call, String requested, GrpcErrors ofGroup) {
+    /** Begins to forward a call. Throws the call's status if that cannot be done. */
+    public <Q, A> ServerCall.Listener<Q> forward(
+            ServerCall<Q, A> call, Metadata headers, GrpcErrors ofGroup) {
+        String requested = headers.get(MemberHeader.KEY);
         if (!NodeId.isValid(requested)) {
             throw GrpcErrors.invalid("the header quorate-member is not the id of a member");
         }
@@ -74,15 +47,14 @@ public final class MemberForwarder implements ServerInterceptor {
                         .find(member)
                         .flatMap(channels::to)
                         .orElseThrow(() -> unreachable(member));
-        call.request(1);
         return new ForwardedCall<>(
-                loop, call, target, ofGroup, self.clusterId(), () -> unreachable(member));
+                loop, call, target, ofGroup, clusterId, () -> unreachable(member));
     }
 
     private StatusRuntimeException unreachable(NodeId member) {
         return GrpcErrors.status(
                 Status.Code.UNAVAILABLE,
-                self.node() + " cannot reach " + member + "; not done",
+                self + " cannot reach " + member + "; not done",
                 GrpcErrors.notDone(ErrorReason.MEMBER_UNREACHABLE));
     }
 }

@@ -1,9 +1,9 @@
 package io.quorate.api.grpc;
 
 import io.grpc.BindableService;
-import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.netty.channel.EventLoop;
+import io.quorate.api.GroupCalls;
 import io.quorate.api.etcd.EtcdApi;
 import io.quorate.api.forward.ForwardingChannels;
 import io.quorate.api.forward.LeaderForwarder;
@@ -21,7 +21,6 @@ import io.quorate.api.lock.LocksService;
 import io.quorate.api.users.RootAccount;
 import io.quorate.api.watch.WatchService;
 import io.quorate.api.watch.WireEventCache;
-import io.quorate.call.GroupCalls;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.ResponseHeaders;
 import io.quorate.core.directory.Directory;
@@ -180,8 +179,8 @@ final class GroupServices implements GroupCalls {
     }
 
     @Override
-    public List<ServerInterceptor> atClientPort() {
-        return List.of(leaderForwarder);
+    public Optional<LeaderForwarder> forwarder() {
+        return Optional.of(leaderForwarder);
     }
 
     @Override

@@ -1,11 +1,10 @@
 package io.quorate.api.grpc;
 
 import io.grpc.Server;
-import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.ServiceDescriptor;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
-import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionService;
@@ -17,8 +16,11 @@ import io.quorate.adapter.tls.NodeTls;
 import io.quorate.adapter.tls.Port;
 import io.quorate.adapter.tls.TlsMode;
 import io.quorate.adapter.tls.TlsPort;
+import io.quorate.api.Dispatcher;
+import io.quorate.api.HeaderChecks;
+import io.quorate.api.MethodSpecs;
+import io.quorate.api.Router;
 import io.quorate.api.etcd.EtcdApi;
-import io.quorate.api.forward.ExpiredWriteFilter;
 import io.quorate.api.forward.ForwardingChannels;
 import io.quorate.api.forward.MemberForwarder;
 import io.quorate.api.http.HttpGateway;
@@ -26,12 +28,9 @@ import io.quorate.api.ring.ServedRing;
 import io.quorate.api.users.RootAccount;
 import io.quorate.api.watch.WireEventCache;
 import io.quorate.auth.AccessControl;
-import io.quorate.auth.Policies;
 import io.quorate.auth.limit.UserLimiter;
 import io.quorate.auth.limit.UserLimits;
 import io.quorate.call.CallTracerFactory;
-import io.quorate.call.ClusterIdCheck;
-import io.quorate.call.EpochCheck;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.memory.CallMemory;
 import io.quorate.call.memory.CallMemoryStats;
@@ -45,9 +44,9 @@ import io.quorate.call.memory.UnauthenticatedLimiter;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.peer.GrpcPeers;
+import io.quorate.peer.LocalNodeInfo;
 import io.quorate.peer.NodeCertificateCheck;
 import io.quorate.peer.PeerService;
-import io.quorate.peer.v1.PeerGrpc;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.node.Mailboxes;
 import io.quorate.transport.ConnectionTracker;
@@ -59,6 +58,7 @@ import io.quorate.transport.PeerReadAhead;
 import io.quorate.transport.RefusedUploadCanceller;
 import io.quorate.transport.Sockets;
 import io.quorate.transport.WriteCoalescer;
+import io.quorate.v1.AccessPolicy;
 import io.quorate.wire.AuthorizationHeader;
 
 import java.io.IOException;
@@ -114,26 +114,10 @@ public final class GrpcServers {
                     ProtoReflectionServiceV1.newInstance().bindService(),
                     ProtoReflectionService.newInstance().bindService());
 
-    /**
-     * The access policies of all methods on both ports. A call of etcd's API is translated into
-     * calls of these methods.
-     */
-    public static final Policies POLICIES =
-            new Policies(
-                    Stream.of(
-                                    GroupRouter.SERVICES.stream(),
-                                    REFLECTION.stream()
-                                            .map(ServerServiceDefinition::getServiceDescriptor),
-                                    Stream.of(
-                                            HealthGrpc.getServiceDescriptor(),
-                                            PeerGrpc.getServiceDescriptor()))
-                            .flatMap(services -> services)
-                            .toList());
-
     private final EventLoop loop;
     private final HealthStatusManager health = new HealthStatusManager();
     private final ServiceContext context;
-    private final GroupRouter groups;
+    private final Router groups;
     private final EtcdApi etcd;
     private final Server clients;
     private final Server peers;
@@ -169,7 +153,6 @@ public final class GrpcServers {
         this.context = context;
         this.loop = context.loop();
         this.memory = context.memory();
-        this.groups = new GroupRouter(context);
         GrpcPeers links = context.links();
         var readScheduler = new FairReadScheduler(loop, System::nanoTime);
         TlsPort clientTls = tls.port(Port.CLIENT);
@@ -198,59 +181,27 @@ public final class GrpcServers {
         var memoryLimiter = new MemoryLimiter(memory, new GrpcErrors(links.directory()));
         List<ConnectionTracker> ports = List.of(clientConnections, peerConnections);
         var streams = new RequestStreams(ports);
-        var expiredWrites = new ExpiredWriteFilter(context.pausedNanos());
-        var clusterIdCheck =
-                new ClusterIdCheck(
-                        links.self().clusterId(),
-                        () ->
-                                context.refusal()
-                                        .get()
-                                        .filter(Failure.DiskLost.class::isInstance)
-                                        .map(new GrpcErrors(links.directory())::of));
-        var forwarder =
-                new MemberForwarder(
-                        loop,
-                        channels,
-                        links.self(),
-                        () -> context.localGroups().groups().getFirst().engineView().members(),
-                        headers -> new GrpcErrors(links.directory(), GroupRouter.groupOf(headers)));
-        ServerInterceptor guard =
-                access.guard(AccessControl.Port.CLIENTS, POLICIES, GroupRouter::groupOf);
-        List<ServerInterceptor> limits =
-                List.of(
-                        clusterIdCheck,
-                        new EpochCheck(context.localGroups().standby()::isBefore),
-                        expiredWrites,
-                        streams,
-                        memoryLimiter);
+        List<ServerServiceDefinition> ofNode = new ArrayList<>(REFLECTION);
+        ofNode.add(health.getHealthService().bindService());
+        groups = newRouter(ofNode);
+        var dispatcher = new Dispatcher(newHeaderChecks(), access, groups);
         List<ServerServiceDefinition> own =
-                new ArrayList<>(groups.services(AccessControl.Port.CLIENTS));
-        etcd =
-                new EtcdApi(
-                        loop,
-                        links.self(),
-                        intercept(own, List.of(expiredWrites), List.of(guard)),
-                        access.sync(),
-                        memory.responses(),
-                        etcdVersion);
-        own.add(health.getHealthService().bindService());
-        own.addAll(REFLECTION);
-        var router = new KeyspaceRouter(context.localGroups(), access);
-        var ownStrangers =
-                new UnauthenticatedLimiter(
-                        (call, headers) ->
-                                POLICIES.isOpen(call.getMethodDescriptor())
-                                        && access.isUnauthenticated(
-                                                call,
-                                                Optional.ofNullable(
-                                                        headers.get(AuthorizationHeader.KEY))),
-                        (_, _, then) -> then.run());
-        var etcdStrangers =
-                new UnauthenticatedLimiter(
-                        (call, headers) ->
-                                access.isUnauthenticated(call, EtcdApi.authorization(headers)),
-                        (call, headers, then) ->
-                                access.verify(call, EtcdApi.authorization(headers), then));
+                MethodSpecs.SERVICES.stream()
+                        .map(service -> dispatcher.bind(AccessControl.Port.CLIENTS, service))
+                        .toList();
+        etcd = new EtcdApi(loop, links.self(), own, access.sync(), memory.responses(), etcdVersion);
+
+        List<ServerServiceDefinition> clientServices = new ArrayList<>(own);
+        ofNode.forEach(
+                its ->
+                        clientServices.add(
+                                dispatcher.bind(
+                                        AccessControl.Port.CLIENTS, its.getServiceDescriptor())));
+        var ofOwnApi = limiterOfOwnApi(access);
+        clientServices.replaceAll(
+                service -> ServerInterceptors.interceptForward(service, ofOwnApi, memoryLimiter));
+        clientServices.addAll(etcd.services(List.of(limiterOfEtcdApi(access), memoryLimiter)));
+        clientServices.replaceAll(RequestMarshaller::useIn);
         clients =
                 builder(clientListen, clientConnections, KeepAlive.FOR_CLIENTS)
                         .maxInboundMessageSize(CLIENT_MESSAGE_BYTES_MAX)
@@ -258,13 +209,8 @@ public final class GrpcServers {
                         .flowControlWindow(WINDOW_BYTES)
                         .addStreamTracerFactory(tracing)
                         .addStreamTracerFactory(CallMeter.factory(memory, loop))
-                        .addServices(
-                                metered(
-                                        intercept(
-                                                own,
-                                                with(ownStrangers, limits),
-                                                List.of(router, guard, forwarder))))
-                        .addServices(metered(etcd.services(with(etcdStrangers, limits))))
+                        .intercept(streams)
+                        .addServices(clientServices)
                         .build();
         tracing.setServices(clients.getServices());
         memory.responses().setTimer(this::runSoon);
@@ -286,40 +232,64 @@ public final class GrpcServers {
                                         peerService,
                                         new PeerReadAhead(peerConnections),
                                         access.linkGuard()));
-        ServerInterceptor peerGuard =
-                access.guard(AccessControl.Port.PEERS, POLICIES, GroupRouter::groupOf);
-        for (ServerServiceDefinition service : metered(groups.services(AccessControl.Port.PEERS))) {
+        for (ServiceDescriptor service : MethodSpecs.SERVICES) {
+            var forwarded =
+                    RequestMarshaller.useIn(dispatcher.bind(AccessControl.Port.PEERS, service));
             peerBuilder.addService(
-                    ServerInterceptors.interceptForward(
-                            service,
-                            clusterIdCheck,
-                            expiredWrites,
-                            streams,
-                            memoryLimiter,
-                            peerGuard));
+                    ServerInterceptors.interceptForward(forwarded, streams, memoryLimiter));
         }
         peers = peerBuilder.build();
         updateHealth();
     }
 
-    private static List<ServerServiceDefinition> metered(List<ServerServiceDefinition> services) {
-        return services.stream().map(RequestMarshaller::useIn).toList();
+    private Router newRouter(List<ServerServiceDefinition> nodeServices) {
+        LocalNodeInfo self = context.links().self();
+        LocalGroups local = context.localGroups();
+        var members =
+                new MemberForwarder(
+                        loop,
+                        channels,
+                        self.clusterId(),
+                        self.node(),
+                        () -> local.groups().getFirst().engineView().members());
+        return new Router(
+                local::directory,
+                context.access().rights(),
+                context.links().directory(),
+                members,
+                nodeServices);
     }
 
-    private static List<ServerInterceptor> with(
-            ServerInterceptor first, List<ServerInterceptor> then) {
-        return Stream.concat(Stream.of(first), then.stream()).toList();
+    private HeaderChecks newHeaderChecks() {
+        var errors = new GrpcErrors(context.links().directory());
+        return new HeaderChecks(
+                context.links().self().clusterId(),
+                () ->
+                        context.refusal()
+                                .get()
+                                .filter(Failure.DiskLost.class::isInstance)
+                                .map(errors::of),
+                context.localGroups().standby()::isBefore,
+                context.pausedNanos());
     }
 
-    /** Wraps each service in the interceptors, which see a call in the order given. */
-    private static List<ServerServiceDefinition> intercept(
-            List<ServerServiceDefinition> services,
-            List<ServerInterceptor> first,
-            List<ServerInterceptor> then) {
-        List<ServerInterceptor> all = Stream.concat(first.stream(), then.stream()).toList();
-        return services.stream()
-                .map(service -> ServerInterceptors.interceptForward(service, all))
-                .toList();
+    /** Of Quorate's API, only the open methods read a request of an unauthenticated caller. */
+    private static UnauthenticatedLimiter limiterOfOwnApi(AccessControl access) {
+        return new UnauthenticatedLimiter(
+                (call, headers) ->
+                        MethodSpecs.of(call.getMethodDescriptor()).policy()
+                                        == AccessPolicy.ACCESS_OPEN
+                                && access.isUnauthenticated(
+                                        call,
+                                        Optional.ofNullable(headers.get(AuthorizationHeader.KEY))),
+                (_, _, then) -> then.run());
+    }
+
+    /** etcd's API reads every request before the dispatcher sees the call. */
+    private static UnauthenticatedLimiter limiterOfEtcdApi(AccessControl access) {
+        return new UnauthenticatedLimiter(
+                (call, headers) -> access.isUnauthenticated(call, EtcdApi.authorization(headers)),
+                (call, headers, then) -> access.verify(call, EtcdApi.authorization(headers), then));
     }
 
     /**

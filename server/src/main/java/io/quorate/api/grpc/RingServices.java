@@ -1,18 +1,19 @@
 package io.quorate.api.grpc;
 
 import io.grpc.BindableService;
-import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
+import io.quorate.api.GroupCalls;
+import io.quorate.api.forward.LeaderForwarder;
 import io.quorate.api.ring.RingKeyspaceService;
 import io.quorate.api.ring.RingKvService;
 import io.quorate.api.ring.ServedRing;
 import io.quorate.api.ring.SnapshotReplicaCheck;
-import io.quorate.call.GroupCalls;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.ResponseHeaders;
 
 import java.util.List;
+import java.util.Optional;
 
 /** All services of one ring. Every member serves them, whether it is a replica or not. */
 final class RingServices implements GroupCalls {
@@ -52,8 +53,8 @@ final class RingServices implements GroupCalls {
     }
 
     @Override
-    public List<ServerInterceptor> atClientPort() {
-        return List.of();
+    public Optional<LeaderForwarder> forwarder() {
+        return Optional.empty();
     }
 
     @Override

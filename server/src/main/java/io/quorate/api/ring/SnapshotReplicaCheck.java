@@ -5,8 +5,8 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.quorate.call.GrpcErrors;
+import io.quorate.transport.Responses;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.MaintenanceGrpc;
 
@@ -28,14 +28,13 @@ public final class SnapshotReplicaCheck implements ServerInterceptor {
         if (!takes || ring.status().get().condition().givesSnapshots()) {
             return next.startCall(call, headers);
         }
-        StatusRuntimeException refusal =
+        return Responses.refuse(
+                call,
                 GrpcErrors.status(
                         Status.Code.UNAVAILABLE,
                         "this member is not a serving replica of keyspace '"
                                 + ring.keyspace().name()
                                 + "'; not done",
-                        GrpcErrors.notDone(ErrorReason.TOO_FEW_REPLICAS));
-        call.close(refusal.getStatus(), refusal.getTrailers());
-        return new ServerCall.Listener<>() {};
+                        GrpcErrors.notDone(ErrorReason.TOO_FEW_REPLICAS)));
     }
 }

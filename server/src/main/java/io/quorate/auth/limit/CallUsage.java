@@ -43,8 +43,9 @@ public final class CallUsage {
     }
 
     /** Counts a request, or else returns its refusal. */
-    public Optional<StatusRuntimeException> admit(Object request, CallMeter meter) {
-        RequestCost cost = RequestCost.of(call.getMethodDescriptor().getType(), request, meter);
+    public Optional<StatusRuntimeException> admit(
+            Object request, RequestCost.Kind kind, CallMeter meter) {
+        RequestCost cost = RequestCost.of(kind, request, meter);
         long now = limiter.nowNanos();
         synchronized (user) {
             Optional<UserUsage.Excess> excess = user.excess(cost, connection, now);

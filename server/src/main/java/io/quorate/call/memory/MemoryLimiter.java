@@ -14,6 +14,7 @@ import io.grpc.StatusRuntimeException;
 import io.quorate.call.GrpcErrors;
 import io.quorate.etcd.Etcd;
 import io.quorate.replica.api.Failure;
+import io.quorate.transport.Responses;
 import io.quorate.v1.CampaignResponse;
 import io.quorate.v1.ChangeResponse;
 import io.quorate.v1.DeleteResponse;
@@ -52,9 +53,7 @@ public final class MemoryLimiter implements ServerInterceptor {
         CallMeter meter = CallMeter.ofCall();
         if (memory.hasTooManyCalls()
                 || (meter.isUnauthenticated() && memory.hasTooManyUnauthenticated())) {
-            StatusRuntimeException why = failures.of(TOO_MANY_CALLS);
-            call.close(why.getStatus(), why.getTrailers());
-            return new ServerCall.Listener<>() {};
+            return Responses.refuse(call, failures.of(TOO_MANY_CALLS));
         }
         var limited = new LimitedCall<>(call, meter);
         ServerCall.Listener<Q> listener = next.startCall(limited, headers);

@@ -47,6 +47,6 @@ final class FileContent {
      * reads can make progress.
      */
     private static ByteBuffer bufferFor(DiskFile file) throws IOException {
-        return ByteBuffer.allocate((int) Math.clamp(file.size(), 1, BUFFER_BYTES));
+        return ByteBuffer.allocate(Math.clamp(file.size(), 1, BUFFER_BYTES));
     }
 }

@@ -12,6 +12,8 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.quorate.adapter.tls.TlsDialler;
+import io.quorate.api.TestDispatcher;
+import io.quorate.auth.AccessControl;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.memory.CallMemory;
 import io.quorate.call.memory.CallMeter;
@@ -53,6 +55,7 @@ final class LeaderForwarderTest {
     private final CallMemory memory = CallMemory.of(BYTES_MAX, 64 << 20);
     private final BlockingQueue<PipelineRequest> forwarded = new LinkedBlockingQueue<>();
     private final BlockingQueue<Object> responses = new LinkedBlockingQueue<>();
+    private final AccessControl access = TestDispatcher.withoutUsers();
     private Server leader;
     private ForwardingChannels line;
     private LeaderForwarder forwarding;
@@ -72,6 +75,12 @@ final class LeaderForwarderTest {
         line = new ForwardingChannels(loop.loop, memory.buffers(), TlsDialler.PLAIN);
         var failures = new GrpcErrors(new PeerDirectory());
         forwarding = new LeaderForwarder(loop.loop, line, () -> Optional.of(member), failures, 1);
+        var dispatcher =
+                TestDispatcher.of(
+                        TestDispatcher.NOT_PAUSED,
+                        access,
+                        new KvGrpc.KvImplBase() {}.bindService(),
+                        Optional.of(forwarding));
         follower =
                 onLoopback()
                         .bossEventLoopGroup(loop.loop)
@@ -80,9 +89,10 @@ final class LeaderForwarderTest {
                         .directExecutor()
                         .maxInboundMessageSize(MESSAGE_BYTES_MAX)
                         .addStreamTracerFactory(CallMeter.factory(memory, loop.loop))
-                        .intercept(forwarding)
                         .intercept(new MemoryLimiter(memory, failures))
-                        .addService(new KvGrpc.KvImplBase() {})
+                        .addService(
+                                dispatcher.bind(
+                                        AccessControl.Port.CLIENTS, KvGrpc.getServiceDescriptor()))
                         .build()
                         .start();
         channel =
@@ -102,6 +112,7 @@ final class LeaderForwarderTest {
         follower.shutdownNow();
         loop.run(line::close);
         leader.shutdownNow();
+        access.stop();
         loop.close();
     }
 

@@ -1,4 +1,4 @@
-package io.quorate.api.forward;
+package io.quorate.api;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -9,6 +9,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
+import io.quorate.auth.AccessControl;
 import io.quorate.call.GrpcErrors;
 import io.quorate.transport.Responses;
 import io.quorate.v1.GetRequest;
@@ -25,23 +26,33 @@ import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Real calls to a member that has just been paused for ten minutes. */
-final class ExpiredWriteFilterTest {
+final class ExpiredWriteTest {
 
     private final AtomicInteger served = new AtomicInteger();
+    private final AccessControl access = TestDispatcher.withoutUsers();
     private Server server;
     private ManagedChannel channel;
 
     @BeforeEach
     void start() throws IOException {
+        var paused =
+                new HeaderChecks(
+                        1, Optional::empty, _ -> false, () -> TimeUnit.MINUTES.toNanos(10));
+        var dispatcher =
+                TestDispatcher.of(
+                        paused, access, this.new Service().bindService(), Optional.empty());
         server =
                 NettyServerBuilder.forAddress(
                                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                        .intercept(new ExpiredWriteFilter(() -> TimeUnit.MINUTES.toNanos(10)))
-                        .addService(this.new Service())
+                        .directExecutor()
+                        .addService(
+                                dispatcher.bind(
+                                        AccessControl.Port.CLIENTS, KvGrpc.getServiceDescriptor()))
                         .build()
                         .start();
         channel =
@@ -54,6 +65,7 @@ final class ExpiredWriteFilterTest {
     void stop() {
         channel.shutdownNow();
         server.shutdownNow();
+        access.stop();
     }
 
     private KvGrpc.KvBlockingStub within(int minutes) {

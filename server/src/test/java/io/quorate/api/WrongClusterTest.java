@@ -1,4 +1,4 @@
-package io.quorate.call;
+package io.quorate.api;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -6,6 +6,8 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.quorate.auth.AccessControl;
+import io.quorate.call.GrpcErrors;
 import io.quorate.v1.ClusterGrpc;
 import io.quorate.v1.ErrorDetail;
 import io.quorate.v1.ErrorReason;
@@ -14,16 +16,24 @@ import io.quorate.v1.OperationOutcome;
 import io.quorate.v1.WatchGrpc;
 import io.quorate.wire.ClusterHeader;
 
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 import java.util.Optional;
 
 /** Calls that name the cluster that they are meant for. */
-class ClusterIdCheckTest {
+class WrongClusterTest {
 
     private static final long HERE = 0xC0FFEE;
 
-    private final ClusterIdCheck guard = new ClusterIdCheck(HERE, Optional::empty);
+    private final HeaderChecks checks =
+            new HeaderChecks(HERE, Optional::empty, _ -> false, () -> 0);
+    private final AccessControl access = TestDispatcher.withoutUsers();
+
+    @AfterEach
+    void stop() {
+        access.stop();
+    }
 
     @Test
     void callsForThisClusterAndCallsThatNameNonePass() {
@@ -62,13 +72,17 @@ class ClusterIdCheckTest {
         var headers = new Metadata();
         if (!meant.isEmpty()) headers.put(ClusterHeader.KEY, meant);
         var call = new Recording<>(method);
-        guard.interceptCall(
-                call,
-                headers,
-                (begun, _) -> {
-                    call.isBegun = true;
-                    return new ServerCall.Listener<>() {};
-                });
+        TestDispatcher.start(
+                        checks,
+                        access,
+                        AccessControl.Port.CLIENTS,
+                        call,
+                        headers,
+                        (begun, _) -> {
+                            call.isBegun = true;
+                            return new ServerCall.Listener<>() {};
+                        })
+                .onHalfClose();
         assertEquals(call.isBegun, call.refusal.isEmpty());
         return call.refusal;
     }

@@ -1,0 +1,339 @@
+package io.quorate.api;
+
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.ServiceDescriptor;
+import io.grpc.StatusRuntimeException;
+import io.quorate.api.MethodSpec.Target;
+import io.quorate.auth.AccessControl;
+import io.quorate.auth.AccessControl.Port;
+import io.quorate.auth.CallAuthorizer;
+import io.quorate.auth.CallAuthorizer.Verdict;
+import io.quorate.auth.RightsSync;
+import io.quorate.auth.limit.RequestCost;
+import io.quorate.call.AccessErrors;
+import io.quorate.call.memory.CallMeter;
+import io.quorate.core.engine.GroupId;
+import io.quorate.transport.RemoteEnd;
+import io.quorate.transport.Responses;
+import io.quorate.v1.WatchRequest;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Does for each call what all calls need, in this order: check the headers, authenticate, route,
+ * authorize, limit, and then serve or forward. The audit log follows the call throughout. Quorate's
+ * gRPC, etcd's API, the HTTP routes and the console all come through here. On the loop.
+ */
+public record Dispatcher(HeaderChecks checks, AccessControl access, Router router) {
+
+    /** A service whose calls at this port go through the dispatcher. */
+    public ServerServiceDefinition bind(Port port, ServiceDescriptor service) {
+        var bound = ServerServiceDefinition.builder(service);
+        for (MethodDescriptor<?, ?> method : service.getMethods())
+            bound.addMethod(bind(port, method));
+        return bound.build();
+    }
+
+    private <Q, A> ServerMethodDefinition<Q, A> bind(Port port, MethodDescriptor<Q, A> method) {
+        return ServerMethodDefinition.create(method, handler(port, method));
+    }
+
+    /** The entry for all calls of one method at one port. */
+    public <Q, A> ServerCallHandler<Q, A> handler(Port port, MethodDescriptor<Q, A> method) {
+        MethodSpec<Q> spec = MethodSpecs.of(method);
+        return (call, headers) -> {
+            CallAuthorizer authorizer;
+            try {
+                checks.check(spec, headers);
+                authorizer =
+                        access.authorizer(
+                                port,
+                                spec.policy(),
+                                Router.groupOf(headers),
+                                RemoteEnd.of(call),
+                                headers);
+            } catch (StatusRuntimeException refusal) {
+                return Responses.refuse(call, refusal);
+            }
+            return authorizer.audit(
+                    call,
+                    headers,
+                    (audited, _) ->
+                            new Dispatch<>(port, spec, authorizer, audited, headers).start());
+        };
+    }
+
+    /**
+     * The steps of one call, in the order in which they run. A step may wait for a token's
+     * verification or for a catch-up. What the client sends meanwhile waits in a queue.
+     */
+    private final class Dispatch<Q, A> extends ServerCall.Listener<Q>
+            implements AccessControl.OpenStream {
+
+        private final Port port;
+        private final MethodSpec<Q> spec;
+        private final MethodType type;
+        private final CallAuthorizer authorizer;
+        private final ServiceCall<Q, A> call;
+        private final Metadata headers;
+        private final CallMeter meter = CallMeter.ofCall();
+        private final Deque<Runnable> steps = new ArrayDeque<>(4);
+
+        /** The first request until it is served. A stream of responses keeps it, to recheck it. */
+        private Optional<Q> first = Optional.empty();
+
+        /** The step that waits for a catch-up. A cancelled call drops it, and so its request. */
+        private RightsSync.Listener afterCatchUp = _ -> {};
+
+        private boolean isWaiting;
+        private boolean isRunning;
+        private boolean isHalfClosed;
+        private boolean isOver;
+
+        Dispatch(
+                Port port,
+                MethodSpec<Q> spec,
+                CallAuthorizer authorizer,
+                ServerCall<Q, A> call,
+                Metadata headers) {
+            this.port = port;
+            this.spec = spec;
+            this.type = spec.method().getType();
+            this.authorizer = authorizer;
+            this.call = new ServiceCall<>(call, authorizer.permit().addTo(Context.current()));
+            this.headers = headers;
+        }
+
+        /** Authenticates the caller. One who may not call the method is refused unread. */
+        Dispatch<Q, A> start() {
+            isWaiting = true;
+            authorizer.authenticate(
+                    headers,
+                    this::refuse,
+                    () -> resume(() -> authorize(Optional.empty(), this::read)));
+            return this;
+        }
+
+        private void read() {
+            // A call of etcd's API has counted as unauthenticated until now if this node lagged.
+            if (authorizer.isIdentified()) meter.setUnauthenticated(false);
+            if (type != MethodType.UNARY) access.opened(this);
+            // A second request of a unary call is an error, which the service reports.
+            if (type.clientSendsOneMessage()) call.request(2);
+            else if (mayGoToLeader()) call.prefetch();
+            else serve();
+        }
+
+        private boolean mayGoToLeader() {
+            return port == Port.CLIENTS
+                    && router.forwarder(spec, authorizer.group(), headers).isPresent();
+        }
+
+        @Override
+        public void onMessage(Q request) {
+            enqueue(
+                    () ->
+                            route(
+                                    request,
+                                    () -> authorize(Optional.of(request), () -> limit(request))));
+        }
+
+        private void route(Q request, Runnable then) {
+            if (isHalfClosed) return;
+            Target target =
+                    port == Port.CLIENTS && !authorizer.isBound()
+                            ? Router.targetOf(spec, request, headers)
+                            : Target.NONE;
+            RightsSync.Listener locate =
+                    _ -> {
+                        router.locate(target).ifPresent(authorizer::setGroup);
+                        then.run();
+                    };
+            if (router.isUnknown(target)) catchUp(0, locate);
+            else locate.caughtUp(true);
+        }
+
+        /** This node's rights may be out of date, so it catches up before it refuses. */
+        private void authorize(Optional<Q> request, Runnable then) {
+            Verdict verdict = verdict(request);
+            if (verdict instanceof Verdict.Allowed || verdict instanceof Verdict.Rejected)
+                conclude(verdict, true, then);
+            else
+                catchUp(
+                        request.map(RequestCost::bytesOf).orElse(0),
+                        isCurrent -> conclude(verdict(request), isCurrent, then));
+        }
+
+        private Verdict verdict(Optional<Q> request) {
+            return authorizer.authorize(request, spec.permissions());
+        }
+
+        private void conclude(Verdict verdict, boolean isCurrent, Runnable then) {
+            switch (verdict) {
+                case Verdict.Allowed() -> then.run();
+                case Verdict.Rejected(StatusRuntimeException why) -> refuse(why);
+                case Verdict.Refused(StatusRuntimeException why) ->
+                        refuse(isCurrent ? why : AccessErrors.notConfirmed());
+                case Verdict.Doubtful() -> {
+                    if (isCurrent) then.run();
+                    else refuse(AccessErrors.notConfirmed());
+                }
+            }
+        }
+
+        private void limit(Q request) {
+            authorizer
+                    .chargeOwnChange()
+                    .or(
+                            () ->
+                                    call.usage(() -> authorizer.openUsage(call))
+                                            .flatMap(
+                                                    usage ->
+                                                            usage.admit(
+                                                                    request, spec.cost(), meter)))
+                    .ifPresentOrElse(this::refuse, () -> accept(request));
+        }
+
+        /** The only request of a call is held until its client has ended its side. */
+        private void accept(Q request) {
+            authorizer.admitted();
+            if (first.isEmpty() && !call.isStarted()) {
+                first = Optional.of(request);
+                if (!type.clientSendsOneMessage()) serve();
+            } else {
+                serve();
+                call.toService(service -> service.onMessage(request));
+            }
+        }
+
+        /** A client may delay the end of its side, so a held request may need a second check. */
+        @Override
+        public void onHalfClose() {
+            enqueue(
+                    () -> {
+                        if (first.isPresent() && authorizer.isOutdated())
+                            authorize(first, this::halfClose);
+                        else halfClose();
+                    });
+        }
+
+        private void halfClose() {
+            if (isHalfClosed) return;
+            isHalfClosed = true;
+            serve();
+            call.toService(ServerCall.Listener::onHalfClose);
+        }
+
+        /** Starts the service or the forwarding, once. A forwarded call is not forwarded again. */
+        private void serve() {
+            if (call.isStarted()) return;
+            GroupId group = authorizer.group();
+            Optional<Q> request = first;
+            if (type != MethodType.SERVER_STREAMING) first = Optional.empty();
+            call.start(
+                    () ->
+                            port == Port.CLIENTS
+                                    ? router.forwardOrServe(spec, group, call, headers, request)
+                                    : router.handler(group, call.getMethodDescriptor())
+                                            .startCall(call, headers));
+            request.ifPresent(its -> call.toService(service -> service.onMessage(its)));
+        }
+
+        /** The replica ends a watch that has lost its right, at the exact revision. */
+        @Override
+        public void reauthorize() {
+            if (isWaiting || isOver) return;
+            boolean isWatch = first.filter(WatchRequest.class::isInstance).isPresent();
+            conclude(isWatch ? authorizer.checkCredential() : verdict(first), true, () -> {});
+        }
+
+        @Override
+        public boolean hasExpired() {
+            return authorizer.hasExpired();
+        }
+
+        /**
+         * A refusal promises that nothing without a response was done. So a stream whose requests
+         * have reached the service is ended as if its client had sent no more, and is refused after
+         * the service's last response.
+         */
+        private void refuse(StatusRuntimeException why) {
+            if (isOver) return;
+            if (authorizer.isBound() && !type.clientSendsOneMessage()) {
+                if (!isHalfClosed) call.refuseAtEnd(why);
+                halfClose();
+            } else {
+                call.refuseNow(why);
+                onCancel();
+            }
+        }
+
+        @Override
+        public void onReady() {
+            if (!isOver) call.ready();
+        }
+
+        @Override
+        public void onCancel() {
+            end(ServerCall.Listener::onCancel);
+        }
+
+        @Override
+        public void onComplete() {
+            end(ServerCall.Listener::onComplete);
+        }
+
+        private void end(Consumer<ServerCall.Listener<Q>> event) {
+            if (isOver) return;
+            isOver = true;
+            steps.clear();
+            first = Optional.empty();
+            afterCatchUp = _ -> {};
+            if (type != MethodType.UNARY) access.closed(this);
+            call.ended(event);
+        }
+
+        private void catchUp(int heldBytes, RightsSync.Listener then) {
+            isWaiting = true;
+            afterCatchUp = then;
+            access.sync()
+                    .catchUp(
+                            heldBytes,
+                            isCurrent -> {
+                                RightsSync.Listener next = afterCatchUp;
+                                afterCatchUp = _ -> {};
+                                resume(() -> next.caughtUp(isCurrent));
+                            });
+        }
+
+        private void resume(Runnable step) {
+            isWaiting = false;
+            steps.addFirst(step);
+            runSteps();
+        }
+
+        private void enqueue(Runnable step) {
+            steps.addLast(step);
+            runSteps();
+        }
+
+        /** A loop, not recursion: a step that asks for a request may get it before it returns. */
+        private void runSteps() {
+            if (isRunning) return;
+            isRunning = true;
+            while (!isWaiting && !isOver && !steps.isEmpty()) steps.removeFirst().run();
+            isRunning = false;
+            if (isOver) steps.clear();
+        }
+    }
+}

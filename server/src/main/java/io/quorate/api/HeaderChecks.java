@@ -1,0 +1,79 @@
+package io.quorate.api;
+
+import io.grpc.Context;
+import io.grpc.Deadline;
+import io.grpc.Metadata;
+import io.grpc.Status.Code;
+import io.grpc.StatusRuntimeException;
+import io.quorate.call.GrpcErrors;
+import io.quorate.v1.ErrorReason;
+import io.quorate.v1.LeaderHint;
+import io.quorate.wire.ClusterHeader;
+import io.quorate.wire.EpochHeader;
+
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * The checks that refuse a call by its headers alone, before its caller is known. On the loop.
+ *
+ * @param lostDisk the refusal of a node that has lost its disk. In a restored cluster such a node
+ *     also has the wrong cluster id, but its callers should be told the real cause
+ * @param isBeforeEpoch whether this node has not reached an epoch that a client has seen
+ * @param pausedNanos how long the input that the loop reads now may have waited in its socket
+ */
+public record HeaderChecks(
+        long clusterId,
+        Supplier<Optional<StatusRuntimeException>> lostDisk,
+        LongPredicate isBeforeEpoch,
+        LongSupplier pausedNanos) {
+
+    /** How much of an invalid header the refusal repeats, in characters. */
+    private static final int ECHOED_CHARS_MAX = 16;
+
+    /** Throws the call's status if the call is refused. */
+    void check(MethodSpec<?> spec, Metadata headers) {
+        // A member's address may lead a client to another cluster. Older clients name no cluster.
+        String cluster = headers.get(ClusterHeader.KEY);
+        if (cluster != null && !cluster.equals(ClusterHeader.text(clusterId)))
+            throw lostDisk.get().orElseGet(() -> wrongCluster(cluster));
+
+        // A promotion that this node has not heard of may have replaced its site.
+        long epoch = EpochHeader.of(headers);
+        if (epoch > 0 && isBeforeEpoch.test(epoch)) throw GrpcErrors.epochNotReached(epoch);
+
+        if (spec.needsLeader() && mayHaveExpired()) throw expired();
+    }
+
+    /**
+     * Whether a write may have waited in its socket past its deadline while the process was paused.
+     * Its timeout only starts when it is read. Its client may have given up and written something
+     * newer, which this write would undo.
+     */
+    private boolean mayHaveExpired() {
+        Deadline deadline = Context.current().getDeadline();
+        return deadline != null
+                && deadline.timeRemaining(TimeUnit.NANOSECONDS) <= pausedNanos.getAsLong();
+    }
+
+    private static StatusRuntimeException expired() {
+        return GrpcErrors.status(
+                Code.UNAVAILABLE,
+                "this member has just stood still for longer than the call's timeout; not done",
+                GrpcErrors.notDone(ErrorReason.OVERLOADED)
+                        .setRetryAfterMs(GrpcErrors.RETRY_AFTER_MS));
+    }
+
+    private StatusRuntimeException wrongCluster(String requested) {
+        String echoed = requested.substring(0, Math.min(ECHOED_CHARS_MAX, requested.length()));
+        return GrpcErrors.status(
+                Code.FAILED_PRECONDITION,
+                "this is cluster %s, and the request is meant for cluster %s; not done"
+                        .formatted(ClusterHeader.text(clusterId), echoed),
+                GrpcErrors.notDone(ErrorReason.WRONG_CLUSTER)
+                        .setLeader(LeaderHint.newBuilder().setClusterId(clusterId)));
+    }
+}

@@ -1,0 +1,222 @@
+package io.quorate.api;
+
+import com.google.protobuf.MessageLite;
+
+import io.grpc.Attributes;
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerStreamTracer;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.netty.channel.EventLoop;
+
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+/**
+ * A call that starts inside this process, for a client of etcd's API, of an HTTP route or of the
+ * console. The dispatcher and the services cannot tell it from a gRPC call. On the loop, but the
+ * service may respond from any thread.
+ */
+public final class LocalCall<Q, A> extends ServerCall<Q, A> {
+
+    /** Receives the responses. On the loop. */
+    public interface Caller<A> {
+
+        /** The last request was handed over. */
+        default void sent() {}
+
+        void received(A response);
+
+        /** The call has ended. This is not called after {@link #cancel}. */
+        void ended(Optional<StatusRuntimeException> failure);
+
+        /**
+         * Whether the caller takes another response. If not, it calls {@link #ready} later. Any
+         * thread may ask.
+         */
+        default boolean isReady() {
+            return true;
+        }
+    }
+
+    private final EventLoop loop;
+    private final Context context;
+    private final Attributes connection;
+    private final MethodDescriptor<Q, A> method;
+    private final List<ServerStreamTracer> tracers;
+    private final Caller<A> caller;
+
+    /** The number of responses from other threads that are on their way to the loop. */
+    private final AtomicInteger inTransit = new AtomicInteger();
+
+    private final Queue<Q> requests = new ArrayDeque<>(1);
+    private Optional<Listener<Q>> service = Optional.empty();
+    private long requested;
+    private boolean isDelivering;
+    private boolean isEnded;
+    private volatile boolean isCancelled;
+
+    /**
+     * @param tracers count the call's memory and metrics; none if it is part of a counted call
+     */
+    public LocalCall(
+            EventLoop loop,
+            Context context,
+            Attributes connection,
+            MethodDescriptor<Q, A> method,
+            List<ServerStreamTracer> tracers,
+            Caller<A> caller) {
+        this.loop = loop;
+        this.context = context;
+        this.connection = connection;
+        this.method = method;
+        this.tracers = tracers;
+        this.caller = caller;
+    }
+
+    /** Starts the call with all its requests. The caller may learn the end before this returns. */
+    public void start(ServerCallHandler<Q, A> handler, Metadata headers, List<Q> all) {
+        requests.addAll(all);
+        context.run(() -> service = Optional.of(handler.startCall(this, headers)));
+        deliver();
+    }
+
+    @Override
+    public void request(int messages) {
+        requested += messages;
+        deliver();
+    }
+
+    private void deliver() {
+        if (isDelivering || service.isEmpty()) return;
+        isDelivering = true;
+        while (!isEnded && requested > 0 && !requests.isEmpty()) {
+            requested--;
+            Q request = requests.remove();
+            toService(its -> its.onMessage(counted(request)));
+            if (!requests.isEmpty()) continue;
+            caller.sent();
+            if (!isEnded) toService(Listener::onHalfClose);
+        }
+        isDelivering = false;
+    }
+
+    /** Counts a request in the memory budget as gRPC would: its bytes, and its parsed form. */
+    private Q counted(Q request) {
+        if (tracers.isEmpty()) return request;
+        tracers.forEach(tracer -> tracer.inboundWireSize(bytesOf(request)));
+        return method.parseRequest(method.streamRequest(request));
+    }
+
+    private static int bytesOf(Object message) {
+        return ((MessageLite) message).getSerializedSize();
+    }
+
+    private void toService(Consumer<Listener<Q>> event) {
+        context.run(() -> event.accept(service.orElseThrow()));
+    }
+
+    /** The caller takes responses again. */
+    public void ready() {
+        if (!isEnded) toService(Listener::onReady);
+    }
+
+    /** Ends the call, because its caller has left. */
+    public void cancel() {
+        if (isEnded) return;
+        isCancelled = true;
+        end(Status.CANCELLED, Listener::onCancel);
+    }
+
+    /** Ends the call at its deadline. A write may still be done. */
+    void timeOut() {
+        if (isEnded) return;
+        isCancelled = true;
+        end(Status.DEADLINE_EXCEEDED, Listener::onCancel);
+        caller.ended(Optional.of(Status.DEADLINE_EXCEEDED.asRuntimeException()));
+    }
+
+    /** The service is told in a later task, because it may be in the middle of a response. */
+    private void end(Status status, Consumer<Listener<Q>> event) {
+        isEnded = true;
+        requests.clear();
+        later(
+                () -> {
+                    tracers.forEach(tracer -> tracer.streamClosed(status));
+                    if (service.isPresent()) toService(event);
+                });
+    }
+
+    @Override
+    public void sendHeaders(Metadata headers) {}
+
+    @Override
+    public void sendMessage(A response) {
+        if (loop.inEventLoop()) {
+            if (isEnded) return;
+            tracers.forEach(tracer -> tracer.outboundWireSize(bytesOf(response)));
+            caller.received(response);
+            return;
+        }
+        inTransit.incrementAndGet();
+        later(
+                () -> {
+                    sendMessage(response);
+                    inTransit.decrementAndGet();
+                    ready();
+                });
+    }
+
+    @Override
+    public void close(Status status, Metadata trailers) {
+        // The end must not overtake responses from other threads.
+        if (!loop.inEventLoop() || inTransit.get() > 0) {
+            later(() -> close(status, trailers));
+            return;
+        }
+        if (isEnded) return;
+        end(status, Listener::onComplete);
+        caller.ended(
+                status.isOk()
+                        ? Optional.empty()
+                        : Optional.of(status.asRuntimeException(trailers)));
+    }
+
+    /** Runs a task on the loop. If the loop has ended, the task no longer matters. */
+    private void later(Runnable task) {
+        try {
+            loop.execute(task);
+        } catch (RejectedExecutionException ended) {
+            if (!loop.isShuttingDown()) throw ended;
+        }
+    }
+
+    @Override
+    public boolean isReady() {
+        return inTransit.get() == 0 && caller.isReady();
+    }
+
+    @Override
+    public boolean isCancelled() {
+        return isCancelled;
+    }
+
+    @Override
+    public Attributes getAttributes() {
+        return connection;
+    }
+
+    @Override
+    public MethodDescriptor<Q, A> getMethodDescriptor() {
+        return method;
+    }
+}

@@ -1,0 +1,117 @@
+package io.quorate.api;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.health.v1.HealthGrpc;
+import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
+import io.quorate.auth.RequestPermissions;
+import io.quorate.auth.limit.RequestCost;
+import io.quorate.v1.AccessOptions;
+import io.quorate.v1.AccessPolicy;
+import io.quorate.v1.RequestContext;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
+
+/**
+ * What the dispatcher has to know about one method. {@link MethodSpecs} has one for each.
+ *
+ * @param policy who may call the method: the option {@code access} in its proto file
+ * @param permissions checks a request, if the policy depends on the keys or the user that it names
+ * @param target finds the keyspaces of a request; empty if only a header can name its group
+ * @param needsLeader whether only the leader serves the method, so that followers forward it
+ * @param isRepeatable whether a call may be sent again after an unknown outcome
+ * @param cost the limit of its user toward which a request counts
+ */
+public record MethodSpec<Q>(
+        MethodDescriptor<Q, ?> method,
+        AccessPolicy policy,
+        BiPredicate<RequestPermissions, Q> permissions,
+        Optional<Function<Q, Target>> target,
+        boolean needsLeader,
+        boolean isRepeatable,
+        RequestCost.Kind cost) {
+
+    /**
+     * The keyspaces that a request names. The request goes to the lowest of their groups.
+     *
+     * @param mayBeRing false if group 1 serves the request for a quorum keyspace
+     */
+    public record Target(List<String> keyspaces, RequestContext context, boolean mayBeRing) {
+
+        /** For a request that stays in group 1. */
+        static final Target NONE =
+                new Target(List.of(), RequestContext.getDefaultInstance(), false);
+
+        static Target of(RequestContext context) {
+            return of(context.getKeyspace(), context);
+        }
+
+        static Target of(String keyspace, RequestContext context) {
+            return new Target(List.of(keyspace), context, true);
+        }
+
+        Target neverRing() {
+            return new Target(keyspaces, context, false);
+        }
+    }
+
+    /**
+     * A method that any member serves, in the group that a header names.
+     *
+     * @throws IllegalStateException if its proto file gives it no policy
+     */
+    public static <Q> MethodSpec<Q> of(MethodDescriptor<Q, ?> method) {
+        return new MethodSpec<>(
+                method,
+                policyOf(method),
+                (_, _) -> false,
+                Optional.empty(),
+                false,
+                false,
+                RequestCost.Kind.ORDINARY);
+    }
+
+    private static AccessPolicy policyOf(MethodDescriptor<?, ?> method) {
+        // The proto files of the health and reflection services are gRPC's, and lack the option.
+        if (HealthGrpc.SERVICE_NAME.equals(method.getServiceName()))
+            return AccessPolicy.ACCESS_OPEN;
+        if (method.getFullMethodName().startsWith("grpc.reflection."))
+            return AccessPolicy.ACCESS_SIGNED_IN;
+        if (method.getSchemaDescriptor() instanceof ProtoMethodDescriptorSupplier schema) {
+            AccessPolicy policy =
+                    schema.getMethodDescriptor().getOptions().getExtension(AccessOptions.access);
+            if (policy != AccessPolicy.ACCESS_POLICY_UNSPECIFIED) return policy;
+        }
+        throw new IllegalStateException(method.getFullMethodName() + " has no option (access)");
+    }
+
+    MethodSpec<Q> requires(BiPredicate<RequestPermissions, Q> check) {
+        return new MethodSpec<>(method, policy, check, target, needsLeader, isRepeatable, cost);
+    }
+
+    MethodSpec<Q> routedBy(Function<Q, Target> keyspaces) {
+        return new MethodSpec<>(
+                method,
+                policy,
+                permissions,
+                Optional.of(keyspaces),
+                needsLeader,
+                isRepeatable,
+                cost);
+    }
+
+    MethodSpec<Q> atLeader() {
+        return new MethodSpec<>(method, policy, permissions, target, true, isRepeatable, cost);
+    }
+
+    MethodSpec<Q> repeatable() {
+        return new MethodSpec<>(method, policy, permissions, target, needsLeader, true, cost);
+    }
+
+    MethodSpec<Q> countsAs(RequestCost.Kind kind) {
+        return new MethodSpec<>(
+                method, policy, permissions, target, needsLeader, isRepeatable, kind);
+    }
+}

@@ -1,0 +1,240 @@
+package io.quorate.api;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.ServiceDescriptor;
+import io.quorate.api.MethodSpec.Target;
+import io.quorate.auth.RequestPermissions;
+import io.quorate.auth.limit.RequestCost.Kind;
+import io.quorate.core.command.Limits;
+import io.quorate.v1.AuthGrpc;
+import io.quorate.v1.ClientsGrpc;
+import io.quorate.v1.ClusterGrpc;
+import io.quorate.v1.DigestsGrpc;
+import io.quorate.v1.ElectionsGrpc;
+import io.quorate.v1.GroupsGrpc;
+import io.quorate.v1.HistoryGrpc;
+import io.quorate.v1.KeyspacesGrpc;
+import io.quorate.v1.KvGrpc;
+import io.quorate.v1.LeasesGrpc;
+import io.quorate.v1.LocksGrpc;
+import io.quorate.v1.MaintenanceGrpc;
+import io.quorate.v1.MultiTxnPart;
+import io.quorate.v1.MultiTxnRequest;
+import io.quorate.v1.PutRequest;
+import io.quorate.v1.RequestContext;
+import io.quorate.v1.RolesGrpc;
+import io.quorate.v1.StandbyGrpc;
+import io.quorate.v1.TransactionsGrpc;
+import io.quorate.v1.Txn;
+import io.quorate.v1.TxnRequest;
+import io.quorate.v1.UsersGrpc;
+import io.quorate.v1.WatchGrpc;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The table of Quorate's API, with one row for each method. A node does not start if one lacks. */
+public final class MethodSpecs {
+
+    /** The services of the API. Both ports have all of them. */
+    public static final List<ServiceDescriptor> SERVICES =
+            List.of(
+                    KvGrpc.getServiceDescriptor(),
+                    KeyspacesGrpc.getServiceDescriptor(),
+                    ClientsGrpc.getServiceDescriptor(),
+                    WatchGrpc.getServiceDescriptor(),
+                    LeasesGrpc.getServiceDescriptor(),
+                    HistoryGrpc.getServiceDescriptor(),
+                    TransactionsGrpc.getServiceDescriptor(),
+                    LocksGrpc.getServiceDescriptor(),
+                    ElectionsGrpc.getServiceDescriptor(),
+                    ClusterGrpc.getServiceDescriptor(),
+                    GroupsGrpc.getServiceDescriptor(),
+                    StandbyGrpc.getServiceDescriptor(),
+                    MaintenanceGrpc.getServiceDescriptor(),
+                    DigestsGrpc.getServiceDescriptor(),
+                    AuthGrpc.getServiceDescriptor(),
+                    UsersGrpc.getServiceDescriptor(),
+                    RolesGrpc.getServiceDescriptor());
+
+    private static final Map<String, MethodSpec<?>> BY_NAME =
+            byName(
+                    anyMember(KvGrpc.getGetMethod())
+                            .requires(RequestPermissions::mayGet)
+                            .routedBy(its -> Target.of(its.getContext())),
+                    anyMember(KvGrpc.getRangeMethod())
+                            .requires(RequestPermissions::mayRange)
+                            .routedBy(its -> Target.of(its.getContext())),
+                    leader(KvGrpc.getPutMethod())
+                            .requires(RequestPermissions::mayPut)
+                            .routedBy(MethodSpecs::targetOfPut),
+                    leader(KvGrpc.getDeleteMethod())
+                            .requires(RequestPermissions::mayDelete)
+                            .routedBy(its -> Target.of(its.getContext())),
+                    anyMember(KvGrpc.getUpdateMethod())
+                            .requires(RequestPermissions::mayUpdate)
+                            .routedBy(its -> Target.of(its.getContext())),
+                    leader(KvGrpc.getTxnMethod())
+                            .requires(RequestPermissions::mayRunTxn)
+                            .routedBy(MethodSpecs::targetOfTxn),
+                    leader(KvGrpc.getMultiTxnMethod())
+                            .requires(RequestPermissions::mayRunMultiTxn)
+                            .routedBy(MethodSpecs::targetOfMultiTxn),
+                    leader(KvGrpc.getPipelineMethod()).requires(RequestPermissions::mayRunBatch),
+                    leader(KeyspacesGrpc.getCreateMethod()),
+                    leader(KeyspacesGrpc.getCreateInNewGroupMethod()),
+                    anyMember(KeyspacesGrpc.getListMethod()),
+                    anyMember(KeyspacesGrpc.getDescribeMethod())
+                            .requires((user, its) -> user.sees(its.getName()))
+                            .routedBy(its -> Target.of(its.getName(), its.getContext())),
+                    leader(KeyspacesGrpc.getAlterMethod())
+                            .routedBy(
+                                    its -> Target.of(its.getName(), its.getContext()).neverRing()),
+                    leader(KeyspacesGrpc.getDeleteMethod())
+                            .routedBy(
+                                    its -> Target.of(its.getName(), its.getContext()).neverRing()),
+                    anyMember(KeyspacesGrpc.getRepairMethod())
+                            .routedBy(
+                                    its ->
+                                            Target.of(
+                                                    its.getName(),
+                                                    RequestContext.getDefaultInstance())),
+                    leader(KeyspacesGrpc.getRecoverMethod()),
+                    leader(ClientsGrpc.getRegisterMethod()),
+                    leader(ClientsGrpc.getKeepAliveMethod()).countsAs(Kind.RENEWAL),
+                    leader(ClientsGrpc.getForgetMethod()),
+                    anyMember(WatchGrpc.getWatchMethod())
+                            .requires(RequestPermissions::mayWatch)
+                            .routedBy(its -> Target.of(its.getContext()))
+                            .countsAs(Kind.WATCH),
+                    leader(LeasesGrpc.getGrantMethod()),
+                    leader(LeasesGrpc.getKeepAliveMethod()).countsAs(Kind.RENEWAL),
+                    leader(LeasesGrpc.getKeepOnceMethod()).countsAs(Kind.RENEWAL).repeatable(),
+                    leader(LeasesGrpc.getRevokeMethod()),
+                    leader(LeasesGrpc.getTimeToLiveMethod()).repeatable(),
+                    anyMember(LeasesGrpc.getListMethod()),
+                    leader(HistoryGrpc.getCompactMethod()),
+                    leader(HistoryGrpc.getSkipRevisionsMethod())
+                            .requires((user, _) -> user.mayWriteSomewhere()),
+                    anyMember(TransactionsGrpc.getListMethod()),
+                    leader(TransactionsGrpc.getPauseMethod()),
+                    leader(LocksGrpc.getLockMethod())
+                            .requires((user, its) -> user.mayLock(its.getContext(), its.getName()))
+                            .repeatable(),
+                    leader(LocksGrpc.getUnlockMethod())
+                            .requires((user, its) -> user.mayUse(its.getFence())),
+                    leader(ElectionsGrpc.getCampaignMethod())
+                            .requires((user, its) -> user.mayLock(its.getContext(), its.getName()))
+                            .repeatable(),
+                    leader(ElectionsGrpc.getProclaimMethod())
+                            .requires((user, its) -> user.mayUse(its.getFence())),
+                    leader(ElectionsGrpc.getResignMethod())
+                            .requires((user, its) -> user.mayUse(its.getFence())),
+                    anyMember(ElectionsGrpc.getLeaderMethod())
+                            .requires(RequestPermissions::maySeeLeader)
+                            .routedBy(its -> Target.of(its.getContext())),
+                    anyMember(ElectionsGrpc.getObserveMethod())
+                            .requires(RequestPermissions::maySeeLeader)
+                            .routedBy(its -> Target.of(its.getContext()))
+                            .countsAs(Kind.WATCH),
+                    anyMember(ClusterGrpc.getStatusMethod()),
+                    leader(ClusterGrpc.getAddMembersMethod()),
+                    leader(ClusterGrpc.getRemoveMembersMethod()),
+                    leader(ClusterGrpc.getReplaceMemberMethod()),
+                    leader(ClusterGrpc.getPromoteMembersMethod()),
+                    leader(ClusterGrpc.getUpdateMembersMethod()),
+                    leader(ClusterGrpc.getSetWriteQuorumMethod()),
+                    leader(ClusterGrpc.getCheckChangeMethod()),
+                    anyMember(ClusterGrpc.getCheckStopMethod()),
+                    leader(ClusterGrpc.getTransferLeadershipMethod()),
+                    anyMember(GroupsGrpc.getListMethod()),
+                    anyMember(StandbyGrpc.getStatusMethod()),
+                    leader(StandbyGrpc.getSwitchoverMethod()),
+                    anyMember(StandbyGrpc.getPromoteMethod()),
+                    anyMember(MaintenanceGrpc.getTakeSnapshotMethod()),
+                    anyMember(MaintenanceGrpc.getReadSnapshotMethod()),
+                    anyMember(MaintenanceGrpc.getReleaseSnapshotMethod()),
+                    anyMember(DigestsGrpc.getCompareMethod()),
+                    anyMember(AuthGrpc.getSignInMethod()),
+                    anyMember(AuthGrpc.getStatusMethod()),
+                    leader(AuthGrpc.getEnableMethod()),
+                    leader(AuthGrpc.getDisableMethod()),
+                    anyMember(AuthGrpc.getPublishKeyMethod()),
+                    anyMember(AuthGrpc.getResetRootMethod()),
+                    leader(UsersGrpc.getAddMethod()),
+                    leader(UsersGrpc.getDeleteMethod()),
+                    anyMember(UsersGrpc.getListMethod()),
+                    leader(UsersGrpc.getSetPasswordMethod())
+                            .requires((user, its) -> user.isRootOr(its.getName())),
+                    leader(UsersGrpc.getSignOutMethod())
+                            .requires((user, its) -> user.isRootOr(its.getName())),
+                    leader(UsersGrpc.getGrantRoleMethod()),
+                    leader(UsersGrpc.getRevokeRoleMethod()),
+                    leader(UsersGrpc.getCreateKeyMethod()),
+                    leader(UsersGrpc.getDeleteKeyMethod()),
+                    leader(UsersGrpc.getRevokeCertificateMethod()),
+                    leader(RolesGrpc.getAddMethod()),
+                    leader(RolesGrpc.getDeleteMethod()),
+                    anyMember(RolesGrpc.getListMethod()),
+                    leader(RolesGrpc.getGrantMethod()),
+                    leader(RolesGrpc.getRevokeMethod()));
+
+    private MethodSpecs() {}
+
+    /**
+     * The row of a method. gRPC's own services, health and reflection, need none.
+     *
+     * @throws IllegalStateException if the table lacks it
+     */
+    @SuppressWarnings("unchecked") // Methods with the same name have the same types.
+    public static <Q> MethodSpec<Q> of(MethodDescriptor<Q, ?> method) {
+        String name = method.getFullMethodName();
+        if (name.startsWith("grpc.")) return MethodSpec.of(method);
+        var row = (MethodSpec<Q>) BY_NAME.get(name);
+        if (row == null) throw new IllegalStateException(name + " has no row in MethodSpecs");
+        return row;
+    }
+
+    private static Map<String, MethodSpec<?>> byName(MethodSpec<?>... rows) {
+        return Stream.of(rows)
+                .collect(
+                        Collectors.toUnmodifiableMap(
+                                row -> row.method().getFullMethodName(), row -> row));
+    }
+
+    private static <Q> MethodSpec<Q> anyMember(MethodDescriptor<Q, ?> method) {
+        return MethodSpec.of(method);
+    }
+
+    private static <Q> MethodSpec<Q> leader(MethodDescriptor<Q, ?> method) {
+        return MethodSpec.of(method).atLeader();
+    }
+
+    /** A lease belongs to one group, so a write with a lease is not routed by its keyspace. */
+    private static Target targetOfPut(PutRequest put) {
+        return put.getLease() == 0 ? Target.of(put.getContext()) : Target.NONE;
+    }
+
+    private static Target targetOfTxn(TxnRequest txn) {
+        return hasLease(txn.getTxn()) ? Target.NONE : Target.of(txn.getContext());
+    }
+
+    private static boolean hasLease(Txn txn) {
+        return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
+                .anyMatch(
+                        its ->
+                                its.getPut().getLease() != 0
+                                        || (its.hasTxn() && hasLease(its.getTxn())));
+    }
+
+    private static Target targetOfMultiTxn(MultiTxnRequest txn) {
+        List<String> keyspaces =
+                txn.getPartsList().stream()
+                        .limit(Limits.TXN_TOTAL_MAX)
+                        .map(MultiTxnPart::getKeyspace)
+                        .toList();
+        return new Target(keyspaces, txn.getContext(), true);
+    }
+}

@@ -1,0 +1,206 @@
+package io.quorate.api;
+
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerServiceDefinition;
+import io.quorate.api.MethodSpec.Target;
+import io.quorate.api.forward.LeaderForwarder;
+import io.quorate.api.forward.MemberForwarder;
+import io.quorate.auth.KnownRights;
+import io.quorate.call.GrpcErrors;
+import io.quorate.call.KeyspaceErrors;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.directory.KeyspaceLocation;
+import io.quorate.core.engine.GroupId;
+import io.quorate.peer.PeerDirectory;
+import io.quorate.replica.api.Failure;
+import io.quorate.v1.ConsistencyLevel;
+import io.quorate.v1.RequestContext;
+import io.quorate.wire.ClusterHeader;
+import io.quorate.wire.GroupHeader;
+import io.quorate.wire.RedirectHeader;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Decides where a call is served: in which group, and at which member. This is the only place that
+ * routes calls. On the loop.
+ */
+public final class Router {
+
+    private record Group(GroupCalls calls, Map<String, ServerCallHandler<?, ?>> handlers) {}
+
+    private final Supplier<Directory> directory;
+    private final KnownRights known;
+    private final PeerDirectory peers;
+    private final MemberForwarder members;
+    private final Map<String, ServerCallHandler<?, ?>> nodeHandlers;
+    private final Map<GroupId, Group> groups = new HashMap<>();
+
+    /**
+     * @param directory the newest directory of groups that this node has seen
+     * @param nodeServices the services that belong to no group, such as the health check
+     */
+    public Router(
+            Supplier<Directory> directory,
+            KnownRights known,
+            PeerDirectory peers,
+            MemberForwarder members,
+            List<ServerServiceDefinition> nodeServices) {
+        this.directory = directory;
+        this.known = known;
+        this.peers = peers;
+        this.members = members;
+        this.nodeHandlers = handlers(nodeServices);
+    }
+
+    /** The handlers of services, by the full names of their methods. */
+    public static Map<String, ServerCallHandler<?, ?>> handlers(
+            List<ServerServiceDefinition> services) {
+        Map<String, ServerCallHandler<?, ?>> handlers = new HashMap<>();
+        for (ServerServiceDefinition service : services) {
+            for (var method : service.getMethods())
+                handlers.put(
+                        method.getMethodDescriptor().getFullMethodName(),
+                        method.getServerCallHandler());
+        }
+        return handlers;
+    }
+
+    public void add(GroupId group, GroupCalls calls) {
+        groups.put(group, new Group(calls, handlers(calls.services())));
+    }
+
+    public void remove(GroupId group) {
+        groups.remove(group).calls().stop();
+    }
+
+    public void stop() {
+        groups.values().forEach(group -> group.calls().stop());
+    }
+
+    /** The group that the headers name, or else group 1. Throws the call's status if invalid. */
+    static GroupId groupOf(Metadata headers) {
+        try {
+            return namesGroup(headers)
+                    ? new GroupId(Integer.parseInt(headers.get(GroupHeader.KEY)))
+                    : GroupId.FIRST;
+        } catch (IllegalArgumentException noNumber) {
+            throw GrpcErrors.invalid("the header quorate-group is no number from 1 to 2^31 - 1");
+        }
+    }
+
+    private static boolean namesGroup(Metadata headers) {
+        return headers.containsKey(GroupHeader.KEY) && !isAuto(headers);
+    }
+
+    private static boolean isAuto(Metadata headers) {
+        return GroupHeader.AUTO.equals(headers.get(GroupHeader.KEY));
+    }
+
+    /** The keyspaces by which a request is routed; none if its client finds groups by itself. */
+    static <Q> Target targetOf(MethodSpec<Q> spec, Q request, Metadata headers) {
+        if (spec.target().isEmpty() || RedirectHeader.isIn(headers) || namesGroup(headers))
+            return Target.NONE;
+        Target target = spec.target().get().apply(request);
+        RequestContext context = target.context();
+        boolean isInSession =
+                context.getLevel() == ConsistencyLevel.SESSION
+                        || !context.getSessionToken().isEmpty();
+        // A registration belongs to one group, and the Java client of 0.1.0 counts every revision
+        // of a session as one of group 1. Group 1 refuses such a request, and names the header.
+        if (context.getClientId() != 0 || (isInSession && !isAuto(headers))) return Target.NONE;
+        // A Java client names its cluster. It sends its quorums and contexts only after a refusal
+        // by group 1 has told it that the keyspace is a ring.
+        boolean mayBeJavaClient = headers.containsKey(ClusterHeader.KEY) && !isAuto(headers);
+        return mayBeJavaClient ? target.neverRing() : target;
+    }
+
+    /** Whether the target's keyspace may have just been created through another member. */
+    boolean isUnknown(Target target) {
+        return lowest(target)
+                .filter(name -> directory.get().named(name).isEmpty() && !known.hasKeyspace(name))
+                .isPresent();
+    }
+
+    /** The group of a target; empty if the directory does not have it, as for all of group 1. */
+    Optional<GroupId> locate(Target target) {
+        return lowest(target)
+                .flatMap(directory.get()::named)
+                .filter(location -> location.ring().isEmpty() || target.mayBeRing())
+                .map(KeyspaceLocation::group);
+    }
+
+    /** The keyspace in the lowest group. An unknown one counts as group 1's. */
+    private Optional<String> lowest(Target target) {
+        List<String> names = target.keyspaces();
+        if (names.size() == 1) return Optional.of(names.getFirst());
+        Directory now = directory.get();
+        return names.stream()
+                .min(
+                        Comparator.comparing(
+                                name ->
+                                        now.named(name)
+                                                .map(KeyspaceLocation::group)
+                                                .orElse(GroupId.FIRST)));
+    }
+
+    /** The forwarder for a client's call, if the call needs a leader and another member leads. */
+    Optional<LeaderForwarder> forwarder(MethodSpec<?> spec, GroupId group, Metadata headers) {
+        if (!spec.needsLeader() || RedirectHeader.isIn(headers) || members.isForOther(headers))
+            return Optional.empty();
+        return Optional.ofNullable(groups.get(group))
+                .flatMap(its -> its.calls().forwarder())
+                .filter(LeaderForwarder::hasOtherLeader);
+    }
+
+    /**
+     * Starts a client's call where it belongs: at the member that it names, at the leader, or here.
+     * Throws the call's status if none of them can take it.
+     *
+     * @param first the call's first request, if that has arrived
+     */
+    <Q, A> ServerCall.Listener<Q> forwardOrServe(
+            MethodSpec<Q> spec,
+            GroupId group,
+            ServerCall<Q, A> call,
+            Metadata headers,
+            Optional<Q> first) {
+        if (members.isForOther(headers)) return members.forward(call, headers, errors(group));
+        ServerCallHandler<Q, A> here = handler(group, call.getMethodDescriptor());
+        return forwarder(spec, group, headers)
+                .flatMap(leader -> first.flatMap(request -> leader.forward(call, request)))
+                .orElseGet(() -> here.startCall(call, headers));
+    }
+
+    /** This node's handler of a method in a group. Throws the call's status if there is none. */
+    @SuppressWarnings("unchecked") // Methods with the same name have the same types.
+    <Q, A> ServerCallHandler<Q, A> handler(GroupId id, MethodDescriptor<Q, A> method) {
+        String name = method.getFullMethodName();
+        ServerCallHandler<?, ?> handler = nodeHandlers.get(name);
+        if (handler == null) handler = hosted(id).handlers().get(name);
+        if (handler != null) return (ServerCallHandler<Q, A>) handler;
+        if (directory.get().find(id).flatMap(KeyspaceLocation::ring).isEmpty())
+            errors(id).requireFirstGroup();
+        throw KeyspaceErrors.needsConsensus(name.substring(name.lastIndexOf('.') + 1));
+    }
+
+    private Group hosted(GroupId id) {
+        Group group = groups.get(id);
+        if (group != null) return group;
+        if (directory.get().hasEnded(id)) throw KeyspaceErrors.deleted();
+        // A group that this node does not know may be newer than its directory.
+        throw errors(id).of(new Failure.NotLeader(Optional.empty()));
+    }
+
+    private GrpcErrors errors(GroupId group) {
+        return new GrpcErrors(peers, group);
+    }
+}

@@ -1,0 +1,137 @@
+package io.quorate.api;
+
+import io.grpc.Context;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.quorate.auth.limit.CallUsage;
+import io.quorate.transport.Responses;
+
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * A call as its service sees it. The service starts late, when the dispatcher has accepted the
+ * call. Once the dispatcher refuses the call, it looks cancelled. On the loop, but the service may
+ * respond from any thread.
+ */
+final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
+
+    private final Context context;
+    private Optional<Listener<Q>> service = Optional.empty();
+
+    /** What the call takes of its user's limits; empty if no limits apply to the caller. */
+    private volatile Optional<CallUsage> usage = Optional.empty();
+
+    /** The refusal with which the call ends after the service's last response. */
+    private Optional<StatusRuntimeException> deferredRefusal = Optional.empty();
+
+    /** Whether one request was read before the service asked for it. */
+    private boolean isPrefetched;
+
+    private boolean missedReady;
+    private boolean isClosed;
+    private volatile boolean isRefused;
+
+    /**
+     * @param context the context in which the service runs
+     */
+    ServiceCall(ServerCall<Q, A> call, Context context) {
+        super(call);
+        this.context = context;
+    }
+
+    /** Reads the first request of a stream, in place of the first that the service asks for. */
+    void prefetch() {
+        super.request(1);
+        isPrefetched = true;
+    }
+
+    @Override
+    public void request(int messages) {
+        int more = isPrefetched ? messages - 1 : messages;
+        isPrefetched = false;
+        if (more > 0) super.request(more);
+    }
+
+    boolean isStarted() {
+        return service.isPresent();
+    }
+
+    /**
+     * @param starter returns the service's listener, or throws the call's status
+     */
+    void start(Supplier<Listener<Q>> starter) {
+        Context before = context.attach();
+        try {
+            service = Optional.of(starter.get());
+        } catch (StatusRuntimeException refusal) {
+            service = Optional.of(Responses.refuse(this, refusal));
+        } finally {
+            context.detach(before);
+        }
+        if (missedReady && isReady()) ready();
+    }
+
+    /** Passes an event on to the service, if that has started. */
+    void toService(Consumer<Listener<Q>> event) {
+        if (service.isPresent()) context.run(() -> event.accept(service.orElseThrow()));
+    }
+
+    /** The client takes responses again. */
+    void ready() {
+        usage.ifPresent(CallUsage::drained);
+        missedReady = service.isEmpty();
+        toService(Listener::onReady);
+    }
+
+    /** The call's share of its user's limits. The first that the supplier gives is kept. */
+    Optional<CallUsage> usage(Supplier<Optional<CallUsage>> first) {
+        if (usage.isEmpty()) usage = first.get();
+        return usage;
+    }
+
+    /** The call is over. */
+    void ended(Consumer<Listener<Q>> event) {
+        toService(event);
+        usage.ifPresent(CallUsage::ended);
+    }
+
+    synchronized void refuseNow(StatusRuntimeException why) {
+        close(why.getStatus(), why.getTrailers());
+        isRefused = true;
+    }
+
+    synchronized void refuseAtEnd(StatusRuntimeException why) {
+        deferredRefusal = Optional.of(why);
+    }
+
+    @Override
+    public synchronized void sendHeaders(Metadata headers) {
+        if (!isRefused) super.sendHeaders(headers);
+    }
+
+    @Override
+    public synchronized void sendMessage(A response) {
+        if (isRefused) return;
+        if (usage.isPresent()) usage.get().sent(response);
+        super.sendMessage(response);
+    }
+
+    @Override
+    public synchronized void close(Status status, Metadata trailers) {
+        if (isClosed) return;
+        isClosed = true;
+        if (status.isOk() && deferredRefusal.isPresent())
+            super.close(deferredRefusal.get().getStatus(), deferredRefusal.get().getTrailers());
+        else super.close(status, trailers);
+    }
+
+    @Override
+    public boolean isCancelled() {
+        return isRefused || super.isCancelled();
+    }
+}

@@ -1,0 +1,94 @@
+package io.quorate.api;
+
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerServiceDefinition;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.EventLoop;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.quorate.adapter.tls.TlsDialler;
+import io.quorate.api.forward.ForwardingChannels;
+import io.quorate.api.forward.LeaderForwarder;
+import io.quorate.api.forward.MemberForwarder;
+import io.quorate.auth.AccessControl;
+import io.quorate.auth.AccessControl.Port;
+import io.quorate.call.CallListener;
+import io.quorate.core.NodeId;
+import io.quorate.core.directory.Directory;
+import io.quorate.core.engine.GroupId;
+import io.quorate.core.engine.Members;
+import io.quorate.peer.PeerDirectory;
+
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+
+/** The real dispatcher of a node n2 in cluster 1, whose only group has the services of a test. */
+public final class TestDispatcher {
+
+    /** Checks that let every call pass, unless it names another cluster. */
+    public static final HeaderChecks NOT_PAUSED =
+            new HeaderChecks(1, Optional::empty, _ -> false, () -> 0);
+
+    private record Group(
+            List<ServerServiceDefinition> services, Optional<LeaderForwarder> forwarder)
+            implements GroupCalls {
+
+        @Override
+        public void stop() {}
+    }
+
+    private TestDispatcher() {}
+
+    /** The access control of a node whose users are off. */
+    public static AccessControl withoutUsers() {
+        return new AccessControl(
+                Runnable::run,
+                1,
+                _ -> {},
+                () -> Directory.EMPTY,
+                Optional.empty(),
+                1,
+                InstantSource.system(),
+                CallListener.NO_OP);
+    }
+
+    public static Dispatcher of(
+            HeaderChecks checks,
+            AccessControl access,
+            ServerServiceDefinition service,
+            Optional<LeaderForwarder> forwarder) {
+        EventLoop loop = new EmbeddedChannel().eventLoop();
+        var channels = new ForwardingChannels(loop, ByteBufAllocator.DEFAULT, TlsDialler.PLAIN);
+        var members = new MemberForwarder(loop, channels, 1, new NodeId("n2"), () -> Members.NONE);
+        var router =
+                new Router(
+                        () -> Directory.EMPTY,
+                        access.rights(),
+                        new PeerDirectory(),
+                        members,
+                        List.of());
+        router.add(GroupId.FIRST, new Group(List.of(service), forwarder));
+        return new Dispatcher(checks, access, router);
+    }
+
+    /** Starts a call through a dispatcher, which hands it to this handler if it accepts it. */
+    public static <Q, A> ServerCall.Listener<Q> start(
+            HeaderChecks checks,
+            AccessControl access,
+            Port port,
+            ServerCall<Q, A> call,
+            Metadata headers,
+            ServerCallHandler<Q, A> handler) {
+        MethodDescriptor<Q, A> method = call.getMethodDescriptor();
+        var service =
+                ServerServiceDefinition.builder(method.getServiceName())
+                        .addMethod(method, handler)
+                        .build();
+        return of(checks, access, service, Optional.empty())
+                .handler(port, method)
+                .startCall(call, headers);
+    }
+}
