@@ -4,6 +4,7 @@ import io.grpc.Attributes;
 import io.grpc.ClientCall;
 import io.grpc.Grpc;
 import io.grpc.ServerCall;
+import io.netty.channel.Channel;
 import io.quorate.adapter.tls.Identity;
 import io.quorate.adapter.tls.Negotiated;
 
@@ -62,6 +63,16 @@ public record RemoteEnd(
     public static RemoteEnd plain(InetSocketAddress address) {
         return new RemoteEnd(
                 address, ipAddress(address), false, Optional.empty(), Optional.empty(), List.of());
+    }
+
+    /** The attributes that gRPC would give to the calls of a connection. */
+    public static Attributes attributesOf(Channel channel, Negotiated connection) {
+        var address = (InetSocketAddress) channel.remoteAddress();
+        return Attributes.newBuilder()
+                .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, address)
+                .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, channel.localAddress())
+                .set(KEY, of(address, connection))
+                .build();
     }
 
     static RemoteEnd of(InetSocketAddress address, Negotiated connection) {

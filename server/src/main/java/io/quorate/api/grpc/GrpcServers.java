@@ -3,6 +3,7 @@ package io.quorate.api.grpc;
 import io.grpc.Server;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.ServerStreamTracer;
 import io.grpc.ServiceDescriptor;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.NettyServerBuilder;
@@ -18,6 +19,7 @@ import io.quorate.adapter.tls.TlsMode;
 import io.quorate.adapter.tls.TlsPort;
 import io.quorate.api.Dispatcher;
 import io.quorate.api.HeaderChecks;
+import io.quorate.api.LocalClient;
 import io.quorate.api.MethodSpecs;
 import io.quorate.api.Router;
 import io.quorate.api.etcd.EtcdApi;
@@ -119,6 +121,8 @@ public final class GrpcServers {
     private final ServiceContext context;
     private final Router groups;
     private final EtcdApi etcd;
+    private final LocalClient localClient;
+    private final HttpGateway gateway;
     private final Server clients;
     private final Server peers;
     private final ConnectionTracker clientConnections;
@@ -160,18 +164,12 @@ public final class GrpcServers {
         peerConnections =
                 new ConnectionTracker(
                         PEER_CONNECTIONS_MAX,
-                        pipeline -> addHandlers(pipeline, peerTls, Optional.empty()),
+                        pipeline -> addPeerHandlers(pipeline, peerTls),
                         peerTls::evictOldest);
-        var gateway =
-                new HttpGateway(memory, context.pool(), hosts, etcdVersion, this::isCatchingUp);
         clientConnections =
                 new ConnectionTracker(
                         connectionsMax,
-                        pipeline ->
-                                addHandlers(pipeline, clientTls, Optional.of(gateway))
-                                        .addFirst(
-                                                readScheduler.newHandler(),
-                                                new IdleClientCloser(KeepAlive.DEFAULT)),
+                        pipeline -> addClientHandlers(pipeline, clientTls, readScheduler),
                         clientTls::evictOldest);
         AccessControl access = context.access();
         scheduleEvery(AccessControl.TICK_MILLIS, access::tick);
@@ -202,13 +200,23 @@ public final class GrpcServers {
                 service -> ServerInterceptors.interceptForward(service, ofOwnApi, memoryLimiter));
         clientServices.addAll(etcd.services(List.of(limiterOfEtcdApi(access), memoryLimiter)));
         clientServices.replaceAll(RequestMarshaller::useIn);
+        ServerStreamTracer.Factory metering = CallMeter.factory(memory, loop);
+        localClient = new LocalClient(loop, clientServices, List.of(tracing, metering));
+        gateway =
+                new HttpGateway(
+                        localClient,
+                        memory,
+                        context.pool(),
+                        hosts,
+                        etcdVersion,
+                        etcd::isCatchingUp);
         clients =
                 builder(clientListen, clientConnections, KeepAlive.FOR_CLIENTS)
                         .maxInboundMessageSize(CLIENT_MESSAGE_BYTES_MAX)
                         .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
                         .flowControlWindow(WINDOW_BYTES)
                         .addStreamTracerFactory(tracing)
-                        .addStreamTracerFactory(CallMeter.factory(memory, loop))
+                        .addStreamTracerFactory(metering)
                         .intercept(streams)
                         .addServices(clientServices)
                         .build();
@@ -292,19 +300,17 @@ public final class GrpcServers {
                 (call, headers, then) -> access.verify(call, EtcdApi.authorization(headers), then));
     }
 
-    /**
-     * Adds the Netty handlers that connections on both ports need. If there is an HTTP gateway,
-     * gRPC starts only once the connection's protocol is detected.
-     */
-    private ChannelPipeline addHandlers(
-            ChannelPipeline connection, TlsPort tls, Optional<HttpGateway> gateway) {
+    private void addClientHandlers(
+            ChannelPipeline connection, TlsPort tls, FairReadScheduler reads) {
+        connection.addLast(reads.newHandler(), new IdleClientCloser(KeepAlive.DEFAULT));
         connection.addLast(tls.newHandlers());
-        connection.addLast(new WriteCoalescer(), readAheadLimiter);
-        gateway.ifPresent(connection::addLast);
-        connection.addLast(new RefusedUploadCanceller());
-        return tls.mode() == TlsMode.OFF && gateway.isEmpty()
-                ? connection
-                : connection.addLast(new GreetingGate());
+        connection.addLast(new WriteCoalescer(), readAheadLimiter, gateway.newHandler());
+    }
+
+    private void addPeerHandlers(ChannelPipeline connection, TlsPort tls) {
+        connection.addLast(tls.newHandlers());
+        connection.addLast(new WriteCoalescer(), readAheadLimiter, new RefusedUploadCanceller());
+        if (tls.mode() != TlsMode.OFF) connection.addLast(new GreetingGate());
     }
 
     private void scheduleEvery(long millis, Runnable task) {
@@ -442,6 +448,7 @@ public final class GrpcServers {
         health.enterTerminalState();
         clients.shutdown();
         peers.shutdown();
+        gateway.stop();
         loop.execute(groups::stop);
     }
 
@@ -450,7 +457,9 @@ public final class GrpcServers {
      * and as long again for members that have forwarded calls.
      */
     public void stopNow(long waitMillis) {
+        long startNanos = System.nanoTime();
         end(clients, waitMillis);
+        gateway.stopNow(waitMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
         loop.execute(channels::close);
         loop.execute(peerService::stop);
         end(peers, waitMillis);
@@ -483,9 +492,5 @@ public final class GrpcServers {
             Thread.currentThread().interrupt();
         }
         server.shutdownNow();
-    }
-
-    private boolean isCatchingUp() {
-        return etcd.isCatchingUp();
     }
 }

@@ -7,6 +7,7 @@ import com.google.protobuf.Message;
 import com.google.rpc.Code;
 import com.google.rpc.Status;
 
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
@@ -15,10 +16,12 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.quorate.api.LocalClient;
 import io.quorate.core.command.Limits;
 import io.quorate.etcd.AuthGrpc;
 import io.quorate.etcd.ClusterGrpc;
 import io.quorate.etcd.ElectionGrpc;
+import io.quorate.etcd.Etcd;
 import io.quorate.etcd.KVGrpc;
 import io.quorate.etcd.LeaseGrpc;
 import io.quorate.etcd.LockGrpc;
@@ -26,12 +29,11 @@ import io.quorate.etcd.MaintenanceGrpc;
 import io.quorate.etcd.WatchGrpc;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
@@ -44,7 +46,7 @@ final class EtcdJsonApi implements HttpApi {
     /** The path prefix. Older clients use v3alpha or v3beta, and {@code kv/} before lease calls. */
     private static final Pattern PREFIX = Pattern.compile("^/v3(alpha|beta)?/(kv/(?=lease/))?");
 
-    private static final Map<String, MethodDescriptor<?, ?>> METHODS =
+    private static final Map<String, MethodDescriptor<?, ? extends Message>> METHODS =
             Map.ofEntries(
                     entry("kv/range", KVGrpc.getRangeMethod()),
                     entry("kv/put", KVGrpc.getPutMethod()),
@@ -117,40 +119,59 @@ final class EtcdJsonApi implements HttpApi {
     }
 
     @Override
-    public Call translate(HttpRequest request, ByteString body) {
+    public Call<?, ?> translate(HttpRequest request, ByteString body) {
         String path = path(request.uri());
         if (!path.startsWith("/v3"))
-            return new Call(
-                    HealthGrpc.getCheckMethod(),
-                    List.of(HealthCheckRequest.getDefaultInstance()),
-                    Map.of(),
+            return new Call<>(
+                    new LocalClient.Request<>(
+                            HealthGrpc.getCheckMethod(),
+                            new Metadata(),
+                            OptionalLong.empty(),
+                            List.of(HealthCheckRequest.getDefaultInstance())),
                     new Probe(
                             path.equals("/version"),
                             isSerializable(request),
                             isCatchingUp.getAsBoolean(),
                             version));
-        MethodDescriptor<?, ?> method = METHODS.get(PREFIX.matcher(path).replaceFirst(""));
+        MethodDescriptor<?, ? extends Message> method =
+                METHODS.get(PREFIX.matcher(path).replaceFirst(""));
         if (method == null)
             throw new HttpRefusal(HttpResponseStatus.NOT_FOUND, "etcd has no such call");
         if (!request.method().equals(HttpMethod.POST)) throw HttpRefusal.wrongMethod("POST");
-        List<Message> requests = JsonRequests.read(body, prototype(method.getRequestMarshaller()));
+        return call(method, request, body);
+    }
+
+    private static <Q, A extends Message> Call<Q, A> call(
+            MethodDescriptor<Q, A> method, HttpRequest request, ByteString body) {
+        var type = (MethodDescriptor.PrototypeMarshaller<Q>) method.getRequestMarshaller();
+        List<Message> requests = JsonRequests.read(body, (Message) type.getMessagePrototype());
         if (requests.size() > 1 && method.getType().clientSendsOneMessage())
             throw HttpRefusal.invalid("this call takes one JSON object");
         if (requests.stream().anyMatch(its -> its.getSerializedSize() > Limits.COMMAND_BYTES_MAX))
             throw HttpRefusal.invalid("etcdserver: request is too large");
-        Map<String, String> metadata = new HashMap<>();
-        HttpApi.copy(request, "grpc-timeout", metadata, "grpc-timeout");
-        if (!metadata.getOrDefault("grpc-timeout", "1S").matches("[0-9]{1,8}[HMSmun]"))
-            throw HttpRefusal.invalid("Grpc-Timeout is a number and a unit, such as 500m or 2S");
-        HttpApi.copy(request, "authorization", metadata, "authorization");
-        for (String key : List.of("token", "hasleader"))
-            HttpApi.copy(request, "grpc-metadata-" + key, metadata, key);
-        return new Call(method, requests, metadata, new Results(method));
+        OptionalLong timeoutNanos =
+                HttpApi.header(request, "grpc-timeout").stream()
+                        .mapToLong(EtcdJsonApi::nanos)
+                        .findAny();
+        Metadata headers = HttpApi.withCredential(request);
+        for (String name : List.of("token", "hasleader")) {
+            var key = Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+            HttpApi.header(request, "grpc-metadata-" + name)
+                    .ifPresent(its -> headers.put(key, its));
+        }
+        List<Q> messages = requests.stream().map(type.getMessageClass()::cast).toList();
+        return new Call<>(
+                new LocalClient.Request<>(method, headers, timeoutNanos, messages),
+                new Results<>(method, new RangeWriter()));
     }
 
-    private static Message prototype(MethodDescriptor.Marshaller<?> marshaller) {
-        return (Message)
-                ((MethodDescriptor.PrototypeMarshaller<?>) marshaller).getMessagePrototype();
+    private static long nanos(String timeout) {
+        if (!timeout.matches("[0-9]{1,8}[numSMH]"))
+            throw HttpRefusal.invalid("Grpc-Timeout is a number and a unit, such as 500m or 2S");
+        int last = timeout.length() - 1;
+        // The letters are in the order of the units, from nanoseconds to hours.
+        TimeUnit unit = TimeUnit.values()["numSMH".indexOf(timeout.charAt(last))];
+        return unit.toNanos(Long.parseLong(timeout.substring(0, last)));
     }
 
     @Override
@@ -196,21 +217,25 @@ final class EtcdJsonApi implements HttpApi {
     }
 
     /** Writes a call's result as one JSON object, or for a stream one line per response. */
-    private record Results(MethodDescriptor<?, ?> method, Optional<RangeParts> parts)
-            implements Responder {
+    private record Results<A extends Message>(MethodDescriptor<?, A> method, RangeWriter ranges)
+            implements Responder<A> {
 
-        Results(MethodDescriptor<?, ?> method) {
-            this(
-                    method,
-                    method.equals(KVGrpc.getRangeMethod())
-                            ? Optional.of(new RangeParts())
-                            : Optional.empty());
+        @Override
+        public boolean writesParts() {
+            return method.equals(KVGrpc.getRangeMethod());
         }
 
         @Override
-        public void respond(InputStream message, ResponseWriter out) throws IOException {
-            Message response =
-                    prototype(method.getResponseMarshaller()).getParserForType().parseFrom(message);
+        public boolean hasMoreParts() {
+            return ranges.hasMoreParts();
+        }
+
+        @Override
+        public void respond(A response, ResponseWriter out) throws IOException {
+            if (response instanceof Etcd.RangeResponse range) {
+                ranges.write(range, out);
+                return;
+            }
             if (!out.isStreaming()) out.begin(HttpResponseStatus.OK, ResponseWriter.JSON);
             if (method.getType().serverSendsOneMessage()) {
                 out.json(response);
@@ -251,14 +276,14 @@ final class EtcdJsonApi implements HttpApi {
      */
     private record Probe(
             boolean isVersion, boolean isSerializable, boolean isCatchingUp, String version)
-            implements Responder {
+            implements Responder<HealthCheckResponse> {
 
         @Override
-        public void respond(InputStream message, ResponseWriter out) throws IOException {
+        public void respond(HealthCheckResponse health, ResponseWriter out) {
             boolean isServing =
                     isSerializable
                             || (!isCatchingUp
-                                    && HealthCheckResponse.parseFrom(message).getStatus()
+                                    && health.getStatus()
                                             == HealthCheckResponse.ServingStatus.SERVING);
             out.begin(
                     isVersion || isServing

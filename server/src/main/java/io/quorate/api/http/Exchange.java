@@ -1,13 +1,18 @@
 package io.quorate.api.http;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import com.google.rpc.Code;
 import com.google.rpc.Status;
 
-import io.netty.buffer.ByteBufInputStream;
+import io.grpc.Attributes;
+import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.StatusProto;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpRequest;
+import io.quorate.api.LocalCall;
+import io.quorate.api.LocalClient;
 import io.quorate.call.memory.CallMemory;
 
 import org.slf4j.Logger;
@@ -15,11 +20,14 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -38,6 +46,16 @@ final class Exchange {
     /** How long a client may leave a response unread while the budget of responses is used up. */
     private static final long UNREAD_SECONDS_MAX = 10;
 
+    /** While this many bytes of responses wait, a stream's service is asked to send no more. */
+    private static final int UNWRITTEN_BYTES_MAX = 32 << 10;
+
+    private static final Status TIMED_OUT =
+            status(Code.UNAVAILABLE, "the member has ended the call");
+    private static final Status TOO_LARGE =
+            status(
+                    Code.INVALID_ARGUMENT,
+                    "the response has more than 16 MiB: set a limit, or use gRPC");
+
     private interface Step {
         void run() throws IOException;
     }
@@ -49,13 +67,13 @@ final class Exchange {
     private final Supplier<ResponseWriter.Framing> framing;
     private final Runnable onEnd;
     private final ResponseWriter out;
-    private Optional<HttpApi.Responder> responder = Optional.empty();
-    private Optional<TunnelCall> tunnelled = Optional.empty();
+    private Optional<OpenCall<?>> openCall = Optional.empty();
     private Optional<Future<?>> unreadCheck = Optional.empty();
 
     /** Whether a step or a write is under way. */
     private boolean isBusy;
 
+    private int bodyBytes;
     private boolean isInPool;
     private boolean isClosed;
 
@@ -79,70 +97,132 @@ final class Exchange {
     }
 
     /**
-     * @param body counts in the budget of requests, until this releases it
+     * @param body counts in the budget of requests, until the call counts its messages
+     * @param connection the addresses and the certificate of the client
      */
-    void call(HttpRequest request, ByteString body, GrpcTunnel tunnel) {
-        int bytes = body.size();
-        var translated = new AtomicReference<HttpApi.Call>();
+    void call(HttpRequest request, ByteString body, LocalClient client, Attributes connection) {
+        bodyBytes = body.size();
+        var translated = new AtomicReference<HttpApi.Call<?, ?>>();
         run(
-                bytes,
+                bodyBytes,
                 () -> translated.set(api.translate(request, body)),
                 failure -> {
                     if (failure.isPresent() || isClosed) {
-                        memory.requests().release(bytes);
+                        releaseBody();
                         failure.ifPresent(this::failed);
-                        return;
+                    } else {
+                        start(translated.get(), client, connection);
                     }
-                    HttpApi.Call its = translated.get();
-                    responder = Optional.of(its.responder());
-                    tunnelled =
-                            Optional.of(
-                                    tunnel.start(
-                                            its.method().getFullMethodName(),
-                                            its.metadata(),
-                                            this::advance));
-                    tunnelled
-                            .get()
-                            .send(TunnelCall.frame(its.requests()))
-                            .addListener(_ -> memory.requests().release(bytes));
-                    isBusy = false;
-                    advance();
                 });
+    }
+
+    private <Q, A extends Message> void start(
+            HttpApi.Call<Q, A> call, LocalClient client, Attributes connection) {
+        var open = new OpenCall<>(call.responder());
+        openCall = Optional.of(open);
+        open.call = Optional.of(client.start(call.request(), connection, open));
+        isBusy = false;
+        advance();
+    }
+
+    private void releaseBody() {
+        memory.requests().release(bodyBytes);
+        bodyBytes = 0;
     }
 
     void refuse(HttpRefusal why) {
         write(0, () -> api.refuse(why, out), true);
     }
 
-    /** Takes the next response or the end, if it has come and the last one is written. */
-    void advance() {
-        if (isBusy || isClosed || tunnelled.isEmpty()) return;
-        HttpApi.Responder its = responder.orElseThrow();
-        Optional<TunnelCall.Response> response =
-                tunnelled.get().poll(() -> its.parts().isPresent());
-        Optional<Status> end = tunnelled.get().end();
-        if (response.isPresent()) {
-            write(
-                    response.get().bytes().readableBytes(),
-                    () -> translate(response.get(), its),
-                    false);
-        } else if (end.isPresent()) {
+    /** Writes the next response or the end, if it has come and the last one is written. */
+    private void advance() {
+        if (!isBusy && !isClosed) openCall.ifPresent(OpenCall::writeNext);
+    }
+
+    /** The call of this request. Its responses count in their budget until they are written. */
+    private final class OpenCall<A extends Message> implements LocalCall.Caller<A> {
+
+        private final HttpApi.Responder<A> responder;
+        private final Queue<A> unwritten = new ArrayDeque<>(1);
+        private final AtomicLong unwrittenBytes = new AtomicLong();
+        private Optional<LocalCall<?, A>> call = Optional.empty();
+        private Optional<Status> end = Optional.empty();
+
+        /** Whether the first of the queue has been given to the responder. */
+        private boolean isFirstTaken;
+
+        OpenCall(HttpApi.Responder<A> responder) {
+            this.responder = responder;
+        }
+
+        @Override
+        public void sent() {
+            releaseBody();
+        }
+
+        @Override
+        public void received(A response) {
+            unwritten.add(response);
+            count(response.getSerializedSize());
+            context.executor().execute(Exchange.this::advance);
+        }
+
+        private void count(long bytes) {
+            unwrittenBytes.addAndGet(bytes);
+            memory.responses().pending(bytes);
+        }
+
+        @Override
+        public boolean isReady() {
+            return unwrittenBytes.get() < UNWRITTEN_BYTES_MAX;
+        }
+
+        @Override
+        public void ended(Optional<StatusRuntimeException> failure) {
+            releaseBody();
+            Status status =
+                    failure.map(StatusProto::fromThrowable).orElse(Status.getDefaultInstance());
+            end =
+                    Optional.of(
+                            status.getCode() == Code.DEADLINE_EXCEEDED_VALUE ? TIMED_OUT : status);
+            context.executor().execute(Exchange.this::advance);
+        }
+
+        void writeNext() {
+            if (isFirstTaken && !responder.hasMoreParts()) dropFirst();
+            A next = unwritten.peek();
+            if (next == null) {
+                end.ifPresent(this::writeEnd);
+            } else if (next.getSerializedSize() > HttpApi.Responder.WHOLE_BYTES_MAX
+                    && !responder.writesParts()) {
+                writeEnd(TOO_LARGE);
+            } else {
+                isFirstTaken = true;
+                write(next.getSerializedSize(), () -> responder.respond(next, out), false);
+            }
+        }
+
+        private void dropFirst() {
+            boolean wasReady = isReady();
+            isFirstTaken = false;
+            count(-unwritten.remove().getSerializedSize());
+            if (!wasReady && isReady()) call.ifPresent(LocalCall::ready);
+        }
+
+        private void writeEnd(Status status) {
             write(
                     0,
                     () -> {
-                        if (end.get().getCode() != Code.OK_VALUE) its.fail(end.get(), out);
+                        if (status.getCode() != Code.OK_VALUE) responder.fail(status, out);
                     },
                     true);
         }
-    }
 
-    private void translate(TunnelCall.Response response, HttpApi.Responder by) throws IOException {
-        try (var message = new ByteBufInputStream(response.bytes(), true)) {
-            switch (response.extent()) {
-                case WHOLE -> by.respond(message, out);
-                case PART -> by.parts().orElseThrow().add(message, out);
-                case LAST_PART -> by.parts().orElseThrow().finish(message, out);
-            }
+        void close() {
+            call.ifPresent(LocalCall::cancel);
+            releaseBody();
+            unwritten.clear();
+            count(-unwrittenBytes.get());
         }
     }
 
@@ -222,6 +302,10 @@ final class Exchange {
                         .exceptionally(this::broken);
     }
 
+    private static Status status(Code code, String message) {
+        return Status.newBuilder().setCode(code.getNumber()).setMessage(message).build();
+    }
+
     private static void attempt(Step step) {
         try {
             step.run();
@@ -233,7 +317,7 @@ final class Exchange {
     /** Frees all, and cancels the call if it goes on. */
     void close() {
         isClosed = true;
-        tunnelled.ifPresent(TunnelCall::close);
+        openCall.ifPresent(OpenCall::close);
         if (!isInPool) out.release();
     }
 }

@@ -2,6 +2,7 @@ package io.quorate.api.http;
 
 import com.google.protobuf.ByteString;
 
+import io.grpc.Attributes;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
@@ -16,6 +17,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.quorate.api.LocalClient;
 import io.quorate.call.memory.CallMemory;
 
 import java.util.Optional;
@@ -38,7 +40,8 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     private static final int PIECE_BYTES = 1 << 10;
 
-    private final GrpcTunnel tunnel;
+    private final LocalClient client;
+    private final Attributes connection;
     private final Function<String, HttpApi> apiOfUri;
     private final Uploads uploads;
     private final CallMemory memory;
@@ -63,12 +66,14 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
     private boolean isDraining;
 
     GatewayConnection(
-            GrpcTunnel tunnel,
+            LocalClient client,
+            Attributes connection,
             Function<String, HttpApi> apiOfUri,
             Uploads uploads,
             CallMemory memory,
             Executor pool) {
-        this.tunnel = tunnel;
+        this.client = client;
+        this.connection = connection;
         this.apiOfUri = apiOfUri;
         this.uploads = uploads;
         this.memory = memory;
@@ -136,7 +141,7 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
                 !HttpUtil.isKeepAlive(request)
                         || !isHttp11(request)
                         || request.method().equals(HttpMethod.HEAD);
-        begin().call(request, whole, tunnel);
+        begin().call(request, whole, client, connection);
     }
 
     private void admit(HttpRequest request) {
@@ -218,16 +223,18 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext unused, Object event) {
-        if (!(event instanceof GrpcTunnel.Closing)) {
+        if (!(event instanceof HttpGateway.Stopping)) {
             context.fireUserEventTriggered(event);
             return;
         }
         isClosing = true;
         setTimer(REQUEST_SECONDS);
-        if (exchange.isPresent()) exchange.get().advance();
-        else if (reading.isPresent())
+        if (exchange.isPresent()) return;
+        if (reading.isPresent())
             refuse(
-                    new HttpRefusal(HttpResponseStatus.SERVICE_UNAVAILABLE, TunnelCall.STOPPING),
+                    new HttpRefusal(
+                            HttpResponseStatus.SERVICE_UNAVAILABLE,
+                            "this member is stopping; not done"),
                     false);
         else afterResponse();
     }
@@ -245,6 +252,5 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
     @Override
     public void exceptionCaught(ChannelHandlerContext unused, Throwable cause) {
         var _ = context.close();
-        context.fireExceptionCaught(cause);
     }
 }

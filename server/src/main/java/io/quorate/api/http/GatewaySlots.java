@@ -3,12 +3,12 @@ package io.quorate.api.http;
 import io.netty.channel.Channel;
 
 /**
- * Limits the HTTP API's connections and HTTP/2 streams according to the heap size. Each holds both
- * ends of an in-process gRPC call, and a watch keeps them for days. Used on the event loop.
+ * Limits the connections of the HTTP routes, and their streams over HTTP/2, by the heap. A watch
+ * keeps its connection for days. On the loop.
  */
 final class GatewaySlots {
 
-    /** The heap that one connection with an open watch uses. */
+    /** The heap of the largest kind of connection: HTTP/2 with a tunnel for gRPC. */
     private static final int SLOT_BYTES = 24 << 10;
 
     /** The slots may use the heap size divided by this. */

@@ -23,7 +23,7 @@ import java.util.Optional;
  * Passes the frames of one gRPC call between a client's stream and a {@link GrpcTunnel}. Each side
  * may send more once the other has taken its last bytes. On the loop.
  */
-final class GrpcRelay extends ChannelInboundHandlerAdapter implements GrpcTunnel.Stream {
+final class GrpcRelay extends ChannelInboundHandlerAdapter {
 
     private final Channel client;
     private final Channel server;
@@ -59,8 +59,8 @@ final class GrpcRelay extends ChannelInboundHandlerAdapter implements GrpcTunnel
         ReferenceCountUtil.release(frame);
     }
 
-    @Override
-    public void received(Http2StreamFrame frame) {
+    /** Takes a frame from the server. */
+    void received(Http2StreamFrame frame) {
         switch (frame) {
             case Http2HeadersFrame headers -> {
                 ChannelFuture written = client.writeAndFlush(copy(headers));
@@ -108,16 +108,12 @@ final class GrpcRelay extends ChannelInboundHandlerAdapter implements GrpcTunnel
                         });
     }
 
-    @Override
-    public void progress() {}
-
-    @Override
-    public void abort() {
+    /** The server has closed the connection. */
+    void abort() {
         reset(Http2Error.CANCEL.code());
     }
 
-    @Override
-    public boolean isClosed() {
+    boolean isClosed() {
         return !client.isActive();
     }
 

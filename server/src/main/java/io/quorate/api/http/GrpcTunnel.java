@@ -5,8 +5,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.netty.handler.codec.http2.DefaultHttp2Headers;
-import io.netty.handler.codec.http2.DefaultHttp2HeadersFrame;
 import io.netty.handler.codec.http2.DefaultHttp2WindowUpdateFrame;
 import io.netty.handler.codec.http2.Http2ChannelDuplexHandler;
 import io.netty.handler.codec.http2.Http2CodecUtil;
@@ -20,38 +18,22 @@ import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiFunction;
 
 /**
- * An HTTP/2 client inside a connection's Netty pipeline. To the gRPC server behind it, it looks
- * like the remote end of the socket. Runs on the event loop.
+ * Carries the gRPC calls of a {@link MixedConnection} to the gRPC server. It is an HTTP/2 client in
+ * the connection's pipeline, which the server takes for the other end of the socket. On the loop.
  */
 final class GrpcTunnel extends ChannelOutboundHandlerAdapter {
 
     /** The event for the pipeline when gRPC wants to close the connection. */
     record Closing() {}
 
-    /** The client's end of one stream. */
-    interface Stream {
-
-        void received(Http2StreamFrame frame);
-
-        /** A response or the end may have arrived. */
-        void progress();
-
-        /** The server has closed the connection. */
-        void abort();
-
-        /** Whether the stream is closed, and needs no more callbacks. */
-        boolean isClosed();
-    }
-
     private final EmbeddedChannel client = new EmbeddedChannel();
     private final Frames frames = new Frames();
     private final ArrayDeque<Object> fromServer = new ArrayDeque<>();
     private ChannelHandlerContext server;
     private Runnable onGoAway = () -> {};
-    private final Map<Http2FrameStream, Stream> streams = new LinkedHashMap<>();
+    private final Map<Http2FrameStream, GrpcRelay> streams = new LinkedHashMap<>();
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
@@ -79,30 +61,13 @@ final class GrpcTunnel extends ChannelOutboundHandlerAdapter {
     }
 
     /**
-     * @param onProgress runs when a response or the end may have arrived
+     * Opens a stream for a gRPC call on a client's stream, and returns the handler of the latter.
      */
-    TunnelCall start(String method, Map<String, String> metadata, Runnable onProgress) {
-        var headers =
-                new DefaultHttp2Headers()
-                        .method("POST")
-                        .scheme("http")
-                        .authority("gateway")
-                        .path("/" + method);
-        headers.add("content-type", "application/grpc").add("te", "trailers");
-        metadata.forEach(headers::add);
-        TunnelCall call = open((channel, stream) -> new TunnelCall(channel, stream, onProgress));
-        var _ = call.write(new DefaultHttp2HeadersFrame(headers));
-        return call;
-    }
-
-    /**
-     * @param maker gets the channel to which the stream's frames are written
-     */
-    <S extends Stream> S open(BiFunction<Channel, Http2FrameStream, S> maker) {
+    GrpcRelay relay(Channel ofClient) {
         Http2FrameStream stream = frames.newStream();
-        S made = maker.apply(client, stream);
-        streams.put(stream, made);
-        return made;
+        var relay = new GrpcRelay(ofClient, client, stream);
+        streams.put(stream, relay);
+        return relay;
     }
 
     /**
@@ -116,8 +81,8 @@ final class GrpcTunnel extends ChannelOutboundHandlerAdapter {
                                 2 * count * Http2CodecUtil.DEFAULT_WINDOW_SIZE));
     }
 
-    private List<Stream> openStreams() {
-        streams.values().removeIf(Stream::isClosed);
+    private List<GrpcRelay> openStreams() {
+        streams.values().removeIf(GrpcRelay::isClosed);
         return List.copyOf(streams.values());
     }
 
@@ -136,7 +101,7 @@ final class GrpcTunnel extends ChannelOutboundHandlerAdapter {
     private void deliver() {
         while (!fromServer.isEmpty()) client.pipeline().fireChannelRead(fromServer.poll());
         client.pipeline().fireChannelReadComplete();
-        openStreams().forEach(Stream::progress);
+        streams.values().removeIf(GrpcRelay::isClosed);
     }
 
     /** Defers the server's close, because its last response may still be in translation. */
@@ -153,10 +118,7 @@ final class GrpcTunnel extends ChannelOutboundHandlerAdapter {
     }
 
     private void abortAll() {
-        for (Stream stream : openStreams()) {
-            stream.abort();
-            stream.progress();
-        }
+        openStreams().forEach(GrpcRelay::abort);
     }
 
     private final class ToServer extends ChannelOutboundHandlerAdapter {

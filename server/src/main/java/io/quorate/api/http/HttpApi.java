@@ -4,45 +4,57 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.rpc.Status;
 
-import io.grpc.MethodDescriptor;
+import io.grpc.Metadata;
 import io.netty.handler.codec.http.HttpRequest;
+import io.quorate.api.LocalClient;
+import io.quorate.wire.AuthorizationHeader;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
-/** An API over HTTP, as a translation to gRPC and back. It may run on any thread. */
+/** An API over HTTP, as a translation to a call and back. It may run on any thread. */
 interface HttpApi {
 
-    /** One request as a gRPC call. */
-    record Call(
-            MethodDescriptor<?, ?> method,
-            List<? extends Message> requests,
-            Map<String, String> metadata,
-            Responder responder) {}
+    /** The call that one HTTP request makes. */
+    record Call<Q, A extends Message>(LocalClient.Request<Q, A> request, Responder<A> responder) {}
 
-    /** Writes what a call returns. A failure ends the response. */
-    interface Responder {
+    /** Writes what a call returns. A failure ends the HTTP response. */
+    interface Responder<A> {
 
-        void respond(InputStream message, ResponseWriter out) throws IOException;
+        /** A response is in memory three times while it is translated. A larger one needs parts. */
+        int WHOLE_BYTES_MAX = 16 << 20;
+
+        /** Writes a response, or its next part. */
+        void respond(A response, ResponseWriter out) throws IOException;
 
         void fail(Status status, ResponseWriter out) throws IOException;
 
-        /** The incremental translator for responses too large to hold whole, if there is one. */
-        default Optional<RangeParts> parts() {
-            return Optional.empty();
+        /** Whether it can write a response of any size, part by part. */
+        default boolean writesParts() {
+            return false;
+        }
+
+        /** Whether the last response has further parts, so that it must be passed in again. */
+        default boolean hasMoreParts() {
+            return false;
         }
     }
 
-    /** Adds a header of the request to the metadata of its call, if it is there. */
-    static void copy(HttpRequest request, String header, Map<String, String> metadata, String key) {
-        String value = request.headers().get(header);
-        if (value == null) return;
+    /** A header of the request that its call may carry too. */
+    static Optional<String> header(HttpRequest request, String name) {
+        String value = request.headers().get(name);
+        if (value == null) return Optional.empty();
         if (value.length() > 2_048 || !value.chars().allMatch(its -> its >= ' ' && its <= '~'))
-            throw HttpRefusal.invalid("the header " + header + " is no short ASCII text");
-        metadata.put(key, value);
+            throw HttpRefusal.invalid("the header " + name + " is no short ASCII text");
+        return Optional.of(value);
+    }
+
+    /** The headers of a call, with the credential of the request. */
+    static Metadata withCredential(HttpRequest request) {
+        var headers = new Metadata();
+        header(request, "authorization")
+                .ifPresent(its -> headers.put(AuthorizationHeader.KEY, its));
+        return headers;
     }
 
     int bodyBytesMax();
@@ -50,7 +62,7 @@ interface HttpApi {
     /**
      * @throws HttpRefusal if the request is invalid
      */
-    Call translate(HttpRequest request, ByteString body);
+    Call<?, ?> translate(HttpRequest request, ByteString body);
 
     /** Writes the response to a request that has not become a call. */
     void refuse(HttpRefusal why, ResponseWriter out) throws IOException;

@@ -2,44 +2,52 @@ package io.quorate.api.http;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.netty.buffer.ByteBuf;
+import io.grpc.Attributes;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler;
-import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.quorate.adapter.tls.Negotiated;
 import io.quorate.adapter.tls.Protocol;
+import io.quorate.api.LocalClient;
 import io.quorate.call.memory.CallMemory;
+import io.quorate.transport.GreetingGate;
 import io.quorate.transport.IdleClientCloser;
 import io.quorate.transport.KeepAlive;
+import io.quorate.transport.RefusedUploadCanceller;
+import io.quorate.transport.RemoteEnd;
 
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Finds the connections that may use the HTTP routes, and puts a translation between them and gRPC.
+ * Serves the HTTP routes at the client port, and leaves the connections of gRPC to the gRPC server.
+ * On the loop.
  */
-@Sharable
-public final class HttpGateway extends ChannelInboundHandlerAdapter {
+public final class HttpGateway {
 
     /** A key of 8 KiB fits, even if each byte is escaped. */
     private static final int REQUEST_LINE_BYTES_MAX = 32 << 10;
 
     private static final int HEADER_BYTES_MAX = 16 << 10;
     private static final int KEEP_ALIVE_PROBES = 4;
+
+    /** How long a new connection may take to show its protocol. */
+    private static final long HANDSHAKE_SECONDS_MAX = 10;
 
     private static final String TOO_MANY =
             """
@@ -56,6 +64,10 @@ public final class HttpGateway extends ChannelInboundHandlerAdapter {
         boolean isOwn(String host, boolean isEncrypted);
     }
 
+    /** The event that tells a connection to close once its current request is answered. */
+    record Stopping() {}
+
+    private final LocalClient client;
     private final CallMemory memory;
     private final Executor pool;
     private final Hosts hosts;
@@ -63,81 +75,155 @@ public final class HttpGateway extends ChannelInboundHandlerAdapter {
     private final Uploads uploads;
     private final GatewaySlots slots;
 
+    /** The connections that the gRPC server does not know, and so does not close. */
+    private final ChannelGroup connections;
+
     /**
      * @param pool translates large messages; must not be the loop
      * @param isCatchingUp whether etcd's API turns clients away; any thread asks
      */
     public HttpGateway(
+            LocalClient client,
             CallMemory memory,
             Executor pool,
             Hosts hosts,
             String etcdVersion,
             BooleanSupplier isCatchingUp) {
+        this.client = client;
         this.memory = memory;
         this.pool = pool;
         this.hosts = hosts;
         this.etcd = new EtcdJsonApi(etcdVersion, isCatchingUp);
         this.uploads = new Uploads(memory.requests());
         this.slots = new GatewaySlots(memory.heapBytes());
+        this.connections = new DefaultChannelGroup(client.loop());
     }
 
-    @Override
-    public void userEventTriggered(ChannelHandlerContext context, Object event) {
-        if (!(event instanceof Negotiated connection) || connection.protocol() == Protocol.HTTP_2)
-            context.fireUserEventTriggered(event);
-        else if (slots.take(context.channel())) translate(context, connection);
-        else refuse(context, connection);
-        if (event instanceof Negotiated && !context.isRemoved()) context.pipeline().remove(this);
+    /** The handler for a new connection. It must be added last, before the gRPC server's own. */
+    public ChannelHandler newHandler() {
+        return new ProtocolSwitch();
     }
 
-    private void refuse(ChannelHandlerContext context, Negotiated connection) {
-        memory.requests().countRefusal();
-        context.pipeline()
-                .addAfter(
-                        context.name(),
-                        null,
-                        new SimpleChannelInboundHandler<ByteBuf>() {
-                            @Override
-                            protected void channelRead0(
-                                    ChannelHandlerContext unused, ByteBuf dropped) {}
-                        });
-        String answer = connection.protocol() == Protocol.HTTP_1 ? TOO_MANY : "";
-        context.writeAndFlush(Unpooled.copiedBuffer(answer, US_ASCII))
-                .addListener(ChannelFutureListener.CLOSE);
+    /** Lets each connection finish its request, and then closes it. Any thread may call this. */
+    public void stop() {
+        connections.forEach(its -> its.pipeline().fireUserEventTriggered(new Stopping()));
     }
 
-    /** gRPC greets as soon as it gets the event, and reads only from then on. */
-    private void translate(ChannelHandlerContext context, Negotiated connection) {
-        var tunnel = new GrpcTunnel();
-        var limits =
-                new HttpDecoderConfig()
-                        .setMaxInitialLineLength(REQUEST_LINE_BYTES_MAX)
-                        .setMaxHeaderSize(HEADER_BYTES_MAX);
+    /** Waits for connections to close, and then closes the rest. Not on the loop. */
+    public void stopNow(long waitMillis) {
+        var _ = connections.newCloseFuture().awaitUninterruptibly(waitMillis);
+        var _ = connections.close();
+    }
+
+    /**
+     * Keeps the gRPC server away from a connection until its protocol is known. So a connection of
+     * HTTP/1.1 takes none of the memory that gRPC needs for one.
+     */
+    private final class ProtocolSwitch extends ChannelInboundHandlerAdapter {
+
+        private ChannelHandler grpcInitializer;
+        private Future<?> timer;
+
+        @Override
+        public void handlerAdded(ChannelHandlerContext context) {
+            grpcInitializer = context.pipeline().removeLast();
+            connections.add(context.channel());
+            timer =
+                    context.executor()
+                            .schedule(
+                                    () -> close(context), HANDSHAKE_SECONDS_MAX, TimeUnit.SECONDS);
+        }
+
+        @Override
+        public void handlerRemoved(ChannelHandlerContext context) {
+            timer.cancel(false);
+        }
+
+        @Override
+        public void userEventTriggered(ChannelHandlerContext context, Object event) {
+            switch (event) {
+                case Negotiated connection -> choose(context, connection);
+                case Stopping _ -> close(context);
+                default -> context.fireUserEventTriggered(event);
+            }
+        }
+
+        private void choose(ChannelHandlerContext context, Negotiated connection) {
+            Protocol protocol = connection.protocol();
+            if (protocol != Protocol.HTTP_2 && !slots.take(context.channel())) {
+                memory.requests().countRefusal();
+                String answer = protocol == Protocol.HTTP_1 ? TOO_MANY : "";
+                context.writeAndFlush(Unpooled.copiedBuffer(answer, US_ASCII))
+                        .addListener(ChannelFutureListener.CLOSE);
+                return;
+            }
+            if (protocol != Protocol.HTTP_2) useTcpKeepAlive(context.channel());
+            switch (protocol) {
+                case HTTP_1 -> serveHttp1(context, connection);
+                case MIXED_HTTP_2 -> serveMixed(context, connection);
+                case HTTP_2 -> {
+                    startGrpc(context);
+                    context.fireUserEventTriggered(connection);
+                }
+            }
+            if (!context.isRemoved()) context.pipeline().remove(this);
+        }
+
+        /** The gRPC server greets its client when it gets the event {@link Negotiated}. */
+        private void startGrpc(ChannelHandlerContext context) {
+            connections.remove(context.channel());
+            context.pipeline()
+                    .addLast(new RefusedUploadCanceller(), new GreetingGate(), grpcInitializer);
+        }
+
+        private void serveHttp1(ChannelHandlerContext context, Negotiated connection) {
+            var limits =
+                    new HttpDecoderConfig()
+                            .setMaxInitialLineLength(REQUEST_LINE_BYTES_MAX)
+                            .setMaxHeaderSize(HEADER_BYTES_MAX);
+            context.pipeline()
+                    .addLast(
+                            new HttpResponseEncoder(),
+                            new HttpRequestDecoder(limits),
+                            translations(context.channel(), connection).get());
+        }
+
+        private void serveMixed(ChannelHandlerContext context, Negotiated connection) {
+            startGrpc(context);
+            var tunnel = new GrpcTunnel();
+            var mixed =
+                    new MixedConnection(tunnel, translations(context.channel(), connection), slots);
+            ChannelHandlerContext last = context;
+            for (ChannelHandler handler : mixed.handlers())
+                last = context.pipeline().addAfter(last.name(), null, handler).context(handler);
+            context.pipeline().addAfter(last.name(), null, tunnel);
+            context.fireUserEventTriggered(connection);
+            tunnel.connect();
+            tunnel.shareWindow(MixedConnection.STREAMS_MAX);
+        }
+
+        /** A failed handshake or a reset ends up here. TLS reports its own failures. */
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            close(context);
+        }
+
+        private static void close(ChannelHandlerContext context) {
+            var _ = context.close();
+        }
+    }
+
+    private Supplier<GatewayConnection> translations(Channel channel, Negotiated connection) {
         var keys = new KeyApi(host -> hosts.isOwn(host, connection.isEncrypted()));
-        Supplier<GatewayConnection> translations =
-                () ->
-                        new GatewayConnection(
-                                tunnel,
-                                uri -> EtcdJsonApi.serves(uri) ? etcd : keys,
-                                uploads,
-                                memory,
-                                pool);
-        boolean isMixed = connection.protocol() == Protocol.MIXED_HTTP_2;
-        List<ChannelHandler> handlers =
-                isMixed
-                        ? new MixedConnection(tunnel, translations, slots).handlers()
-                        : List.of(
-                                new HttpResponseEncoder(),
-                                new HttpRequestDecoder(limits),
-                                translations.get());
-        ChannelHandlerContext last = context;
-        for (ChannelHandler handler : handlers)
-            last = context.pipeline().addAfter(last.name(), null, handler).context(handler);
-        context.pipeline().addAfter(last.name(), null, tunnel);
-        useTcpKeepAlive(context.channel());
-        context.fireUserEventTriggered(connection);
-        tunnel.connect();
-        if (isMixed) tunnel.shareWindow(MixedConnection.STREAMS_MAX);
+        Attributes attributes = RemoteEnd.attributesOf(channel, connection);
+        return () ->
+                new GatewayConnection(
+                        client,
+                        attributes,
+                        uri -> EtcdJsonApi.serves(uri) ? etcd : keys,
+                        uploads,
+                        memory,
+                        pool);
     }
 
     /** HTTP/1.1 has no pings, and the client of a watch is silent. */

@@ -3,9 +3,11 @@ package io.quorate.api.http;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.quorate.api.LocalClient;
 import io.quorate.call.Requests;
 import io.quorate.core.command.Limits;
 import io.quorate.v1.Compare;
@@ -31,10 +33,11 @@ import io.quorate.wire.TokenText;
 
 import java.io.IOException;
 import java.util.Base64;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -69,9 +72,6 @@ final class KeyApi implements HttpApi {
     /** How often an idle watch sends a progress event, which keeps proxies from closing it. */
     private static final long PROGRESS_MILLIS = 15_000;
 
-    /** The longest timeout, because the grpc-timeout header has at most eight digits. */
-    private static final int TIMEOUT_MILLIS_MAX = 99_999_999;
-
     private final Predicate<String> isOwnHost;
 
     KeyApi(Predicate<String> isOwnHost) {
@@ -89,7 +89,7 @@ final class KeyApi implements HttpApi {
     }
 
     @Override
-    public Call translate(HttpRequest request, ByteString body) {
+    public Call<?, ?> translate(HttpRequest request, ByteString body) {
         var query = new Parameters(request.uri());
         Matcher path = PATH.matcher(query.path());
         if (!path.matches())
@@ -104,7 +104,7 @@ final class KeyApi implements HttpApi {
         UnsupportedHeaders.refuse(request);
         boolean isOfKey = path.group(1) != null;
         var translation = new Translation(request, query, isOfKey ? path.group(1) : path.group(4));
-        Call call =
+        Call<?, ?> call =
                 switch (request.method().name() + " " + (isOfKey ? "kv" : path.group(3))) {
                     case "GET kv" -> translation.get(Parameters.bytes(path.group(2)));
                     case "PUT kv" -> translation.put(Parameters.bytes(path.group(2)), body);
@@ -119,14 +119,14 @@ final class KeyApi implements HttpApi {
 
     private record Translation(HttpRequest request, Parameters query, String keyspace) {
 
-        Call get(ByteString key) {
+        Call<?, ?> get(ByteString key) {
             return call(
                     KvGrpc.getGetMethod(),
-                    GetRequest.newBuilder().setContext(ofRead()).setKey(key),
+                    GetRequest.newBuilder().setContext(ofRead()).setKey(key).build(),
                     new KeyResponses.Value());
         }
 
-        Call put(ByteString key, ByteString value) {
+        Call<?, ?> put(ByteString key, ByteString value) {
             long ttlMs = query.number("ttl_ms").orElse(0L);
             List<Compare> conditions = conditions(key);
             if (!conditions.isEmpty())
@@ -144,11 +144,12 @@ final class KeyApi implements HttpApi {
                             .setContext(ofWrite())
                             .setKey(key)
                             .setValue(value)
-                            .setTtlMs(ttlMs),
-                    KeyResponses.Write.PUT);
+                            .setTtlMs(ttlMs)
+                            .build(),
+                    KeyResponses.PUT);
         }
 
-        Call delete(ByteString key) {
+        Call<?, ?> delete(ByteString key) {
             List<Compare> conditions = conditions(key);
             if (!conditions.isEmpty())
                 return conditional(
@@ -156,17 +157,18 @@ final class KeyApi implements HttpApi {
                         TxnOperation.newBuilder().setDelete(TxnDelete.newBuilder().setKey(key)));
             return call(
                     KvGrpc.getDeleteMethod(),
-                    DeleteRequest.newBuilder().setContext(ofWrite()).setKey(key),
-                    KeyResponses.Write.DELETE);
+                    DeleteRequest.newBuilder().setContext(ofWrite()).setKey(key).build(),
+                    KeyResponses.DELETE);
         }
 
-        private Call conditional(List<Compare> conditions, TxnOperation.Builder write) {
+        private Call<?, ?> conditional(List<Compare> conditions, TxnOperation.Builder write) {
             return call(
                     KvGrpc.getTxnMethod(),
                     TxnRequest.newBuilder()
                             .setContext(ofWrite())
-                            .setTxn(Txn.newBuilder().addAllCompares(conditions).addSuccess(write)),
-                    KeyResponses.Write.CONDITIONAL);
+                            .setTxn(Txn.newBuilder().addAllCompares(conditions).addSuccess(write))
+                            .build(),
+                    KeyResponses.CONDITIONAL);
         }
 
         /** The compares for If-Match and If-None-Match. A key's ETag is its mod revision. */
@@ -193,7 +195,7 @@ final class KeyApi implements HttpApi {
             return Compare.newBuilder().setRelation(relation).setModRevision(revision);
         }
 
-        Call range() {
+        Call<?, ?> range() {
             KeyRange keys = keys();
             return call(
                     KvGrpc.getRangeMethod(),
@@ -204,11 +206,12 @@ final class KeyApi implements HttpApi {
                             .setLimit(query.number("limit").orElse(0L))
                             .setContent(
                                     query.choice("content", CONTENTS)
-                                            .orElse(RangeContent.RANGE_CONTENT_UNSPECIFIED)),
+                                            .orElse(RangeContent.RANGE_CONTENT_UNSPECIFIED))
+                            .build(),
                     new KeyResponses.Pages());
         }
 
-        Call watch() {
+        Call<?, ?> watch() {
             var watch =
                     WatchRequest.newBuilder()
                             .setContext(ofRead())
@@ -223,7 +226,7 @@ final class KeyApi implements HttpApi {
                                     watch.setFromRevision(
                                             Parameters.number("Last-Event-ID", id) + 1));
             query.key("key").ifPresentOrElse(watch::setKey, () -> watch.setRange(keys()));
-            return call(WatchGrpc.getWatchMethod(), watch, new KeyResponses.Events());
+            return call(WatchGrpc.getWatchMethod(), watch.build(), new KeyResponses.Events());
         }
 
         private KeyRange keys() {
@@ -316,18 +319,17 @@ final class KeyApi implements HttpApi {
             return Optional.ofNullable(request.headers().get(name));
         }
 
-        private Call call(
-                MethodDescriptor<?, ?> method, Message.Builder only, Responder responder) {
-            Map<String, String> metadata =
-                    new HashMap<>(Map.of(GroupHeader.KEY.name(), GroupHeader.AUTO));
-            HttpApi.copy(request, "authorization", metadata, "authorization");
-            query.number("timeout_ms")
-                    .ifPresent(
-                            ms ->
-                                    metadata.put(
-                                            "grpc-timeout",
-                                            Math.clamp(ms, 1, TIMEOUT_MILLIS_MAX) + "m"));
-            return new Call(method, List.of(only.build()), metadata, responder);
+        private <Q, A extends Message> Call<Q, A> call(
+                MethodDescriptor<Q, A> method, Q message, Responder<A> responder) {
+            Metadata headers = HttpApi.withCredential(request);
+            headers.put(GroupHeader.KEY, GroupHeader.AUTO);
+            OptionalLong timeoutNanos =
+                    query.number("timeout_ms").stream()
+                            .mapToLong(ms -> TimeUnit.MILLISECONDS.toNanos(Math.max(1, ms)))
+                            .findAny();
+            return new Call<>(
+                    new LocalClient.Request<>(method, headers, timeoutNanos, List.of(message)),
+                    responder);
         }
     }
 }

@@ -21,7 +21,6 @@ import io.quorate.v1.WatchResponse;
 import io.quorate.wire.TokenText;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.Base64;
 
 /** Writes the responses of Quorate's HTTP API. */
@@ -32,6 +31,10 @@ final class KeyResponses {
 
     private static final ErrorDetail NOT_DONE =
             ErrorDetail.newBuilder().setOutcome(OperationOutcome.NOT_DONE).build();
+
+    static final Write<PutResponse> PUT = KeyResponses::put;
+    static final Write<DeleteResponse> DELETE = KeyResponses::delete;
+    static final Write<TxnResponse> CONDITIONAL = KeyResponses::conditional;
 
     private KeyResponses() {}
 
@@ -109,7 +112,7 @@ final class KeyResponses {
                 : NOT_DONE;
     }
 
-    interface Read extends HttpApi.Responder {
+    interface Read<A> extends HttpApi.Responder<A> {
 
         @Override
         default void fail(Status status, ResponseWriter out) throws IOException {
@@ -119,11 +122,10 @@ final class KeyResponses {
     }
 
     /** Writes a key's value as raw bytes, or its siblings as JSON. */
-    static final class Value implements Read {
+    static final class Value implements Read<GetResponse> {
 
         @Override
-        public void respond(InputStream message, ResponseWriter out) throws IOException {
-            GetResponse found = GetResponse.parseFrom(message);
+        public void respond(GetResponse found, ResponseWriter out) throws IOException {
             HttpHeaders headers;
             if (found.hasKv()) {
                 headers = out.begin(HttpResponseStatus.OK, "application/octet-stream");
@@ -145,13 +147,12 @@ final class KeyResponses {
     }
 
     /** Writes the pages of a range as one JSON object. */
-    static final class Pages implements Read {
+    static final class Pages implements Read<RangeResponse> {
 
         private String separator = "";
 
         @Override
-        public void respond(InputStream message, ResponseWriter out) throws IOException {
-            RangeResponse page = RangeResponse.parseFrom(message);
+        public void respond(RangeResponse page, ResponseWriter out) throws IOException {
             if (!out.isStreaming()) {
                 out.begin(HttpResponseStatus.OK, ResponseWriter.JSON);
                 out.text("{\"kvs\":[");
@@ -175,11 +176,10 @@ final class KeyResponses {
     }
 
     /** Writes a watch as server-sent events. */
-    static final class Events implements Read {
+    static final class Events implements Read<WatchResponse> {
 
         @Override
-        public void respond(InputStream message, ResponseWriter out) throws IOException {
-            WatchResponse batch = WatchResponse.parseFrom(message);
+        public void respond(WatchResponse batch, ResponseWriter out) throws IOException {
             if (!out.isStreaming()) out.begin(HttpResponseStatus.OK, "text/event-stream");
             out.text("id: " + batch.getThrough() + "\ndata: ").json(batch).text("\n\n").stream();
         }
@@ -195,61 +195,49 @@ final class KeyResponses {
         }
     }
 
-    /** Writes the response to a write. A conditional write responds like the plain one. */
-    enum Write implements HttpApi.Responder {
-        PUT,
-        DELETE,
-        CONDITIONAL;
+    interface Write<A> extends HttpApi.Responder<A> {
 
         @Override
-        public void respond(InputStream message, ResponseWriter out) throws IOException {
-            switch (this) {
-                case PUT -> put(PutResponse.parseFrom(message), out);
-                case DELETE -> delete(DeleteResponse.parseFrom(message), out);
-                case CONDITIONAL -> conditional(TxnResponse.parseFrom(message), out);
-            }
-        }
-
-        private static void put(PutResponse done, ResponseWriter out) throws IOException {
-            tag(done(done, done.getHeader(), out), done.getHeader().getRevision());
-        }
-
-        private static void delete(DeleteResponse done, ResponseWriter out) throws IOException {
-            done(done, done.getHeader(), out);
-        }
-
-        private static void conditional(TxnResponse txn, ResponseWriter out) throws IOException {
-            ResponseHeader header = txn.getHeader();
-            if (!txn.getResult().getSucceeded()) {
-                describe(
-                        error(
-                                HttpResponseStatus.PRECONDITION_FAILED,
-                                "the key is not as the condition says; not done",
-                                NOT_DONE,
-                                out),
-                        header);
-            } else if (txn.getResult().getResults(0).hasPut()) {
-                put(PutResponse.newBuilder().setHeader(header).build(), out);
-            } else {
-                delete(
-                        DeleteResponse.newBuilder()
-                                .setHeader(header)
-                                .setDeleted(txn.getResult().getResults(0).getDelete().getDeleted())
-                                .build(),
-                        out);
-            }
-        }
-
-        private static HttpHeaders done(Message response, ResponseHeader header, ResponseWriter out)
-                throws IOException {
-            HttpHeaders headers = out.begin(HttpResponseStatus.OK, ResponseWriter.JSON);
-            out.json(response).text("\n");
-            return describe(headers, header);
-        }
-
-        @Override
-        public void fail(Status status, ResponseWriter out) throws IOException {
+        default void fail(Status status, ResponseWriter out) throws IOException {
             KeyResponses.fail(status, true, out);
         }
+    }
+
+    private static void put(PutResponse done, ResponseWriter out) throws IOException {
+        tag(done(done, done.getHeader(), out), done.getHeader().getRevision());
+    }
+
+    private static void delete(DeleteResponse done, ResponseWriter out) throws IOException {
+        done(done, done.getHeader(), out);
+    }
+
+    /** A conditional write has the response of the plain one. */
+    private static void conditional(TxnResponse txn, ResponseWriter out) throws IOException {
+        ResponseHeader header = txn.getHeader();
+        if (!txn.getResult().getSucceeded()) {
+            describe(
+                    error(
+                            HttpResponseStatus.PRECONDITION_FAILED,
+                            "the key is not as the condition says; not done",
+                            NOT_DONE,
+                            out),
+                    header);
+        } else if (txn.getResult().getResults(0).hasPut()) {
+            put(PutResponse.newBuilder().setHeader(header).build(), out);
+        } else {
+            delete(
+                    DeleteResponse.newBuilder()
+                            .setHeader(header)
+                            .setDeleted(txn.getResult().getResults(0).getDelete().getDeleted())
+                            .build(),
+                    out);
+        }
+    }
+
+    private static HttpHeaders done(Message response, ResponseHeader header, ResponseWriter out)
+            throws IOException {
+        HttpHeaders headers = out.begin(HttpResponseStatus.OK, ResponseWriter.JSON);
+        out.json(response).text("\n");
+        return describe(headers, header);
     }
 }

@@ -144,10 +144,7 @@ final class MixedConnection extends ChannelInboundHandlerAdapter {
                 return;
             }
             if (request.headers().get("content-type", "").toString().startsWith("application/grpc"))
-                stream.pipeline()
-                        .addLast(
-                                tunnel.<GrpcRelay>open(
-                                        (server, its) -> new GrpcRelay(stream, server, its)));
+                stream.pipeline().addLast(tunnel.relay(stream));
             else
                 stream.pipeline()
                         .addLast(new Http2StreamFrameToHttpObjectCodec(true), translations.get());

@@ -1,0 +1,108 @@
+package io.quorate.api;
+
+import io.grpc.Attributes;
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.ServerStreamTracer;
+import io.grpc.Status;
+import io.netty.channel.EventLoop;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Starts the calls of the HTTP routes and of the console. They meet the same memory limits, metrics
+ * and dispatcher as gRPC calls at the client port. On the loop.
+ */
+public final class LocalClient {
+
+    /**
+     * All that a call sends.
+     *
+     * @param messages at least one
+     */
+    public record Request<Q, A>(
+            MethodDescriptor<Q, A> method,
+            Metadata headers,
+            OptionalLong timeoutNanos,
+            List<Q> messages) {}
+
+    private final EventLoop loop;
+    private final List<ServerStreamTracer.Factory> tracerFactories;
+    private final Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
+
+    /**
+     * @param services the services of the client port
+     * @param tracerFactories the tracers of the client port
+     */
+    public LocalClient(
+            EventLoop loop,
+            List<ServerServiceDefinition> services,
+            List<ServerStreamTracer.Factory> tracerFactories) {
+        this.loop = loop;
+        this.tracerFactories = tracerFactories;
+        for (ServerServiceDefinition service : services) {
+            for (var method : service.getMethods())
+                methods.put(method.getMethodDescriptor().getFullMethodName(), method);
+        }
+    }
+
+    /** The loop on which calls must start. Any thread may ask. */
+    public EventLoop loop() {
+        return loop;
+    }
+
+    /**
+     * Starts a call. The caller may learn its end before this returns.
+     *
+     * @param connection the addresses and the certificate of the client
+     */
+    @SuppressWarnings("unchecked") // Methods with the same name have the same types.
+    public <Q, A> LocalCall<Q, A> start(
+            Request<Q, A> request, Attributes connection, LocalCall.Caller<A> caller) {
+        String name = request.method().getFullMethodName();
+        var method = (ServerMethodDefinition<Q, A>) methods.get(name);
+        List<ServerStreamTracer> tracers = new ArrayList<>();
+        Context context = Context.ROOT;
+        for (ServerStreamTracer.Factory factory : tracerFactories) {
+            tracers.add(factory.newServerStreamTracer(name, request.headers()));
+            context = tracers.getLast().filterContext(context);
+        }
+        if (request.timeoutNanos().isPresent()) {
+            Context.CancellableContext timed =
+                    context.withDeadlineAfter(
+                            request.timeoutNanos().getAsLong(), TimeUnit.NANOSECONDS, loop);
+            tracers.add(new TimerStopper(timed));
+            context = timed;
+        }
+        var call =
+                new LocalCall<>(
+                        loop, context, connection, method.getMethodDescriptor(), tracers, caller);
+        context.addListener(_ -> call.timeOut(), loop);
+        call.start(method.getServerCallHandler(), request.headers(), request.messages());
+        call.ready();
+        return call;
+    }
+
+    /** Stops the timer of a call's deadline when the call ends. */
+    private static final class TimerStopper extends ServerStreamTracer {
+
+        private final Context.CancellableContext timed;
+
+        TimerStopper(Context.CancellableContext timed) {
+            this.timed = timed;
+        }
+
+        @Override
+        public void streamClosed(Status status) {
+            timed.close();
+        }
+    }
+}

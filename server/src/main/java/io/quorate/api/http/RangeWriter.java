@@ -1,0 +1,49 @@
+package io.quorate.api.http;
+
+import com.google.protobuf.ByteString;
+
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.quorate.etcd.Etcd;
+import io.quorate.etcd.Mvcc;
+
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * Writes the response of etcd's Range as JSON, a large one part by part. The keys of a range of
+ * several pages are still encoded, as unknown fields. One thread at a time uses it.
+ */
+final class RangeWriter {
+
+    /** The least size of a part, except for the last. */
+    private static final int PART_BYTES = 256 << 10;
+
+    private int written;
+    private boolean hasMoreParts;
+
+    void write(Etcd.RangeResponse range, ResponseWriter out) throws IOException {
+        if (!hasMoreParts) out.begin(HttpResponseStatus.OK, ResponseWriter.JSON);
+        if (range.getSerializedSize() <= HttpApi.Responder.WHOLE_BYTES_MAX) {
+            out.json(Etcd.RangeResponse.parseFrom(range.toByteString()));
+            return;
+        }
+        if (!hasMoreParts) out.text("{\"kvs\":[").stream();
+        List<ByteString> kvs =
+                range.getUnknownFields()
+                        .getField(Etcd.RangeResponse.KVS_FIELD_NUMBER)
+                        .getLengthDelimitedList();
+        for (int bytes = 0; bytes < PART_BYTES && written < kvs.size(); written++) {
+            out.text(written == 0 ? "" : ",").json(Mvcc.KeyValue.parseFrom(kvs.get(written)));
+            bytes += kvs.get(written).size();
+        }
+        hasMoreParts = written < kvs.size();
+        if (hasMoreParts) return;
+        out.text("],\"header\":").json(range.getHeader());
+        if (range.getMore()) out.text(",\"more\":true");
+        out.text(",\"count\":\"" + range.getCount() + "\"}");
+    }
+
+    boolean hasMoreParts() {
+        return hasMoreParts;
+    }
+}
