@@ -5,7 +5,6 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
-import io.quorate.api.console.BrowserHeader;
 import io.quorate.auth.audit.AuditLog;
 import io.quorate.auth.limit.UserLimiter;
 import io.quorate.call.AccessErrors;
@@ -77,7 +76,7 @@ public final class AccessControl {
 
     private final Set<OpenStream> streams = new LinkedHashSet<>();
     private Optional<EngineView> cluster = Optional.empty();
-    private final BrowserHeader browserHeader = new BrowserHeader();
+
     private Optional<AuditLog> audit = Optional.empty();
     private Optional<UserLimiter> limiter = Optional.empty();
     private volatile boolean areUsersOn;
@@ -138,7 +137,7 @@ public final class AccessControl {
         String address =
                 caller.map(CallerHeader::address)
                         .filter(its -> !its.isEmpty())
-                        .orElseGet(() -> address(headers, remote));
+                        .orElseGet(remote::ipAddress);
         var authorizer = new CallAuthorizer(this, port, policy, group, remote, address);
         caller.ifPresent(its -> authorizer.setCredential(new Credential.Forwarded(its.caller())));
         return authorizer;
@@ -163,11 +162,6 @@ public final class AccessControl {
         authorization.ifPresent(its -> headers.put(AuthorizationHeader.KEY, its));
         RemoteEnd remote = RemoteEnd.of(call);
         authenticator.read(headers, remote, remote.ipAddress(), _ -> then.run(), _ -> then.run());
-    }
-
-    /** The IP address of a call's client, or of the browser for which the console calls. */
-    String address(Metadata headers, RemoteEnd remote) {
-        return browserHeader.address(headers).orElseGet(remote::ipAddress);
     }
 
     /**
@@ -270,10 +264,6 @@ public final class AccessControl {
 
     Optional<UserLimiter> limiter() {
         return limiter;
-    }
-
-    public BrowserHeader browserHeader() {
-        return browserHeader;
     }
 
     /** Whether this node knows a leader of group 1 and keeps applying what that commits. */

@@ -247,10 +247,7 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /**
-     * Warns that, while authentication is off, the console bypasses required client certificates,
-     * because it calls with the node's own.
-     */
+    /** The console needs no certificate, because it calls inside this process. */
     private static void warnOfOpenConsole(KvdConfig config, NodeStorage storage) {
         if (config.tls().clientCerts() != TlsSettings.ClientCerts.DEMAND
                 || config.users().areRequired()

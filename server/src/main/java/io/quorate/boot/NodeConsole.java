@@ -8,7 +8,6 @@ import io.quorate.auth.AccessControl;
 import io.quorate.auth.PageAuthorizer;
 import io.quorate.boot.console.ClusterConsole;
 import io.quorate.boot.console.ConsoleAuthority;
-import io.quorate.wire.Address;
 
 /** The last stage of building a node: the web console, with its internal client and statistics. */
 record NodeConsole(
@@ -34,8 +33,7 @@ record NodeConsole(
                         loops,
                         node.network().tls().toClientPorts(),
                         node.config().cluster().id(),
-                        access.browserHeader(),
-                        () -> ownAddress(node),
+                        node.servers().localClient(),
                         keyspace -> replicas.roster().directory().named(keyspace));
         var pages = new ClusterConsole(node.config(), client, node.metrics(), stats, node.events());
         var authorizer = new PageAuthorizer(access, node.threads().eventLoop());
@@ -45,12 +43,5 @@ record NodeConsole(
                 stats,
                 pages,
                 new ConsoleAuthority(access::areUsersOn, authorizer, client));
-    }
-
-    /** The address at which this node reaches itself, whatever address others use. */
-    private static String ownAddress(NodeContext node) {
-        Address listen = node.config().addresses().clientListen();
-        String host = listen.isWildcard() ? "localhost" : listen.host();
-        return new Address(host, node.servers().clientPort()).toString();
     }
 }

@@ -414,6 +414,14 @@ public final class GrpcErrors {
         }
     }
 
+    /** The typed detail of a failure of Quorate's API; the default instance for any other. */
+    public static ErrorDetail detailOf(Throwable failure) {
+        Status rpc = StatusProto.fromThrowable(failure);
+        return rpc == null || rpc.getDetailsCount() == 0
+                ? ErrorDetail.getDefaultInstance()
+                : detail(rpc);
+    }
+
     private static String overloaded(String limit) {
         return "this member is overloaded (limit reached: " + limit + "); not done";
     }

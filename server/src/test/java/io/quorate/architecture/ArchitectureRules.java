@@ -58,7 +58,6 @@ final class ArchitectureRules {
         "peer.paxos..",
         "peer.codec..",
         "call",
-        "api.console..",
         "call.memory..",
         "auth.audit..",
         "auth.limit..",
@@ -73,6 +72,7 @@ final class ArchitectureRules {
         "api.users..",
         "api.etcd..",
         "api.http..",
+        "api.console..",
         "api.grpc.."
     };
 

@@ -1,19 +1,18 @@
 package io.quorate.api.console;
 
-import io.grpc.Channel;
-import io.grpc.ClientInterceptors;
+import io.grpc.Attributes;
+import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
-import io.grpc.stub.MetadataUtils;
+import io.grpc.MethodDescriptor;
 import io.netty.channel.EventLoopGroup;
 import io.quorate.adapter.tls.TlsDialler;
+import io.quorate.api.LocalClient;
 import io.quorate.call.CallFailedException;
 import io.quorate.core.directory.KeyspaceLocation;
-import io.quorate.transport.RemoteEnd;
 import io.quorate.v1.AuthGrpc;
 import io.quorate.v1.ClusterGrpc;
 import io.quorate.v1.SignInRequest;
-import io.quorate.v1.SignInResponse;
 import io.quorate.v1.StatusRequest;
 import io.quorate.v1.StatusResponse;
 import io.quorate.wire.Address;
@@ -27,15 +26,15 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
- * Calls members through the public API, so the console shows what clients see. Any thread may use
- * it. Responses arrive on its event loop.
+ * Makes the console's calls, so that the console shows what clients see. They go through this
+ * node's dispatcher. Any thread may use it. Responses arrive on its own event loop.
  */
 public final class InternalClient implements AutoCloseable {
 
@@ -43,68 +42,94 @@ public final class InternalClient implements AutoCloseable {
     private static final long STATUS_MILLIS_MAX = 800;
 
     /** Many passwords may wait for their slow hash. */
-    private static final long SIGN_IN_SECONDS_MAX = 9;
+    private static final long SIGN_IN_MILLIS_MAX = 9_000;
 
+    private final EventLoopGroup loop;
     private final MemberChannels channels;
-    private final BrowserHeader browserHeader;
-    private final Supplier<String> self;
+    private final LocalClient local;
     private final Function<String, Optional<KeyspaceLocation>> locationOf;
 
-    /** The headers that say for whom it calls; empty while users are off. */
-    private final Optional<Metadata> visitor;
+    /** The browser's address, which the audit log names and wrong passwords slow down. */
+    private final InetAddress address;
+
+    /** The browser's token or API key; empty while users are off. */
+    private final Optional<String> secret;
 
     /**
      * @param loop an event loop of its own, so that it takes no time from the replica
      * @param clusterId the cluster to ask, even if another one answers at a member's address
-     * @param self this node's client address, once it has one
      * @param locationOf where a keyspace lives, unless that is group 1
      */
     public InternalClient(
             EventLoopGroup loop,
             TlsDialler tls,
             long clusterId,
-            BrowserHeader browserHeader,
-            Supplier<String> self,
+            LocalClient local,
             Function<String, Optional<KeyspaceLocation>> locationOf) {
+        this.loop = loop;
         this.channels = new MemberChannels(loop, tls, clusterId);
-        this.browserHeader = browserHeader;
-        this.self = self;
+        this.local = local;
         this.locationOf = locationOf;
-        this.visitor = Optional.empty();
+        this.address = InetAddress.getLoopbackAddress();
+        this.secret = Optional.empty();
     }
 
-    private InternalClient(InternalClient node, Metadata visitor) {
+    private InternalClient(InternalClient node, InetAddress browser, String secret) {
+        this.loop = node.loop;
         this.channels = node.channels;
-        this.browserHeader = node.browserHeader;
-        this.self = node.self;
+        this.local = node.local;
         this.locationOf = node.locationOf;
-        this.visitor = Optional.of(visitor);
+        this.address = browser;
+        this.secret = Optional.of(secret);
     }
 
     /**
-     * A client on the same connections that calls for a browser. A secret counts before the node's
-     * certificate. All calls go to this node, which forwards those for other members, so the secret
-     * never leaves this machine.
+     * A client that calls for a browser. This node forwards its calls for other members, so the
+     * secret never leaves this machine.
      *
      * @param secret a token or an API key; empty only to sign in
      */
     public InternalClient onBehalfOf(InetAddress browser, Optional<String> secret) {
-        var headers = new Metadata();
-        browserHeader.addTo(
-                headers, RemoteEnd.plain(new InetSocketAddress(browser, 0)).ipAddress());
-        headers.put(AuthorizationHeader.KEY, AuthorizationHeader.text(secret.orElse("")));
-        return new InternalClient(this, headers);
+        return new InternalClient(this, browser, secret.orElse(""));
     }
 
     /** A token for a password. */
     public CompletionStage<String> signIn(String user, String password) {
-        var observer = new UnaryResponseObserver<>(SignInResponse::getToken);
-        AuthGrpc.newStub(channel())
-                .withDeadlineAfter(SIGN_IN_SECONDS_MAX, TimeUnit.SECONDS)
-                .signIn(
-                        SignInRequest.newBuilder().setUser(user).setPassword(password).build(),
-                        observer);
-        return observer.stage();
+        var request = SignInRequest.newBuilder().setUser(user).setPassword(password).build();
+        return call(
+                AuthGrpc.getSignInMethod(),
+                new Metadata(),
+                request,
+                SIGN_IN_MILLIS_MAX,
+                responses -> responses.getFirst().getToken());
+    }
+
+    /**
+     * Makes a call at this node. The stage fails with a {@link CallFailedException}, also if the
+     * node's loop hangs.
+     *
+     * @param decode makes the result of all responses
+     */
+    <Q, A, T> CompletionStage<T> call(
+            MethodDescriptor<Q, A> method,
+            Metadata headers,
+            Q message,
+            long timeoutMillis,
+            Function<List<A>, T> decode) {
+        secret.ifPresent(
+                its -> headers.put(AuthorizationHeader.KEY, AuthorizationHeader.text(its)));
+        long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+        var request =
+                new LocalClient.Request<>(
+                        method, headers, OptionalLong.of(timeoutNanos), List.of(message));
+        Attributes connection =
+                Attributes.newBuilder()
+                        .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, new InetSocketAddress(address, 0))
+                        .build();
+        var responses = new ResponseCollector<>(loop, decode);
+        responses.failAfter(timeoutNanos);
+        local.loop().execute(() -> local.start(request, connection, responses));
+        return responses.stage();
     }
 
     /** A member's description of its own state. */
@@ -143,33 +168,44 @@ public final class InternalClient implements AutoCloseable {
 
     /** The status of this node. */
     public CompletionStage<Member> status() {
-        return status(channel());
+        return status(new Metadata());
     }
 
-    /** The status of another member. */
+    private CompletionStage<Member> status(Metadata headers) {
+        return call(
+                ClusterGrpc.getStatusMethod(),
+                headers,
+                StatusRequest.getDefaultInstance(),
+                STATUS_MILLIS_MAX,
+                InternalClient::member);
+    }
+
+    /**
+     * The status of another member. While users are off, it is asked at its client port, where it
+     * also answers when the peers cannot reach it.
+     */
     public CompletionStage<Member> status(Peer member) {
-        if (visitor.isPresent()) {
+        if (secret.isPresent()) {
             var headers = new Metadata();
             headers.put(MemberHeader.KEY, member.id());
-            return status(withHeaders(channel(), headers));
+            return status(headers);
         }
-        String address = member.clientAddress();
-        if (!Address.isValid(address)) {
-            var nobody = new IllegalArgumentException("nobody can dial " + address);
+        if (!Address.isValid(member.clientAddress())) {
+            var nobody = new IllegalArgumentException("nobody can dial " + member.clientAddress());
             return CompletableFuture.failedStage(new CallFailedException(nobody));
         }
-        return status(channel(address));
-    }
-
-    private static CompletionStage<Member> status(Channel member) {
-        var observer = new UnaryResponseObserver<>(InternalClient::member);
-        ClusterGrpc.newStub(member)
+        ManagedChannel channel = channels.to(member.clientAddress());
+        // By itself gRPC waits up to two minutes before it tries a member again that was down.
+        channel.resetConnectBackoff();
+        var responses = new ResponseCollector<StatusResponse, Member>(loop, InternalClient::member);
+        ClusterGrpc.newStub(channel)
                 .withDeadlineAfter(STATUS_MILLIS_MAX, TimeUnit.MILLISECONDS)
-                .status(StatusRequest.getDefaultInstance(), observer);
-        return observer.stage();
+                .status(StatusRequest.getDefaultInstance(), responses);
+        return responses.stage();
     }
 
-    private static Member member(StatusResponse status) {
+    private static Member member(List<StatusResponse> responses) {
+        StatusResponse status = responses.getFirst();
         return new Member(
                 status.getHeader().getNode(),
                 word(status.getRole().name()),
@@ -209,33 +245,13 @@ public final class InternalClient implements AutoCloseable {
         return locationOf.apply(keyspace).flatMap(KeyspaceLocation::ring).isPresent();
     }
 
-    /** A channel whose calls are for the group of a keyspace. */
-    Channel forKeyspace(String keyspace, Channel member) {
+    /** The headers of a call for the group of a keyspace. */
+    Metadata headersFor(String keyspace) {
         var headers = new Metadata();
         locationOf
                 .apply(keyspace)
                 .ifPresent(home -> GroupHeader.addTo(headers, home.group().value()));
-        return withHeaders(member, headers);
-    }
-
-    private static Channel withHeaders(Channel channel, Metadata headers) {
-        return ClientInterceptors.intercept(
-                channel, MetadataUtils.newAttachHeadersInterceptor(headers));
-    }
-
-    /** The channel to this node. */
-    Channel channel() {
-        return channel(self.get());
-    }
-
-    /**
-     * The channel to the member at an address. A visitor's writes reach the leader by this node.
-     */
-    Channel channel(String address) {
-        ManagedChannel channel = channels.to(visitor.isPresent() ? self.get() : address);
-        // By itself gRPC waits up to two minutes before it tries a member again that was down.
-        channel.resetConnectBackoff();
-        return visitor.map(headers -> withHeaders(channel, headers)).orElse(channel);
+        return headers;
     }
 
     @Override

@@ -2,10 +2,10 @@ package io.quorate.api.console;
 
 import com.google.protobuf.ByteString;
 
-import io.grpc.stub.StreamObserver;
-import io.quorate.call.CallFailedException;
+import io.grpc.Metadata;
 import io.quorate.core.Bytes;
 import io.quorate.replica.api.ReplicaInput;
+import io.quorate.transport.Payloads;
 import io.quorate.v1.ConsistencyLevel;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.GetResponse;
@@ -19,12 +19,8 @@ import io.quorate.v1.RangeRequest;
 import io.quorate.v1.RangeResponse;
 import io.quorate.v1.RequestContext;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 
 /** Reads keys at this node through the public API. Any thread may use it. */
 public final class InternalKeyReader {
@@ -81,11 +77,13 @@ public final class InternalKeyReader {
 
     /** Lists all keyspaces. */
     public CompletionStage<AllKeyspaces> keyspaces(ReplicaInput.ReadLevel level) {
-        var result = new UnaryResponseObserver<>(InternalKeyReader::allKeyspaces);
-        KeyspacesGrpc.newStub(client.channel())
-                .withDeadlineAfter(READ_MILLIS_MAX, TimeUnit.MILLISECONDS)
-                .list(ListKeyspacesRequest.newBuilder().setContext(now("", level)).build(), result);
-        return result.stage();
+        var request = ListKeyspacesRequest.newBuilder().setContext(now("", level)).build();
+        return client.call(
+                KeyspacesGrpc.getListMethod(),
+                new Metadata(),
+                request,
+                READ_MILLIS_MAX,
+                responses -> allKeyspaces(responses.getFirst()));
     }
 
     private static AllKeyspaces allKeyspaces(ListKeyspacesResponse response) {
@@ -116,19 +114,32 @@ public final class InternalKeyReader {
         var request =
                 RangeRequest.newBuilder()
                         .setContext(now(keyspace, level))
-                        .setStart(string(prefix))
-                        .setEnd(string(end(prefix)))
+                        .setStart(Payloads.toWire(prefix))
+                        .setEnd(Payloads.toWire(end(prefix)))
                         .setLimit(KEYS_MAX)
                         .setContent(RangeContent.RANGE_CONTENT_KEYS)
                         .build();
-        var pages = new PageCollector();
-        kv(keyspace).range(request, pages);
-        return pages.result;
+        return client.call(
+                KvGrpc.getRangeMethod(),
+                client.headersFor(keyspace),
+                request,
+                READ_MILLIS_MAX,
+                InternalKeyReader::ofPages);
     }
 
-    private KvGrpc.KvStub kv(String keyspace) {
-        return KvGrpc.newStub(client.forKeyspace(keyspace, client.channel()))
-                .withDeadlineAfter(READ_MILLIS_MAX, TimeUnit.MILLISECONDS);
+    /** A key with siblings comes several times in a page, and counts once. */
+    private static Found ofPages(List<RangeResponse> pages) {
+        List<Key> keys =
+                pages.stream()
+                        .flatMap(
+                                page ->
+                                        page.getKvsList().stream()
+                                                .map(InternalKeyReader::key)
+                                                .distinct())
+                        .toList();
+        RangeResponse last = pages.getLast();
+        return new Found(
+                keys, last.getMore(), last.getHeader().getRevision(), last.getHeader().getNode());
     }
 
     /** The smallest key after all keys with this prefix; empty if there is none. */
@@ -159,12 +170,14 @@ public final class InternalKeyReader {
     }
 
     private CompletionStage<Found> get(Bytes key, RequestContext context) {
-        var result = new UnaryResponseObserver<>(InternalKeyReader::found);
-        kv(context.getKeyspace())
-                .get(
-                        GetRequest.newBuilder().setContext(context).setKey(string(key)).build(),
-                        result);
-        return result.stage();
+        var request =
+                GetRequest.newBuilder().setContext(context).setKey(Payloads.toWire(key)).build();
+        return client.call(
+                KvGrpc.getGetMethod(),
+                client.headersFor(context.getKeyspace()),
+                request,
+                READ_MILLIS_MAX,
+                responses -> found(responses.getFirst()));
     }
 
     private static Found found(GetResponse response) {
@@ -181,8 +194,9 @@ public final class InternalKeyReader {
     private static Key key(KeyValue kv) {
         ByteString value = kv.getValue();
         return new Key(
-                bytes(kv.getKey()),
-                bytes(value.substring(0, Math.min(value.size(), VALUE_BYTES_MAX))),
+                Payloads.fromWire(kv.getKey()),
+                Bytes.wrap(
+                        value.substring(0, Math.min(value.size(), VALUE_BYTES_MAX)).toByteArray()),
                 value.size(),
                 kv.getCreateRevision(),
                 kv.getModRevision(),
@@ -199,39 +213,5 @@ public final class InternalKeyReader {
                             case EVENTUAL -> ConsistencyLevel.EVENTUAL;
                         })
                 .build();
-    }
-
-    private static Bytes bytes(ByteString string) {
-        return Bytes.wrap(string.toByteArray());
-    }
-
-    static ByteString string(Bytes bytes) {
-        return ByteString.copyFrom(bytes.array(), bytes.arrayOffset(), bytes.size());
-    }
-
-    /** Collects the pages of a range. A key with siblings comes several times, and counts once. */
-    private static final class PageCollector implements StreamObserver<RangeResponse> {
-
-        private final CompletableFuture<Found> result = new CompletableFuture<>();
-        private final List<Key> keys = new ArrayList<>();
-        private Optional<RangeResponse> last = Optional.empty();
-
-        @Override
-        public void onNext(RangeResponse page) {
-            page.getKvsList().stream().map(InternalKeyReader::key).distinct().forEach(keys::add);
-            last = Optional.of(page);
-        }
-
-        @Override
-        public void onError(Throwable cause) {
-            result.completeExceptionally(new CallFailedException(cause));
-        }
-
-        @Override
-        public void onCompleted() {
-            var header = last.orElseGet(RangeResponse::getDefaultInstance).getHeader();
-            boolean hasMore = last.isPresent() && last.get().getMore();
-            result.complete(new Found(keys, hasMore, header.getRevision(), header.getNode()));
-        }
     }
 }

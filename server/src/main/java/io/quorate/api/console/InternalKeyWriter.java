@@ -1,12 +1,9 @@
 package io.quorate.api.console;
 
-import com.google.protobuf.Any;
-import com.google.protobuf.InvalidProtocolBufferException;
-
-import io.grpc.Channel;
-import io.grpc.protobuf.StatusProto;
 import io.quorate.call.CallFailedException;
+import io.quorate.call.GrpcErrors;
 import io.quorate.core.Bytes;
+import io.quorate.transport.Payloads;
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.ErrorDetail;
 import io.quorate.v1.GetRequest;
@@ -16,14 +13,10 @@ import io.quorate.v1.OperationOutcome;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.QuorumOptions;
 import io.quorate.v1.RequestContext;
-import io.quorate.wire.Address;
 
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Changes keys through the public API, at the leader. It retries a write only if the last attempt
@@ -34,10 +27,7 @@ public final class InternalKeyWriter {
     /** The write timeout, longer than most elections. After it the outcome is unknown. */
     private static final long WRITE_MILLIS_MAX = 3_000;
 
-    /**
-     * The attempts: this node, the leader that it names, and the leader that that one names if the
-     * leadership has moved.
-     */
+    /** How often a write is sent if the leadership moves while it is forwarded. */
     private static final int ATTEMPTS_MAX = 3;
 
     private final InternalClient client;
@@ -66,16 +56,16 @@ public final class InternalKeyWriter {
     public CompletionStage<Outcome> put(String keyspace, Bytes key, Bytes value) {
         if (!client.isQuorum(keyspace)) return put(context(keyspace), key, value);
         var read =
-                new UnaryResponseObserver<GetResponse, RequestContext>(
-                        seen -> replacing(keyspace, seen));
-        kv(keyspace, client.channel())
-                .get(
-                        GetRequest.newBuilder()
-                                .setContext(context(keyspace))
-                                .setKey(InternalKeyReader.string(key))
-                                .build(),
-                        read);
-        return read.stage()
+                GetRequest.newBuilder()
+                        .setContext(context(keyspace))
+                        .setKey(Payloads.toWire(key))
+                        .build();
+        return client.call(
+                        KvGrpc.getGetMethod(),
+                        client.headersFor(keyspace),
+                        read,
+                        WRITE_MILLIS_MAX,
+                        seen -> replacing(keyspace, seen.getFirst()))
                 .thenCompose(context -> put(context, key, value))
                 .exceptionallyCompose(
                         unread ->
@@ -97,19 +87,20 @@ public final class InternalKeyWriter {
         var request =
                 PutRequest.newBuilder()
                         .setContext(context)
-                        .setKey(InternalKeyReader.string(key))
-                        .setValue(InternalKeyReader.string(value))
+                        .setKey(Payloads.toWire(key))
+                        .setValue(Payloads.toWire(value))
                         .build();
         return send(
-                channel -> {
-                    var observer = new UnaryResponseObserver<>(InternalKeyWriter::putDone);
-                    kv(context.getKeyspace(), channel).put(request, observer);
-                    return observer.stage();
-                });
-    }
-
-    private static Outcome putDone(io.quorate.v1.PutResponse response) {
-        return new Outcome.Done(response.getHeader().getRevision());
+                () ->
+                        client.call(
+                                KvGrpc.getPutMethod(),
+                                client.headersFor(context.getKeyspace()),
+                                request,
+                                WRITE_MILLIS_MAX,
+                                done ->
+                                        new Outcome.Done(
+                                                done.getFirst().getHeader().getRevision())),
+                ATTEMPTS_MAX);
     }
 
     /** Removes a key. The stage fails only if a credential or a right is missing. */
@@ -117,14 +108,17 @@ public final class InternalKeyWriter {
         var request =
                 DeleteRequest.newBuilder()
                         .setContext(context(keyspace))
-                        .setKey(InternalKeyReader.string(key))
+                        .setKey(Payloads.toWire(key))
                         .build();
         return send(
-                channel -> {
-                    var observer = new UnaryResponseObserver<>(InternalKeyWriter::deleteDone);
-                    kv(keyspace, channel).delete(request, observer);
-                    return observer.stage();
-                });
+                () ->
+                        client.call(
+                                KvGrpc.getDeleteMethod(),
+                                client.headersFor(keyspace),
+                                request,
+                                WRITE_MILLIS_MAX,
+                                done -> deleteDone(done.getFirst())),
+                ATTEMPTS_MAX);
     }
 
     private static Outcome deleteDone(io.quorate.v1.DeleteResponse response) {
@@ -132,61 +126,27 @@ public final class InternalKeyWriter {
         return new Outcome.Done(response.getHeader().getRevision());
     }
 
-    private KvGrpc.KvStub kv(String keyspace, Channel member) {
-        return KvGrpc.newStub(client.forKeyspace(keyspace, member))
-                .withDeadlineAfter(WRITE_MILLIS_MAX, TimeUnit.MILLISECONDS);
-    }
-
     private static RequestContext context(String keyspace) {
         return RequestContext.newBuilder().setKeyspace(keyspace).build();
     }
 
-    private CompletionStage<Outcome> send(Function<Channel, CompletionStage<Outcome>> call) {
-        return send(call, client.channel(), ATTEMPTS_MAX);
+    private static CompletionStage<Outcome> send(
+            Supplier<CompletionStage<Outcome>> call, int attempts) {
+        return call.get().exceptionallyCompose(failure -> refused(call, failure, attempts));
     }
 
-    private CompletionStage<Outcome> send(
-            Function<Channel, CompletionStage<Outcome>> call, Channel to, int attempts) {
-        return call.apply(to)
-                .handle(
-                        (outcome, failure) ->
-                                failure == null
-                                        ? CompletableFuture.completedStage(outcome)
-                                        : refused(call, failure, attempts))
-                .thenCompose(stage -> stage);
-    }
-
-    private CompletionStage<Outcome> refused(
-            Function<Channel, CompletionStage<Outcome>> call, Throwable failure, int attempts) {
-        Throwable thrown = failure instanceof CompletionException ? failure.getCause() : failure;
-        if (isOfAccess(thrown)) return CompletableFuture.failedStage(thrown);
-        Optional<ErrorDetail> detail = detail(thrown.getCause());
-        String leader = detail.map(said -> said.getLeader().getClientAddress()).orElse("");
-        boolean isNotDone =
-                detail.filter(said -> said.getOutcome() == OperationOutcome.NOT_DONE).isPresent();
-        if (isNotDone && Address.isValid(leader) && attempts > 1) {
-            return send(call, client.channel(leader), attempts - 1);
-        }
-        String why = thrown.getMessage();
+    private static CompletionStage<Outcome> refused(
+            Supplier<CompletionStage<Outcome>> call, Throwable failure, int attempts) {
+        if (isOfAccess(failure)) return CompletableFuture.failedStage(failure);
+        ErrorDetail detail = GrpcErrors.detailOf(failure.getCause());
+        boolean isNotDone = detail.getOutcome() == OperationOutcome.NOT_DONE;
+        if (isNotDone && detail.hasLeader() && attempts > 1) return send(call, attempts - 1);
+        String why = failure.getMessage();
         return CompletableFuture.completedStage(
                 isNotDone ? new Outcome.NotDone(why) : new Outcome.Unknown(why));
     }
 
     private static boolean isOfAccess(Throwable thrown) {
         return thrown instanceof CallFailedException failed && failed.isOfAccess();
-    }
-
-    private static Optional<ErrorDetail> detail(Throwable thrown) {
-        var status = StatusProto.fromThrowable(thrown);
-        if (status == null) return Optional.empty();
-        for (Any any : status.getDetailsList()) {
-            if (!any.is(ErrorDetail.class)) continue;
-            try {
-                return Optional.of(any.unpack(ErrorDetail.class));
-            } catch (InvalidProtocolBufferException unreadable) {
-                return Optional.empty();
-            }
-        }
-        return Optional.empty();
     }
 }

@@ -20,9 +20,6 @@ final class MemberChannels {
     /** The limit on open channels, which is more than a cluster has members. */
     private static final int CHANNELS_MAX = 32;
 
-    /** The largest response, well above a range page or a value of about 1 MiB. */
-    private static final int MESSAGE_BYTES_MAX = 8 << 20;
-
     private final EventLoopGroup loop;
     private final TlsDialler tls;
     private final ClientInterceptor clusterIdHeader;
@@ -46,7 +43,6 @@ final class MemberChannels {
     private ManagedChannel open(String address) {
         return Sockets.channelTo(loop, Address.parse(address), tls, Optional.empty())
                 .intercept(clusterIdHeader)
-                .maxInboundMessageSize(MESSAGE_BYTES_MAX)
                 .build();
     }
 

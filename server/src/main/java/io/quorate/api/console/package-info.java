@@ -1,6 +1,6 @@
 /**
- * This node as a client of the public API: for the console, and to learn which cluster it joins. It
- * must not know how calls are served.
+ * The calls of the web console: statuses, sign-ins, and reads and writes of keys. It must not know
+ * how calls are served.
  *
  * <p>Start reading at {@link io.quorate.api.console.InternalClient}.
  */

@@ -302,7 +302,7 @@ final class EtcdCall {
                 result.complete(null);
                 return;
             }
-            ErrorDetail detail = EtcdErrors.detail(failure.get());
+            ErrorDetail detail = GrpcErrors.detailOf(failure.get());
             boolean hasTime = mayRetry(waitsInItsPlace() ? System.nanoTime() : startNanos);
             if (!hasResponded && mayPass(detail) && node.first().isRemoved().getAsBoolean()) {
                 result.completeExceptionally(EtcdAvailability.TURNED_AWAY.asRuntimeException());

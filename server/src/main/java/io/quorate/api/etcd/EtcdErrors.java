@@ -9,7 +9,6 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
-import io.grpc.protobuf.StatusProto;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.memory.CallMeter;
 import io.quorate.v1.ErrorDetail;
@@ -68,7 +67,7 @@ final class EtcdErrors implements ServerInterceptor {
             CallMeter meter,
             Status status,
             Metadata trailers) {
-        ErrorDetail detail = detail(status.asRuntimeException(trailers));
+        ErrorDetail detail = GrpcErrors.detailOf(status.asRuntimeException(trailers));
         String name = method.getBareMethodName();
         // A caller with an expired token may exceed the small budget for unauthenticated calls.
         // Tell it to sign in again, not that the member is overloaded.
@@ -136,20 +135,12 @@ final class EtcdErrors implements ServerInterceptor {
                 });
     }
 
-    /** The typed detail of an error of Quorate's API; an empty detail for any other failure. */
-    static ErrorDetail detail(Throwable failure) {
-        var status = StatusProto.fromThrowable(failure);
-        return status == null || status.getDetailsCount() == 0
-                ? ErrorDetail.getDefaultInstance()
-                : GrpcErrors.detail(status);
-    }
-
     /** Replaces a failure that has this reason with a result. The supplier may throw instead. */
     static <T> CompletableFuture<T> recover(
             CompletableFuture<T> attempt, ErrorReason reason, Supplier<T> result) {
         return attempt.exceptionallyCompose(
                 why ->
-                        detail(why).getReason() == reason
+                        GrpcErrors.detailOf(why).getReason() == reason
                                 ? completedFuture(result.get())
                                 : CompletableFuture.failedFuture(why));
     }

@@ -9,6 +9,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoop;
+import io.quorate.call.GrpcErrors;
 import io.quorate.call.RejectionErrors;
 import io.quorate.core.Bytes;
 import io.quorate.core.access.Access;
@@ -87,7 +88,7 @@ final class EtcdLeases {
                 .exceptionallyCompose(
                         why ->
                                 CompletableFuture.failedFuture(
-                                        EtcdErrors.detail(why).getReason() == ErrorReason.INVALID
+                                        GrpcErrors.detailOf(why).getReason() == ErrorReason.INVALID
                                                 ? RejectionErrors.status(
                                                         new Rejection.UnknownLease(0))
                                                 : why));
@@ -130,7 +131,7 @@ final class EtcdLeases {
                         .thenCompose(lease -> describe(call, request, lease));
         return found.exceptionallyCompose(
                         why ->
-                                EtcdErrors.detail(why).getReason() == ErrorReason.LEASE_NOT_FOUND
+                                GrpcErrors.detailOf(why).getReason() == ErrorReason.LEASE_NOT_FOUND
                                         ? describeUnknown(call)
                                         : CompletableFuture.failedFuture(why))
                 .thenApply(response -> response.setID(request.getID()).build());

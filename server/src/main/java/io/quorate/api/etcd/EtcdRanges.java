@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnsafeByteOperations;
 
+import io.quorate.call.GrpcErrors;
 import io.quorate.call.memory.ResponseBudget;
 import io.quorate.etcd.Etcd;
 import io.quorate.etcd.Mvcc;
@@ -56,7 +57,7 @@ final class EtcdRanges {
                 .exceptionallyCompose(
                         why ->
                                 !query.isOfPast()
-                                                && EtcdErrors.detail(why).getReason()
+                                                && GrpcErrors.detailOf(why).getReason()
                                                         == ErrorReason.COMPACTED
                                                 && call.mayRetry(startNanos)
                                         ? readUncompacted(call, query, startNanos)

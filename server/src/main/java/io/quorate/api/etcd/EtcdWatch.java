@@ -234,7 +234,7 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
     @Override
     public void ended(Optional<StatusRuntimeException> failure) {
         StatusRuntimeException why = failure.orElseGet(EtcdError.TIMED_OUT::exception);
-        ErrorDetail detail = EtcdErrors.detail(why);
+        ErrorDetail detail = GrpcErrors.detailOf(why);
         stream.remove(this);
         switch (detail.getReason()) {
             case COMPACTED -> {

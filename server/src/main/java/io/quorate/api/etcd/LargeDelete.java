@@ -2,6 +2,7 @@ package io.quorate.api.etcd;
 
 import com.google.protobuf.ByteString;
 
+import io.quorate.call.GrpcErrors;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.DeleteResponse;
@@ -38,7 +39,7 @@ final class LargeDelete {
     }
 
     static boolean isTooLarge(Throwable failure) {
-        return EtcdErrors.detail(failure).getReason() == ErrorReason.TOO_LARGE;
+        return GrpcErrors.detailOf(failure).getReason() == ErrorReason.TOO_LARGE;
     }
 
     static CompletableFuture<DeleteResponse> run(EtcdCall call, KeyRange range) {
@@ -49,7 +50,7 @@ final class LargeDelete {
                 .exceptionallyCompose(
                         why ->
                                 isTooLarge(why)
-                                                || EtcdErrors.detail(why).getReason()
+                                                || GrpcErrors.detailOf(why).getReason()
                                                         == ErrorReason.NO_SPACE
                                         ? inParts(call, range)
                                         : CompletableFuture.failedFuture(why));

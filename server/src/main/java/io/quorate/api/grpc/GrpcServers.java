@@ -412,6 +412,11 @@ public final class GrpcServers {
         return root.orElseThrow();
     }
 
+    /** Starts the calls of the console. Any thread may ask for it. */
+    public LocalClient localClient() {
+        return localClient;
+    }
+
     /** The number of refused connections of clients and peers. */
     public long connectionsRefused() {
         return clientConnections.refused() + peerConnections.refused();

@@ -14,6 +14,7 @@ import io.grpc.stub.StreamObserver;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.quorate.api.group.ServiceFixture;
 import io.quorate.auth.RightsSync;
+import io.quorate.call.GrpcErrors;
 import io.quorate.core.engine.EngineStatus;
 import io.quorate.core.engine.Members;
 import io.quorate.etcd.Etcd;
@@ -131,7 +132,7 @@ final class EtcdCallTest {
         counts = 0;
         var past = new EtcdRanges().range(call, range.setRevision(5).build());
         loop.runPendingTasks();
-        assertEquals(ErrorReason.COMPACTED, EtcdErrors.detail(past.exceptionNow()).getReason());
+        assertEquals(ErrorReason.COMPACTED, GrpcErrors.detailOf(past.exceptionNow()).getReason());
     }
 
     private void turn(Optional<Failure> failure) {

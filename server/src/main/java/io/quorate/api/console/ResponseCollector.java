@@ -1,0 +1,74 @@
+package io.quorate.api.console;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
+import io.netty.channel.EventLoopGroup;
+import io.quorate.api.LocalCall;
+import io.quorate.call.CallFailedException;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/** Collects the responses of one call, and completes a stage on the console's loop. */
+final class ResponseCollector<A, T> implements LocalCall.Caller<A>, StreamObserver<A> {
+
+    private final EventLoopGroup loop;
+    private final Function<List<A>, T> decode;
+    private final List<A> responses = new ArrayList<>();
+    private final CompletableFuture<T> result = new CompletableFuture<>();
+
+    ResponseCollector(EventLoopGroup loop, Function<List<A>, T> decode) {
+        this.loop = loop;
+        this.decode = decode;
+    }
+
+    CompletionStage<T> stage() {
+        return result;
+    }
+
+    /** Fails the stage at the call's deadline, even if the node's loop hangs. */
+    void failAfter(long nanos) {
+        var timer =
+                loop.schedule(
+                        () -> onError(Status.DEADLINE_EXCEEDED.asRuntimeException()),
+                        nanos,
+                        TimeUnit.NANOSECONDS);
+        var _ = result.whenComplete((_, _) -> timer.cancel(false));
+    }
+
+    @Override
+    public void received(A response) {
+        responses.add(response);
+    }
+
+    @Override
+    public void ended(Optional<StatusRuntimeException> failure) {
+        try {
+            loop.execute(() -> failure.ifPresentOrElse(this::onError, this::onCompleted));
+        } catch (RejectedExecutionException stopped) {
+            if (!loop.isShuttingDown()) throw stopped;
+        }
+    }
+
+    @Override
+    public void onNext(A response) {
+        received(response);
+    }
+
+    @Override
+    public void onError(Throwable cause) {
+        result.completeExceptionally(new CallFailedException(cause));
+    }
+
+    @Override
+    public void onCompleted() {
+        result.complete(decode.apply(responses));
+    }
+}
