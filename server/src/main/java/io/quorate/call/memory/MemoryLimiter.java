@@ -1,6 +1,6 @@
 package io.quorate.call.memory;
 
-import com.google.protobuf.MessageLite;
+import com.google.protobuf.Message;
 
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
@@ -12,21 +12,15 @@ import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.quorate.call.GrpcErrors;
-import io.quorate.etcd.Etcd;
 import io.quorate.replica.api.Failure;
 import io.quorate.transport.Responses;
-import io.quorate.v1.CampaignResponse;
-import io.quorate.v1.ChangeResponse;
-import io.quorate.v1.DeleteResponse;
 import io.quorate.v1.ErrorDetail;
 import io.quorate.v1.ErrorReason;
-import io.quorate.v1.LockResponse;
 import io.quorate.v1.OperationOutcome;
-import io.quorate.v1.PutResponse;
 import io.quorate.v1.ResponseHeader;
-import io.quorate.v1.TxnResponse;
 
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Sheds load under overload. If memory is short, it refuses a request before anything handles it,
@@ -38,6 +32,35 @@ public final class MemoryLimiter implements ServerInterceptor {
     public static final Failure TOO_MANY_REQUESTS = new Failure.Overloaded("bytes of requests");
     private static final Failure TOO_MANY_CALLS = new Failure.Overloaded("calls");
     public static final Failure TOO_MANY_RESPONSES = new Failure.Overloaded("bytes of answers");
+
+    /**
+     * The methods of either API that change no data. A call of any other method is reported as done
+     * if its response is dropped, because its client would otherwise repeat a write.
+     */
+    private static final Set<String> READS =
+            Set.of(
+                    "Get",
+                    "Range",
+                    "List",
+                    "Describe",
+                    "Status",
+                    "TimeToLive",
+                    "Leader",
+                    "Compare",
+                    "Check",
+                    "CheckChange",
+                    "CheckStop",
+                    "Repair",
+                    "SignIn",
+                    "TakeSnapshot",
+                    "ReadSnapshot",
+                    "LeaseTimeToLive",
+                    "LeaseLeases",
+                    "MemberList",
+                    "UserGet",
+                    "UserList",
+                    "RoleGet",
+                    "RoleList");
 
     private final CallMemory memory;
     private final GrpcErrors failures;
@@ -125,12 +148,12 @@ public final class MemoryLimiter implements ServerInterceptor {
             if (isRefused) return;
             if (!getMethodDescriptor().getType().serverSendsOneMessage()) {
                 super.sendMessage(response);
-            } else if (response instanceof MessageLite message
+            } else if (response instanceof Message message
                     && !memory.responses().hasCapacityFor(message)) {
                 end(
-                        receipt(response)
-                                .map(MemoryLimiter::responseDropped)
-                                .orElseGet(() -> failures.of(TOO_MANY_RESPONSES)));
+                        READS.contains(getMethodDescriptor().getBareMethodName())
+                                ? failures.of(TOO_MANY_RESPONSES)
+                                : responseDropped(receipt(message)));
             } else {
                 unaryResponse = Optional.of(response);
             }
@@ -153,19 +176,12 @@ public final class MemoryLimiter implements ServerInterceptor {
         }
     }
 
-    /** The header of a response that reports a write; empty for any other response. */
-    private static Optional<ResponseHeader> receipt(Object response) {
-        return switch (response) {
-            case PutResponse put -> Optional.of(put.getHeader());
-            case DeleteResponse delete -> Optional.of(delete.getHeader());
-            case TxnResponse txn -> Optional.of(txn.getHeader());
-            case LockResponse lock -> Optional.of(lock.getHeader());
-            case CampaignResponse campaign -> Optional.of(campaign.getHeader());
-            case ChangeResponse members -> Optional.of(members.getHeader());
-            case Etcd.PutResponse _, Etcd.DeleteRangeResponse _, Etcd.TxnResponse _ ->
-                    Optional.of(ResponseHeader.getDefaultInstance());
-            default -> Optional.empty();
-        };
+    /** The header of a response of Quorate's API; the default one for any other response. */
+    private static ResponseHeader receipt(Message response) {
+        var field = response.getDescriptorForType().findFieldByName("header");
+        return field != null && response.getField(field) instanceof ResponseHeader header
+                ? header
+                : ResponseHeader.getDefaultInstance();
     }
 
     private static StatusRuntimeException responseDropped(ResponseHeader receipt) {

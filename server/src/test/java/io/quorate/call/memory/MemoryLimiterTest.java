@@ -20,22 +20,31 @@ import io.grpc.stub.StreamObserver;
 import io.quorate.call.GrpcErrors;
 import io.quorate.peer.PeerDirectory;
 import io.quorate.transport.RecordingServerCall;
+import io.quorate.transport.Responses;
 import io.quorate.v1.ErrorDetail;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.Fence;
+import io.quorate.v1.GetRequest;
+import io.quorate.v1.GetResponse;
 import io.quorate.v1.KeepLeaseRequest;
+import io.quorate.v1.KvGrpc;
 import io.quorate.v1.LeaseResponse;
 import io.quorate.v1.LeasesGrpc;
 import io.quorate.v1.LockRequest;
 import io.quorate.v1.LockResponse;
 import io.quorate.v1.LocksGrpc;
+import io.quorate.v1.MultiTxnRequest;
+import io.quorate.v1.MultiTxnResponse;
 import io.quorate.v1.OperationOutcome;
 import io.quorate.v1.PutResponse;
 import io.quorate.v1.ResponseHeader;
+import io.quorate.v1.UpdateRequest;
+import io.quorate.v1.UpdateResponse;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -65,6 +74,7 @@ final class MemoryLimiterTest {
                         .addStreamTracerFactory(CallMeter.factory(memory, Runnable::run))
                         .intercept(new MemoryLimiter(memory, new GrpcErrors(new PeerDirectory())))
                         .addService(new Keeper())
+                        .addService(new LargeResponses())
                         .addService(RequestMarshaller.useIn(new Locker().bindService()))
                         .build()
                         .start();
@@ -193,6 +203,51 @@ final class MemoryLimiterTest {
     private static <Q, A> ServerCall.Listener<Q> refuse(ServerCall<Q, A> call, Metadata headers) {
         call.close(Status.FAILED_PRECONDITION, headers);
         return new ServerCall.Listener<>() {};
+    }
+
+    /** Answers with a header that is too large to be sent without a budget. */
+    private static final class LargeResponses extends KvGrpc.KvImplBase {
+
+        private static final ResponseHeader HEADER =
+                ResponseHeader.newBuilder()
+                        .setRevision(7)
+                        .setSessionToken(
+                                ByteString.copyFrom(new byte[2 * ResponseBudget.SMALL_BYTES_MAX]))
+                        .build();
+
+        @Override
+        public void get(GetRequest request, StreamObserver<GetResponse> responses) {
+            Responses.send(responses, GetResponse.newBuilder().setHeader(HEADER).build());
+        }
+
+        @Override
+        public void update(UpdateRequest request, StreamObserver<UpdateResponse> responses) {
+            Responses.send(responses, UpdateResponse.newBuilder().setHeader(HEADER).build());
+        }
+
+        @Override
+        public void multiTxn(MultiTxnRequest request, StreamObserver<MultiTxnResponse> responses) {
+            Responses.send(responses, MultiTxnResponse.newBuilder().setHeader(HEADER).build());
+        }
+    }
+
+    @Test
+    void onlyAReadIsReportedAsNotDoneWhenItsResponseIsDropped() {
+        memory.responses().pending(64 << 20);
+        var kv = KvGrpc.newBlockingStub(channel);
+
+        assertEquals(
+                OperationOutcome.NOT_DONE, outcome(() -> kv.get(GetRequest.getDefaultInstance())));
+        assertEquals(
+                OperationOutcome.DONE,
+                outcome(() -> kv.update(UpdateRequest.getDefaultInstance())));
+        assertEquals(
+                OperationOutcome.DONE,
+                outcome(() -> kv.multiTxn(MultiTxnRequest.getDefaultInstance())));
+    }
+
+    private static OperationOutcome outcome(Executable call) {
+        return GrpcErrors.detailOf(assertThrows(StatusRuntimeException.class, call)).getOutcome();
     }
 
     private StreamObserver<KeepLeaseRequest> open() {
