@@ -82,7 +82,7 @@ final class PromotionPhase {
     private final List<SimulatedHost> standbys = new ArrayList<>();
     private final List<SimulatedHost> others = new ArrayList<>();
     private boolean isFenced;
-    private long retryNanos;
+    private final RetryTimer retries;
 
     PromotionPhase(
             SimulatedGroups groups,
@@ -95,6 +95,7 @@ final class PromotionPhase {
         this.txns = txns;
         plan = groups.standby().orElseThrow();
         world = groups.first().world();
+        retries = new RetryTimer(world, PROBE_NANOS);
         waiter = new ProgressWaiter(groups.first(), cluster);
         random = world.randomness().of("promotion");
         check = new PromotionCheck(groups, cluster);
@@ -285,7 +286,7 @@ final class PromotionPhase {
             waiter.until(
                     "a promoted site that writes in " + group,
                     () -> {
-                        if (isTimeToAsk())
+                        if (retries.tryAcquire())
                             hosts.forEach(host -> host.propose(group, PUT, () -> isDone.set(true)));
                         return isDone.get() || hasEnded(hosts, group);
                     });
@@ -321,12 +322,6 @@ final class PromotionPhase {
                                         its.epoch() == check.epoch()
                                                 && its.txns().isIdle()
                                                 && its.digest().equals(states.getFirst().digest()));
-    }
-
-    private boolean isTimeToAsk() {
-        if (world.nowNanos() < retryNanos) return false;
-        retryNanos = world.nowNanos() + PROBE_NANOS;
-        return true;
     }
 
     /**
@@ -383,7 +378,7 @@ final class PromotionPhase {
         waiter.until(
                 "a new member at the promoted site",
                 () -> {
-                    if (isTimeToAsk())
+                    if (retries.tryAcquire())
                         members.forEach(
                                 host ->
                                         host.ask(

@@ -44,7 +44,7 @@ final class ReturningClients {
     private final ProgressWaiter waiter;
     private final List<SimulatedHost> hosts;
     private final CommittedHistory old;
-    private long retryNanos;
+    private final RetryTimer retries;
 
     /**
      * @param hosts the members of the new history
@@ -54,6 +54,7 @@ final class ReturningClients {
         this.hosts = hosts;
         world = waiter.group().world();
         old = world.history();
+        retries = new RetryTimer(world, RETRY_NANOS);
     }
 
     /**
@@ -197,9 +198,8 @@ final class ReturningClients {
                 what,
                 () -> {
                     if (isAnswered.getAsBoolean()) return true;
-                    if (world.nowNanos() < retryNanos) return false;
-                    retryNanos = world.nowNanos() + RETRY_NANOS;
-                    hosts.forEach(host -> host.ask(GroupId.FIRST, request.get()));
+                    if (retries.tryAcquire())
+                        hosts.forEach(host -> host.ask(GroupId.FIRST, request.get()));
                     return false;
                 });
     }

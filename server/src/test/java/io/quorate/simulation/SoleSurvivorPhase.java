@@ -64,12 +64,13 @@ public final class SoleSurvivorPhase {
     /** The entries that the survivor has applied alone. */
     private final Map<GroupId, NavigableMap<Long, Entry>> applied = new TreeMap<>();
 
-    private long retryNanos;
+    private final RetryTimer retries;
 
     SoleSurvivorPhase(SimulatedGroups groups, SimulatedCluster cluster) {
         this.groups = groups;
         this.cluster = cluster;
         world = groups.first().world();
+        retries = new RetryTimer(world, RETRY_NANOS);
         waiter = new ProgressWaiter(groups.first(), cluster);
         random = world.randomness().of("survival");
     }
@@ -144,7 +145,10 @@ public final class SoleSurvivorPhase {
             new ReturningClients(waiter, List.of(survivor)).verify(cut(first));
     }
 
-    /** A log that may end in entries which the others have replaced has no such place. */
+    /**
+     * The last entry of the old history that the survivor has. If its log may end in entries that
+     * the others have replaced, that is unknown, and the whole history counts as kept.
+     */
     private long cut(EngineStatus shown) {
         CommittedHistory history = world.history();
         boolean isPrefix =
@@ -258,7 +262,8 @@ public final class SoleSurvivorPhase {
         waiter.until(
                 "a sole survivor that writes in " + group.id(),
                 () -> {
-                    if (isTimeToAsk()) survivor.propose(group.id(), put, () -> isDone.set(true));
+                    if (retries.tryAcquire())
+                        survivor.propose(group.id(), put, () -> isDone.set(true));
                     return isDone.get() || survivor.replica(group.id()).isEmpty();
                 });
     }
@@ -277,12 +282,6 @@ public final class SoleSurvivorPhase {
                                                                 == first.accounts().version()));
     }
 
-    private boolean isTimeToAsk() {
-        if (world.nowNanos() < retryNanos) return false;
-        retryNanos = world.nowNanos() + RETRY_NANOS;
-        return true;
-    }
-
     /** A replica that serves gives up the others by itself. Any other node needs the operator. */
     private void requireService(SimulatedHost survivor, SimulatedRing ring) {
         Supplier<Optional<Ring>> now =
@@ -291,7 +290,7 @@ public final class SoleSurvivorPhase {
         waiter.until(
                 "a sole survivor that holds ring " + ring.id() + " alone",
                 () -> {
-                    if (!isComplete && isTimeToAsk())
+                    if (!isComplete && retries.tryAcquire())
                         now.get().ifPresent(its -> ring.giveUp(survivor, its, _ -> true));
                     return now.get()
                             .map(its -> its.matchesVoters(List.of(survivor.id())))
