@@ -6,7 +6,7 @@ usage() {
     cat <<'TEXT'
 Usage: playground.sh [--fresh] [--detach] [--relay | --tls] [--port P]
        playground.sh --status | --stop  [--port P]
-       playground.sh --end N | --start N | --pause N | --resume N  [--port P]
+       playground.sh --end N | --kill N | --start N | --pause N | --resume N  [--port P]
        playground.sh --isolate N | --cut N M | --heal  [--port P]
 
 Starts a cluster of three nodes on this machine and runs it until Ctrl-C. In a source tree
@@ -17,6 +17,7 @@ running nodes alone, so you can also use it to restart a node that you killed.
   --status   show which nodes run, and which of them leads
   --stop     end the nodes
   --end N    end node N, 1 to 3; --start N starts it again
+  --kill N   end node N at once, with SIGKILL
   --pause N  freeze node N; --resume N continues it
   --relay    connect the nodes through a proxy, which is slower but can partition them:
              --isolate N cuts node N off from both others, --cut N M cuts one link, and
@@ -63,7 +64,7 @@ while (($#)); do
                 fail "--cut takes two nodes, such as 1 2"
             shift 2
             ;;
-        --end | --start | --pause | --resume | --isolate)
+        --end | --kill | --start | --pause | --resume | --isolate)
             action=${1#--} node=${2-}
             [[ $node =~ ^[123]$ ]] || fail "$1 takes a node: 1, 2 or 3"
             shift
@@ -376,6 +377,7 @@ case $action in
         stop_nodes "$node"
         exit
         ;;
+    kill) signal_node KILL "$node" && stop_nodes "$node"; exit ;;
     pause) signal_node STOP "$node" && exit ;;
     resume) signal_node CONT "$node" && exit ;;
     isolate) partition "$node" "${nodes[@]}"; exit ;;

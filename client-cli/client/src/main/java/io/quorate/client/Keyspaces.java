@@ -24,6 +24,7 @@ import io.quorate.v1.Replication;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -78,11 +79,24 @@ public final class Keyspaces {
      */
     public KeyspaceResult createQuorum(
             String name, KeyspaceLimits limits, QuorumSettings settings) {
+        return createQuorum(name, limits, settings, List.of());
+    }
+
+    /**
+     * Creates a leaderless keyspace on the given members. {@link #alter} moves it later.
+     *
+     * @param replicas the ids of voting members, as many as the settings have copies, if they name
+     *     that number; empty: the cluster chooses
+     * @throws DoneException if the keyspace was created, but no member served it in time
+     */
+    public KeyspaceResult createQuorum(
+            String name, KeyspaceLimits limits, QuorumSettings settings, List<String> replicas) {
         long deadline = System.nanoTime() + client.options().timeoutNanos();
         var request =
                 creation(name, limits).toBuilder()
                         .setReplication(Replication.QUORUM)
                         .setQuorum(QuorumWire.settings(settings))
+                        .addAllReplicas(replicas)
                         .build();
         KeyspaceResult made = created(KeyspacesGrpc.getCreateMethod(), request);
         // An older server ignores the data type, so undo the creation if the type is wrong.
@@ -93,6 +107,14 @@ public final class Keyspaces {
             delete(name);
             throw KvException.notDone(
                     Reason.UNSUPPORTED, "this cluster's release has no counters or sets");
+        }
+        // An older leader also ignores the replicas.
+        List<String> placed = made.keyspace().ring().map(Ring::replicas).orElse(replicas);
+        if (!replicas.isEmpty() && !Set.copyOf(placed).equals(Set.copyOf(replicas))) {
+            delete(name);
+            throw KvException.notDone(
+                    Reason.UNSUPPORTED,
+                    "this cluster's release cannot create a keyspace on given members");
         }
         return onceServed(made, deadline);
     }

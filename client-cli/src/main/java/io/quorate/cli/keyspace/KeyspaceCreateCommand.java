@@ -14,6 +14,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
+import java.util.List;
 
 @Command(
         name = "create",
@@ -24,6 +25,7 @@ import java.io.IOException;
             "  kvctl keyspace create orders --max-keys 100000",
             "  kvctl keyspace create events --group new",
             "  kvctl keyspace create carts --replication quorum --copies 3 --r 2 --w 2",
+            "  kvctl keyspace create carts --replication quorum --replicas n1,n2",
             "  kvctl keyspace create views --replication quorum --conflict counter"
         })
 final class KeyspaceCreateCommand extends Subcommand {
@@ -47,6 +49,14 @@ final class KeyspaceCreateCommand extends Subcommand {
     private Replication replication;
 
     @Mixin private RingOptions ring;
+
+    @Option(
+            names = "--replicas",
+            paramLabel = "ID",
+            split = ",",
+            description =
+                    "With quorum: the members that hold the keys. Default: the cluster chooses")
+    private List<String> replicas = List.of();
 
     @Option(
             names = "--group",
@@ -76,9 +86,15 @@ final class KeyspaceCreateCommand extends Subcommand {
     private KeyspaceResult create(Keyspaces keyspaces) {
         if (replication == Replication.quorum) {
             rejectOptions("with '--replication quorum'", "--group", "--engine");
-            return keyspaces.createQuorum(name, options.limits(), ring.settings());
+            return keyspaces.createQuorum(name, options.limits(), ring.settings(), replicas);
         }
-        rejectOptions("without '--replication quorum'", "--copies", "--r", "--w", "--conflict");
+        rejectOptions(
+                "without '--replication quorum'",
+                "--copies",
+                "--r",
+                "--w",
+                "--conflict",
+                "--replicas");
         if (group.equals("new")) return keyspaces.createInNewGroup(name, options.limits(), engine);
         if (!group.equals("1")) throw usageError("--group must be 1 or new, not " + group);
         rejectOptions("without '--group new'", "--engine");

@@ -139,7 +139,8 @@ final class KeyspacesService extends KeyspacesGrpc.KeyspacesImplBase {
     }
 
     private static Keyspace.Replication replication(CreateKeyspaceRequest request) {
-        if (request.hasQuorum() && request.getReplication() != Replication.QUORUM) {
+        boolean describesRing = request.hasQuorum() || request.getReplicasCount() > 0;
+        if (describesRing && request.getReplication() != Replication.QUORUM) {
             throw onlyForRings();
         }
         return switch (request.getReplication()) {

@@ -44,10 +44,10 @@ public final class RingRequests {
         QuorumSettings requested = request.getQuorum();
         RingSettings.Conflict conflict = conflict(requested);
         if (conflict.isDataType()) requireNewVersion.accept("a keyspace of counters or sets");
-        int copies =
-                requested.hasCopies()
-                        ? requested.getCopies()
-                        : Math.min(COPIES_DEFAULT, cluster.voters().size());
+        List<String> names = request.getReplicasList();
+        int usual =
+                names.isEmpty() ? Math.min(COPIES_DEFAULT, cluster.voters().size()) : names.size();
+        int copies = requested.hasCopies() ? requested.getCopies() : usual;
         int majority = RingSettings.majority(copies);
         byte[] secret = new byte[Ring.SECRET_BYTES];
         new SecureRandom().nextBytes(secret);
@@ -58,8 +58,9 @@ public final class RingRequests {
                             requested.hasR() ? requested.getR() : majority,
                             requested.hasW() ? requested.getW() : majority,
                             conflict);
-            return new Route.OnRing(
-                    Ring.create(settings, Bytes.wrap(secret), cluster.voters(), zones));
+            Collection<NodeId> candidates =
+                    names.isEmpty() ? cluster.voters() : named(names, copies, cluster.voters());
+            return new Route.OnRing(Ring.create(settings, Bytes.wrap(secret), candidates, zones));
         } catch (IllegalArgumentException outOfRange) {
             throw GrpcErrors.invalid(outOfRange.getMessage());
         }
@@ -115,7 +116,7 @@ public final class RingRequests {
             Ring.requireMembers(copies, voters);
             List<NodeId> replicas =
                     named > 0
-                            ? named(request, copies, voters)
+                            ? named(request.getReplicasList(), copies, voters)
                             : chosen(ring, copies, voters, zones, isUp);
             long newcomers =
                     replicas.stream().filter(node -> !ring.replicas().contains(node)).count();
@@ -151,13 +152,10 @@ public final class RingRequests {
         return next;
     }
 
-    private static List<NodeId> named(
-            AlterKeyspaceRequest request, int copies, Collection<NodeId> voters) {
+    private static List<NodeId> named(List<String> names, int copies, Collection<NodeId> voters) {
         List<NodeId> replicas =
-                voters.stream()
-                        .filter(voter -> request.getReplicasList().contains(voter.name()))
-                        .toList();
-        if (replicas.size() != copies || request.getReplicasCount() != copies)
+                voters.stream().filter(voter -> names.contains(voter.name())).toList();
+        if (replicas.size() != copies || names.size() != copies)
             throw GrpcErrors.invalid(
                     "the replicas must be "
                             + copies

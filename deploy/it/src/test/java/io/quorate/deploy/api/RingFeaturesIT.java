@@ -115,6 +115,18 @@ class RingFeaturesIT {
     }
 
     @Test
+    void aKeyspaceIsCreatedOnTheNamedMembersWhateverTheirZones() {
+        create("pinned", "--replicas n3,n1").put(Bytes.utf8("k"), Bytes.EMPTY);
+        assertEquals(List.of("n1", "n3"), ring("pinned").replicas().stream().sorted().toList());
+
+        for (String wrong : List.of("n1,n9", "n1,n1", "n1,n2 --copies 3"))
+            assertRefused(
+                    "keyspace create wrong --replication quorum --replicas " + wrong, "INVALID");
+        kvctl(2, "keyspace create wrong --replicas n1");
+        assertEquals(2, client.keyspaces().list().keyspaces().size());
+    }
+
+    @Test
     void wrongRequestsAreRefusedWithTheirReasons() {
         create("counts", "--conflict counter --max-keys 1 --w 3");
         KvClient carts = create("carts", "--conflict set");
