@@ -5,8 +5,8 @@ import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
+import io.quorate.call.ApiError;
 import io.quorate.call.GrpcErrors;
-import io.quorate.v1.ErrorReason;
 import io.quorate.v1.LeaderHint;
 import io.quorate.wire.ClusterHeader;
 import io.quorate.wire.EpochHeader;
@@ -63,17 +63,14 @@ public record HeaderChecks(
         return GrpcErrors.status(
                 Code.UNAVAILABLE,
                 "this member has just stood still for longer than the call's timeout; not done",
-                GrpcErrors.notDone(ErrorReason.OVERLOADED)
-                        .setRetryAfterMs(GrpcErrors.RETRY_AFTER_MS));
+                ApiError.OVERLOADED.detail());
     }
 
     private StatusRuntimeException wrongCluster(String requested) {
         String echoed = requested.substring(0, Math.min(ECHOED_CHARS_MAX, requested.length()));
-        return GrpcErrors.status(
-                Code.FAILED_PRECONDITION,
+        return ApiError.WRONG_CLUSTER.exception(
                 "this is cluster %s, and the request is meant for cluster %s; not done"
                         .formatted(ClusterHeader.text(clusterId), echoed),
-                GrpcErrors.notDone(ErrorReason.WRONG_CLUSTER)
-                        .setLeader(LeaderHint.newBuilder().setClusterId(clusterId)));
+                detail -> detail.setLeader(LeaderHint.newBuilder().setClusterId(clusterId)));
     }
 }

@@ -124,7 +124,7 @@ public final class PageAuthorizer {
         }
 
         private void refuse(StatusRuntimeException why) {
-            ErrorReason reason = GrpcErrors.detail(GrpcErrors.rpc(why)).getReason();
+            ErrorReason reason = GrpcErrors.detail(why).getReason();
             CallListener.Refusal.ofCode(why.getStatus().getCode().name())
                     .ifPresent(node.calls()::refused);
             node.audit()

@@ -6,9 +6,6 @@ import io.grpc.StatusRuntimeException;
 import io.quorate.core.access.Access;
 import io.quorate.core.access.AccountRefusal;
 import io.quorate.core.command.Rejection;
-import io.quorate.v1.ErrorDetail;
-import io.quorate.v1.ErrorReason;
-import io.quorate.v1.OperationOutcome;
 
 /** Translates refusals that concern users to gRPC statuses. None says whether a keyspace exists. */
 public final class AccessErrors {
@@ -22,19 +19,14 @@ public final class AccessErrors {
     /** The status for any decision but {@link Access#ALLOWED}. */
     public static StatusRuntimeException of(Access refused) {
         return refused == Access.DENIED
-                ? GrpcErrors.status(
-                        Code.PERMISSION_DENIED,
-                        "permission denied; not done",
-                        GrpcErrors.notDone(ErrorReason.PERMISSION_DENIED))
-                : unauthenticated("this needs a valid token, API key or user's certificate");
+                ? ApiError.PERMISSION_DENIED.notDone("permission denied")
+                : ApiError.UNAUTHENTICATED.notDone(
+                        "this needs a valid token, API key or user's certificate");
     }
 
     /** The error for a caller at the peer port that is not a member, or not any more. */
     public static StatusRuntimeException notMember() {
-        return GrpcErrors.status(
-                Code.PERMISSION_DENIED,
-                NOT_MEMBER,
-                GrpcErrors.notDone(ErrorReason.PERMISSION_DENIED));
+        return ApiError.PERMISSION_DENIED.exception(NOT_MEMBER);
     }
 
     /** Whether a status refuses this node as a non-member, rather than the forwarded user. */
@@ -44,23 +36,14 @@ public final class AccessErrors {
     }
 
     public static StatusRuntimeException wrongPassword() {
-        return unauthenticated("wrong user name or password");
-    }
-
-    private static StatusRuntimeException unauthenticated(String why) {
-        return GrpcErrors.status(
-                Code.UNAUTHENTICATED,
-                why + "; not done",
-                GrpcErrors.notDone(ErrorReason.UNAUTHENTICATED));
+        return ApiError.UNAUTHENTICATED.notDone("wrong user name or password");
     }
 
     /** The error when this member cannot confirm that its users and rights are current. */
     public static StatusRuntimeException notConfirmed() {
-        return GrpcErrors.status(
-                Code.UNAVAILABLE,
+        return ApiError.NOT_CONFIRMED.notDone(
                 "no majority of group 1 has confirmed the users"
-                        + " and rights that this member knows; not done",
-                GrpcErrors.notDone(ErrorReason.NOT_CONFIRMED));
+                        + " and rights that this member knows");
     }
 
     /** The error for a call that must be audited while the audit log cannot be written. */
@@ -68,23 +51,18 @@ public final class AccessErrors {
         return GrpcErrors.status(
                 Code.UNAVAILABLE,
                 "this member cannot write its audit log; not done",
-                GrpcErrors.notDone(ErrorReason.OVERLOADED).setRetryAfterMs(AUDIT_RETRY_AFTER_MS));
+                ApiError.OVERLOADED.detail().setRetryAfterMs(AUDIT_RETRY_AFTER_MS));
     }
 
     /** The error when a limit on credential checks, or a per-user limit, is reached. */
     public static StatusRuntimeException tooMany(String what, long retryAfterMs) {
-        return GrpcErrors.status(
-                Code.RESOURCE_EXHAUSTED,
-                "too many " + what + "; not done",
-                GrpcErrors.notDone(ErrorReason.OVERLOADED).setRetryAfterMs(retryAfterMs));
+        return ApiError.OVERLOADED.exception(
+                "too many " + what + "; not done", detail -> detail.setRetryAfterMs(retryAfterMs));
     }
 
     public static StatusRuntimeException usersRequired() {
-        return GrpcErrors.status(
-                Code.FAILED_PRECONDITION,
-                "this member has --require-users, and users are off:"
-                        + " run 'kvctl auth enable'; not done",
-                GrpcErrors.notDone(ErrorReason.USERS_OFF));
+        return ApiError.USERS_OFF.notDone(
+                "this member has --require-users, and users are off: run 'kvctl auth enable'");
     }
 
     static StatusRuntimeException of(Rejection.OfUsers rejection) {
@@ -92,33 +70,20 @@ public final class AccessErrors {
             case Rejection.Forbidden(Access why) -> of(why);
             case Rejection.AccountsUnchanged(AccountRefusal why) -> of(why);
             case Rejection.ResponseWithheld() ->
-                    GrpcErrors.status(
-                            Code.OUT_OF_RANGE,
+                    ApiError.ANSWER_NOT_KEPT.exception(
                             "the write was done before, and the user"
-                                    + " has since lost a right that it needs",
-                            ErrorDetail.newBuilder()
-                                    .setReason(ErrorReason.ANSWER_NOT_KEPT)
-                                    .setOutcome(OperationOutcome.DONE));
+                                    + " has since lost a right that it needs");
         };
     }
 
     public static StatusRuntimeException of(AccountRefusal refusal) {
-        String why = refusal.why() + "; not done";
-        return switch (refusal.kind()) {
-            case USERS_OFF ->
-                    GrpcErrors.status(
-                            Code.FAILED_PRECONDITION,
-                            why,
-                            GrpcErrors.notDone(ErrorReason.USERS_OFF));
-            case NOT_FOUND ->
-                    GrpcErrors.status(
-                            Code.NOT_FOUND, why, GrpcErrors.notDone(ErrorReason.ACCOUNT_NOT_FOUND));
-            case EXISTS ->
-                    GrpcErrors.status(
-                            Code.ALREADY_EXISTS,
-                            why,
-                            GrpcErrors.notDone(ErrorReason.ACCOUNT_EXISTS));
-            case INVALID -> GrpcErrors.invalid(why);
-        };
+        ApiError error =
+                switch (refusal.kind()) {
+                    case USERS_OFF -> ApiError.USERS_OFF;
+                    case NOT_FOUND -> ApiError.ACCOUNT_NOT_FOUND;
+                    case EXISTS -> ApiError.ACCOUNT_EXISTS;
+                    case INVALID -> ApiError.INVALID;
+                };
+        return error.notDone(refusal.why());
     }
 }

@@ -42,9 +42,6 @@ public final class GrpcErrors {
     /** The longest message of a status, because headers have only 8 KiB. */
     private static final int MESSAGE_CHARACTERS_MAX = 400;
 
-    /** The retry delay while states diverge. A comparison or two settles most divergences. */
-    private static final long DIVERGED_RETRY_AFTER_MS = 500;
-
     private final PeerDirectory directory;
     private final GroupId group;
     private final String ofGroup;
@@ -74,184 +71,122 @@ public final class GrpcErrors {
         return switch (failure) {
             case Failure.NotLeader notLeader -> notLeader(notLeader.leader());
             case Failure.Overloaded overloaded ->
-                    status(
-                            Code.RESOURCE_EXHAUSTED,
+                    ApiError.OVERLOADED.exception(
                             overloaded.equals(Failure.Overloaded.BACKUP)
                                     ? "transactions across groups pause for a backup; not done"
-                                    : overloaded(overloaded.queue()),
-                            notDone(ErrorReason.OVERLOADED).setRetryAfterMs(RETRY_AFTER_MS));
+                                    : overloaded(overloaded.queue()));
             case Failure.OutOfOrder _ ->
                     status(
                             Code.ABORTED,
                             "an earlier operation, which has to take effect first, was not done;"
                                     + " not done",
-                            notDone(ErrorReason.OVERLOADED).setRetryAfterMs(RETRY_AFTER_MS));
+                            ApiError.OVERLOADED.detail());
             case Failure.KeyLocked _ -> keyLocked();
             case Failure.NoState _ ->
-                    status(
-                            Code.UNAVAILABLE,
+                    ApiError.BEHIND.notDone(
                             "this member has no data yet, and waits for the others to send or"
-                                    + " confirm it; not done",
-                            behind(Optional.empty()));
+                                    + " confirm it");
             case Failure.DiskStalled _ ->
-                    status(
-                            Code.UNAVAILABLE,
-                            "this member's disk hangs, so it cannot catch up; not done",
-                            notDone(ErrorReason.NOT_CONFIRMED));
+                    ApiError.NOT_CONFIRMED.notDone(
+                            "this member's disk hangs, so it cannot catch up");
             case Failure.VersionTooOld _ ->
-                    status(
-                            Code.UNAVAILABLE,
+                    ApiError.NOT_CONFIRMED.exception(
                             "bulk deletes, writes of more than 1 MiB and leases of more than 30"
                                     + " days need cluster version "
                                     + ClusterVersion.WITH_HIGHER_LIMITS
                                     + ": finish the upgrade; not done",
-                            notDone(ErrorReason.NOT_CONFIRMED).setRetryAfterMs(RETRY_AFTER_MS));
+                            detail -> detail.setRetryAfterMs(RETRY_AFTER_MS));
             case Failure.NotConfirmed _ ->
-                    status(
-                            Code.UNAVAILABLE,
+                    ApiError.NOT_CONFIRMED.notDone(
                             "no majority"
                                     + ofGroup
-                                    + " confirmed in time that the answer would be current;"
-                                    + " not done",
-                            notDone(ErrorReason.NOT_CONFIRMED));
+                                    + " confirmed in time that the answer would be current");
             case Failure.FutureRevision future ->
                     futureRevision(future.revision(), future.newest());
             case Failure.Compacted(long revision, long compacted) ->
                     compacted("revision " + revision + " was compacted away", compacted);
-            case Failure.Behind behind ->
-                    status(
-                            Code.UNAVAILABLE,
-                            "this member is behind the session: it has reached "
-                                    + behind.here()
-                                    + ", and the session needs "
-                                    + behind.floor(),
-                            behind(behind.better()));
+            case Failure.Behind behind -> behind(behind);
             case Failure.OtherEpoch other ->
                     otherEpoch(other.floor().epoch(), other.here().epoch());
             case Failure.FutureFloor future ->
-                    status(
-                            Code.OUT_OF_RANGE,
+                    ApiError.FUTURE_FLOOR.exception(
                             "the session's token contains "
                                     + future.floor()
                                     + ", and the cluster has only reached "
                                     + future.here()
-                                    + ": begin a new session",
-                            notDone(ErrorReason.FUTURE_FLOOR));
-            case Failure.NoSpace _ ->
-                    status(
-                            Code.RESOURCE_EXHAUSTED,
-                            "the leader's disk is full; not done",
-                            notDone(ErrorReason.NO_SPACE));
+                                    + ": begin a new session");
+            case Failure.NoSpace _ -> ApiError.NO_SPACE.notDone("the leader's disk is full");
             case Failure.StateCorrupt _ ->
-                    status(
-                            Code.UNAVAILABLE,
-                            "this member's data is wrong and is being replaced: ask another member;"
-                                    + " not done",
-                            notDone(ErrorReason.STATE_UNSOUND));
+                    ApiError.STATE_UNSOUND.notDone(
+                            "this member's data is wrong and is being replaced:"
+                                    + " ask another member");
             case Failure.StatesDiverged _ ->
-                    status(
-                            Code.UNAVAILABLE,
+                    ApiError.STATES_DIVIDED.notDone(
                             "the members' states differ, and no majority agrees on one, so the"
-                                    + " cluster takes no writes: see 'kvctl digest'; not done",
-                            notDone(ErrorReason.STATES_DIVIDED)
-                                    .setRetryAfterMs(DIVERGED_RETRY_AFTER_MS));
+                                    + " cluster takes no writes: see 'kvctl digest'");
             case Failure.DiskLost(NodeId by) ->
-                    status(
-                            Code.UNAVAILABLE,
+                    ApiError.NO_LEADER.notDone(
                             "this member has lost its data directory ("
                                     + by
                                     + " knows it by another one), and takes no part in the cluster:"
-                                    + " replace it with 'kvctl member replace'; not done",
-                            notDone(ErrorReason.NO_LEADER).setRetryAfterMs(RETRY_AFTER_MS));
-            case Failure.Fenced(String why) ->
-                    status(
-                            Code.UNAVAILABLE,
-                            "this member " + why + "; not done",
-                            notDone(ErrorReason.NO_LEADER).setRetryAfterMs(RETRY_AFTER_MS));
+                                    + " replace it with 'kvctl member replace'");
+            case Failure.Fenced(String why) -> ApiError.NO_LEADER.notDone("this member " + why);
             case Failure.ShuttingDown _ ->
-                    status(
-                            Code.UNAVAILABLE,
-                            "this member is stopping; not done",
-                            notDone(ErrorReason.SHUTTING_DOWN));
+                    ApiError.SHUTTING_DOWN.notDone("this member is stopping");
             case Failure.ChangeInProgress _ ->
-                    status(
-                            Code.UNAVAILABLE,
-                            "an earlier change of the members or of the leader is still under way;"
-                                    + " not done",
-                            notDone(ErrorReason.CHANGE_IN_PROGRESS)
-                                    .setRetryAfterMs(RETRY_AFTER_MS));
+                    ApiError.CHANGE_IN_PROGRESS.notDone(
+                            "an earlier change of the members or of the leader is still under way");
             case Failure.WouldLoseQuorum _ ->
-                    status(
-                            Code.FAILED_PRECONDITION,
+                    ApiError.WOULD_LOSE_QUORUM.notDone(
                             "too few of the voters that would remain are up and have caught up,"
                                     + " so the cluster could take no more writes, or elect no"
-                                    + " leader; not done",
-                            notDone(ErrorReason.WOULD_LOSE_QUORUM));
+                                    + " leader");
             case Failure.WouldLoseHealthyMajority _ ->
-                    status(
-                            Code.FAILED_PRECONDITION,
+                    ApiError.WOULD_LOSE_SOUND_MAJORITY.notDone(
                             "too few of the voters that would remain have a sound state, so damaged"
-                                    + " members could not be repaired; not done",
-                            notDone(ErrorReason.WOULD_LOSE_SOUND_MAJORITY));
+                                    + " members could not be repaired");
             case Failure.InvalidChange invalid ->
-                    status(
-                            Code.FAILED_PRECONDITION,
-                            describe(invalid.refusal()) + "; not done",
-                            notDone(ErrorReason.UNFIT_CHANGE));
+                    ApiError.UNFIT_CHANGE.notDone(describe(invalid.refusal()));
             case Failure.UnhealthyTransferee(var member, var health) ->
-                    status(
-                            Code.UNAVAILABLE,
-                            member + " " + health.predicate() + ", so it cannot lead now",
-                            notDone(ErrorReason.NOT_HANDED_OVER));
+                    ApiError.NOT_HANDED_OVER.exception(
+                            member + " " + health.predicate() + ", so it cannot lead now");
             case Failure.TransferTimedOut _ ->
-                    status(
-                            Code.UNAVAILABLE,
+                    ApiError.NOT_HANDED_OVER.exception(
                             "the leader could not hand over its leadership in time; 'kvctl status'"
-                                    + " names the current leader",
-                            notDone(ErrorReason.NOT_HANDED_OVER));
+                                    + " names the current leader");
             case Failure.OutcomeUnknown unknown ->
-                    status(
-                            Code.UNAVAILABLE,
+                    ApiError.OUTCOME_UNKNOWN.exception(
                             "outcome unknown: "
                                     + unknown.why()
-                                    + (group.isFirst() ? "" : ", in group " + group.value()),
-                            ErrorDetail.newBuilder()
-                                    .setReason(ErrorReason.OUTCOME_UNKNOWN)
-                                    .setOutcome(OperationOutcome.UNKNOWN));
+                                    + (group.isFirst() ? "" : ", in group " + group.value()));
         };
     }
 
     /** The error for a locked key. Its reason is OVERLOADED, which all released clients retry. */
     static StatusRuntimeException keyLocked() {
-        return status(
-                Code.RESOURCE_EXHAUSTED,
+        return ApiError.OVERLOADED.exception(
                 "a transaction across groups has locked a key:"
                         + " see 'kvctl transactions list'; not done",
-                notDone(ErrorReason.OVERLOADED).setRetryAfterMs(RETRY_AFTER_MS).setKeyLocked(true));
+                detail -> detail.setKeyLocked(true));
     }
 
     static StatusRuntimeException compacted(String gone, long floor) {
-        return status(
-                Code.OUT_OF_RANGE,
+        return ApiError.COMPACTED.exception(
                 gone + "; the first revision that is left is " + floor,
-                notDone(ErrorReason.COMPACTED).setCompactedRevision(floor));
+                detail -> detail.setCompactedRevision(floor));
     }
 
     static StatusRuntimeException futureRevision(long revision, long newest) {
-        return status(
-                Code.OUT_OF_RANGE,
-                "revision " + revision + " does not exist yet; the newest is " + newest,
-                notDone(ErrorReason.FUTURE_REVISION));
+        return ApiError.FUTURE_REVISION.exception(
+                "revision " + revision + " does not exist yet; the newest is " + newest);
     }
 
     public static StatusRuntimeException tooMuchToSort() {
-        return status(
-                Code.FAILED_PRECONDITION,
+        return ApiError.TOO_LARGE.exception(
                 "the range takes more than "
                         + Limits.SORTED_BYTES_MAX
                         + " bytes to sort; set a limit, ask for fewer keys, or leave out the"
-                        + " values",
-                notDone(ErrorReason.TOO_LARGE));
+                        + " values");
     }
 
     /** The error that tells a client why its watch ended. */
@@ -289,32 +224,28 @@ public final class GrpcErrors {
     }
 
     public static StatusRuntimeException invalid(String why) {
-        return status(Code.INVALID_ARGUMENT, why, notDone(ErrorReason.INVALID));
+        return ApiError.INVALID.exception(why);
     }
 
     public static StatusRuntimeException unsupported(String what) {
-        return status(Code.UNIMPLEMENTED, what, notDone(ErrorReason.UNSUPPORTED));
+        return ApiError.UNSUPPORTED.exception(what);
     }
 
     static StatusRuntimeException foreignToken(long itsCluster, long thisCluster) {
-        return status(
-                Code.FAILED_PRECONDITION,
+        return ApiError.FOREIGN_TOKEN.exception(
                 String.format(
                         "the session's token belongs to cluster %016x, and this is cluster %016x",
-                        itsCluster, thisCluster),
-                notDone(ErrorReason.FOREIGN_TOKEN));
+                        itsCluster, thisCluster));
     }
 
     static StatusRuntimeException otherEpoch(long ofToken, long here) {
-        return status(
-                Code.FAILED_PRECONDITION,
+        return ApiError.OTHER_EPOCH.exception(
                 "the session's token belongs to epoch "
                         + ofToken
                         + ", and the cluster is in epoch "
                         + here
                         + ", because it was restored from a snapshot, or a standby site"
-                        + " was promoted: begin a new session",
-                notDone(ErrorReason.OTHER_EPOCH));
+                        + " was promoted: begin a new session");
     }
 
     /**
@@ -322,26 +253,18 @@ public final class GrpcErrors {
      * site replaced by a promotion. Another member may serve the client.
      */
     public static StatusRuntimeException epochNotReached(long epoch) {
-        return status(
-                Code.UNAVAILABLE,
-                "this member has not reached epoch "
-                        + epoch
-                        + ", which the client has seen; not done",
-                notDone(ErrorReason.NO_LEADER).setRetryAfterMs(RETRY_AFTER_MS));
+        return ApiError.NO_LEADER.notDone(
+                "this member has not reached epoch " + epoch + ", which the client has seen");
     }
 
     private StatusRuntimeException notLeader(Optional<NodeId> leader) {
         if (leader.isEmpty()) {
-            return status(
-                    Code.UNAVAILABLE,
-                    "this member knows no leader" + ofGroup + "; not done",
-                    notDone(ErrorReason.NO_LEADER).setRetryAfterMs(RETRY_AFTER_MS));
+            return ApiError.NO_LEADER.notDone("this member knows no leader" + ofGroup);
         }
         NodeId node = leader.get();
-        return status(
-                Code.FAILED_PRECONDITION,
+        return ApiError.NOT_LEADER.exception(
                 "this member is not the leader" + ofGroup + ", " + node + " is; not done",
-                notDone(ErrorReason.NOT_LEADER).setLeader(hint(node)));
+                detail -> detail.setLeader(hint(node)));
     }
 
     private LeaderHint hint(NodeId node) {
@@ -353,18 +276,24 @@ public final class GrpcErrors {
                 .build();
     }
 
-    /** The detail for a lagging member: a hint to the leader if known, else a retry delay. */
-    private ErrorDetail.Builder behind(Optional<NodeId> better) {
-        var detail = notDone(ErrorReason.BEHIND);
-        return better.isPresent()
-                ? detail.setLeader(hint(better.get()))
-                : detail.setRetryAfterMs(RETRY_AFTER_MS);
+    /** The error of a lagging member. A hint to a member that has caught up replaces the delay. */
+    private StatusRuntimeException behind(Failure.Behind behind) {
+        var detail = ApiError.BEHIND.detail();
+        behind.better().ifPresent(node -> detail.clearRetryAfterMs().setLeader(hint(node)));
+        return status(
+                ApiError.BEHIND.code(),
+                "this member is behind the session: it has reached "
+                        + behind.here()
+                        + ", and the session needs "
+                        + behind.floor(),
+                detail);
     }
 
     public static ErrorDetail.Builder notDone(ErrorReason reason) {
         return ErrorDetail.newBuilder().setReason(reason).setOutcome(OperationOutcome.NOT_DONE);
     }
 
+    /** An error that differs from its row in {@link ApiError}, which makes all others. */
     public static StatusRuntimeException status(
             Code code, String message, ErrorDetail.Builder detail) {
         var status =
@@ -389,13 +318,15 @@ public final class GrpcErrors {
     /** Adds the response header (receipt) to an error that says the operation was done. */
     public static StatusRuntimeException withReceipt(
             StatusRuntimeException status, Supplier<ResponseHeader> receipt) {
-        Status rpc = rpc(status);
-        ErrorDetail detail = detail(rpc);
+        ErrorDetail detail = detail(status);
         if (detail.getOutcome() != OperationOutcome.DONE) return status;
-        return status(
-                status.getStatus().getCode(),
-                rpc.getMessage(),
-                detail.toBuilder().setReceipt(receipt.get()));
+        return withDetail(status, detail.toBuilder().setReceipt(receipt.get()));
+    }
+
+    /** An error with the same code and message, and another detail. */
+    public static StatusRuntimeException withDetail(
+            StatusRuntimeException error, ErrorDetail.Builder detail) {
+        return status(error.getStatus().getCode(), error.getStatus().getDescription(), detail);
     }
 
     /** The wire form of a status that {@link #status} made. */
@@ -406,6 +337,11 @@ public final class GrpcErrors {
     }
 
     /** The detail that was passed to {@link #status}. */
+    public static ErrorDetail detail(StatusRuntimeException error) {
+        return detail(rpc(error));
+    }
+
+    /** The detail in the wire form of a status. */
     public static ErrorDetail detail(Status rpc) {
         try {
             return rpc.getDetails(0).unpack(ErrorDetail.class);

@@ -1,12 +1,10 @@
 package io.quorate.call;
 
-import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.quorate.core.command.KeyspaceLimits;
 import io.quorate.core.command.Rejection;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.GroupId;
-import io.quorate.v1.ErrorReason;
 import io.quorate.v1.KeyspaceRoute;
 import io.quorate.wire.GroupHeader;
 
@@ -19,47 +17,27 @@ public final class KeyspaceErrors {
     static StatusRuntimeException of(Rejection.OfKeyspace objection) {
         return switch (objection) {
             case Rejection.UnknownKeyspace unknown ->
-                    GrpcErrors.status(
-                            Code.NOT_FOUND,
-                            "the keyspace was deleted (its number was "
-                                    + unknown.keyspace()
-                                    + "); not done",
-                            GrpcErrors.notDone(ErrorReason.KEYSPACE_NOT_FOUND));
+                    ApiError.KEYSPACE_NOT_FOUND.notDone(
+                            "the keyspace was deleted (its number was " + unknown.keyspace() + ")");
             case Rejection.KeyspaceExists exists ->
-                    GrpcErrors.status(
-                            Code.ALREADY_EXISTS,
-                            "keyspace '" + exists.name() + "' already exists; not done",
-                            GrpcErrors.notDone(ErrorReason.KEYSPACE_EXISTS));
+                    ApiError.KEYSPACE_EXISTS.notDone(
+                            "keyspace '" + exists.name() + "' already exists");
             case Rejection.TooManyKeyspaces keyspaces ->
-                    GrpcErrors.status(
-                            Code.RESOURCE_EXHAUSTED,
+                    ApiError.KEYSPACE_FULL.notDone(
                             "the cluster already has "
                                     + keyspaces.max()
-                                    + " keyspaces, as many as it may; not done",
-                            GrpcErrors.notDone(ErrorReason.KEYSPACE_FULL));
+                                    + " keyspaces, as many as it may");
             case Rejection.TooManyGroups groups ->
-                    GrpcErrors.status(
-                            Code.RESOURCE_EXHAUSTED,
+                    ApiError.KEYSPACE_FULL.notDone(
                             "the cluster already has "
                                     + groups.max()
-                                    + " keyspaces outside group 1, as many as it may; not done",
-                            GrpcErrors.notDone(ErrorReason.KEYSPACE_FULL));
+                                    + " keyspaces outside group 1, as many as it may");
             case Rejection.KeyspaceFull(String name, KeyspaceLimits limits) ->
-                    GrpcErrors.status(
-                            Code.RESOURCE_EXHAUSTED,
-                            "keyspace '"
-                                    + name
-                                    + "' is full: it "
-                                    + describeLimits(limits)
-                                    + "; not done",
-                            GrpcErrors.notDone(ErrorReason.KEYSPACE_FULL));
+                    ApiError.KEYSPACE_FULL.notDone(
+                            "keyspace '" + name + "' is full: it " + describeLimits(limits));
             case Rejection.ValueTooLarge value ->
-                    GrpcErrors.status(
-                            Code.INVALID_ARGUMENT,
-                            "the keyspace takes values of at most "
-                                    + counted(value.max(), "byte")
-                                    + "; not done",
-                            GrpcErrors.notDone(ErrorReason.INVALID));
+                    ApiError.INVALID.notDone(
+                            "the keyspace takes values of at most " + counted(value.max(), "byte"));
         };
     }
 
@@ -82,8 +60,7 @@ public final class KeyspaceErrors {
 
     /** The error that redirects a transaction to the group that must coordinate it. */
     public static StatusRuntimeException coordinatedBy(GroupId group, String keyspace) {
-        return GrpcErrors.status(
-                Code.UNIMPLEMENTED,
+        return ApiError.UNSUPPORTED.exception(
                 "group "
                         + group.value()
                         + " coordinates this transaction: send the metadata '"
@@ -91,8 +68,8 @@ public final class KeyspaceErrors {
                         + ": "
                         + group.value()
                         + "'; not done",
-                GrpcErrors.notDone(ErrorReason.UNSUPPORTED)
-                        .setRoute(
+                detail ->
+                        detail.setRoute(
                                 KeyspaceRoute.newBuilder()
                                         .setKeyspace(keyspace)
                                         .setGroup(group.value())));
@@ -107,8 +84,7 @@ public final class KeyspaceErrors {
             KeyspaceLocation home, KeyspaceRoute.Builder route) {
         String name = home.keyspace().name();
         int group = home.group().value();
-        return GrpcErrors.status(
-                Code.UNIMPLEMENTED,
+        return ApiError.UNSUPPORTED.exception(
                 "keyspace '"
                         + name
                         + "' lives in group "
@@ -118,8 +94,8 @@ public final class KeyspaceErrors {
                         + ": "
                         + group
                         + "'; not done",
-                GrpcErrors.notDone(ErrorReason.UNSUPPORTED)
-                        .setRoute(
+                detail ->
+                        detail.setRoute(
                                 route.setKeyspace(name)
                                         .setGroup(group)
                                         .setQuorum(home.ring().isPresent())));
@@ -134,18 +110,12 @@ public final class KeyspaceErrors {
 
     /** The error for a watch or other request whose keyspace was deleted. */
     public static StatusRuntimeException deleted() {
-        return GrpcErrors.status(
-                Code.NOT_FOUND,
-                "the keyspace was deleted",
-                GrpcErrors.notDone(ErrorReason.KEYSPACE_NOT_FOUND));
+        return ApiError.KEYSPACE_NOT_FOUND.exception("the keyspace was deleted");
     }
 
     /** The error for a request that names an unknown keyspace. */
     public static StatusRuntimeException notFound(String name) {
-        return GrpcErrors.status(
-                Code.NOT_FOUND,
-                "keyspace '" + name + "' does not exist; not done",
-                GrpcErrors.notDone(ErrorReason.KEYSPACE_NOT_FOUND));
+        return ApiError.KEYSPACE_NOT_FOUND.notDone("keyspace '" + name + "' does not exist");
     }
 
     /** The error for a feature that a quorum keyspace does not support. */
@@ -158,18 +128,11 @@ public final class KeyspaceErrors {
 
     /** The error on a removed node: the same as for a consensus keyspace, so clients move on. */
     public static StatusRuntimeException nodeRemoved() {
-        return GrpcErrors.status(
-                Code.UNAVAILABLE,
-                "this node was removed from the cluster; not done",
-                GrpcErrors.notDone(ErrorReason.NO_LEADER)
-                        .setRetryAfterMs(GrpcErrors.RETRY_AFTER_MS));
+        return ApiError.NO_LEADER.notDone("this node was removed from the cluster");
     }
 
     /** The error when a member lacks the file descriptors or memory for another group or ring. */
     public static StatusRuntimeException noCapacity(String reason) {
-        return GrpcErrors.status(
-                Code.RESOURCE_EXHAUSTED,
-                reason + "; not done",
-                GrpcErrors.notDone(ErrorReason.KEYSPACE_FULL));
+        return ApiError.KEYSPACE_FULL.notDone(reason);
     }
 }

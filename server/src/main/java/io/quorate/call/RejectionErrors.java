@@ -1,11 +1,8 @@
 package io.quorate.call;
 
-import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.quorate.core.command.Rejection;
 import io.quorate.core.engine.GroupId;
-import io.quorate.v1.ErrorDetail;
-import io.quorate.v1.ErrorReason;
 import io.quorate.v1.OperationOutcome;
 
 /** Translates the state machine's rejections of commands to gRPC statuses. */
@@ -16,7 +13,7 @@ public final class RejectionErrors {
     /** The status for a rejection, which is also reported to a listener. */
     public static StatusRuntimeException status(Rejection objection, CallListener calls) {
         StatusRuntimeException status = status(objection);
-        calls.commandRejected(GrpcErrors.detail(GrpcErrors.rpc(status)).getReason().name());
+        calls.commandRejected(GrpcErrors.detail(status).getReason().name());
         return status;
     }
 
@@ -37,99 +34,56 @@ public final class RejectionErrors {
             case Rejection.OfKeyspace ofKeyspace -> KeyspaceErrors.of(ofKeyspace);
             case Rejection.OfUsers ofUsers -> AccessErrors.of(ofUsers);
             case Rejection.UnknownLease lease ->
-                    GrpcErrors.status(
-                            Code.NOT_FOUND,
-                            "lease " + lease.lease() + " does not exist, or has ended; not done",
-                            GrpcErrors.notDone(ErrorReason.LEASE_NOT_FOUND));
-            case Rejection.StaleFence stale ->
-                    GrpcErrors.status(
-                            Code.FAILED_PRECONDITION,
-                            stale(stale) + "; not done",
-                            GrpcErrors.notDone(ErrorReason.FENCE_STALE));
+                    ApiError.LEASE_NOT_FOUND.notDone(
+                            "lease " + lease.lease() + " does not exist, or has ended");
+            case Rejection.StaleFence stale -> ApiError.FENCE_STALE.notDone(stale(stale));
             case Rejection.KeyLocked _ -> GrpcErrors.keyLocked();
             case Rejection.TxnTimedOut(GroupId group) ->
-                    GrpcErrors.status(
-                            Code.ABORTED,
+                    ApiError.TXN_ABORTED.notDone(
                             "the transaction was aborted, because group "
                                     + group.value()
                                     + " did not vote in time: it has no majority,"
-                                    + " or its keys stayed locked; not done",
-                            GrpcErrors.notDone(ErrorReason.TXN_ABORTED));
+                                    + " or its keys stayed locked");
             case Rejection.LeaseExists lease ->
-                    GrpcErrors.status(
-                            Code.ALREADY_EXISTS,
-                            "lease " + lease.lease() + " already exists; not done",
-                            GrpcErrors.notDone(ErrorReason.LEASE_EXISTS));
+                    ApiError.LEASE_EXISTS.notDone("lease " + lease.lease() + " already exists");
             case Rejection.TooManyLeases leases ->
-                    GrpcErrors.status(
-                            Code.RESOURCE_EXHAUSTED,
+                    ApiError.OVERLOADED.notDone(
                             "the cluster already has "
                                     + leases.max()
-                                    + " leases, as many as it may; not done",
-                            GrpcErrors.notDone(ErrorReason.OVERLOADED)
-                                    .setRetryAfterMs(GrpcErrors.RETRY_AFTER_MS));
+                                    + " leases, as many as it may");
             case Rejection.UnknownClient client ->
-                    GrpcErrors.status(
-                            Code.NOT_FOUND,
-                            "client "
-                                    + client.client()
-                                    + " is not registered, or not any more; not done",
-                            GrpcErrors.notDone(ErrorReason.CLIENT_UNKNOWN));
+                    ApiError.CLIENT_UNKNOWN.notDone(
+                            "client " + client.client() + " is not registered, or not any more");
             case Rejection.SequenceSkipped skipped ->
-                    GrpcErrors.status(
-                            Code.ABORTED,
-                            "the write with sequence "
-                                    + skipped.next()
-                                    + " has to come first; not done",
-                            GrpcErrors.notDone(ErrorReason.SEQUENCE_SKIPPED)
-                                    .setRetryAfterMs(GrpcErrors.RETRY_AFTER_MS));
+                    ApiError.SEQUENCE_SKIPPED.notDone(
+                            "the write with sequence " + skipped.next() + " has to come first");
             case Rejection.SequenceReused other ->
-                    GrpcErrors.status(
-                            Code.INVALID_ARGUMENT,
-                            "another write of this client had sequence "
-                                    + other.sequence()
-                                    + "; not done",
-                            GrpcErrors.notDone(ErrorReason.INVALID));
+                    ApiError.INVALID.notDone(
+                            "another write of this client had sequence " + other.sequence());
             case Rejection.TooManyUnacknowledged unanswered ->
-                    GrpcErrors.status(
-                            Code.RESOURCE_EXHAUSTED,
+                    ApiError.OVERLOADED.notDone(
                             "the client has "
                                     + unanswered.max()
-                                    + " unanswered writes, as many as it may; not done",
-                            GrpcErrors.notDone(ErrorReason.OVERLOADED)
-                                    .setRetryAfterMs(GrpcErrors.RETRY_AFTER_MS));
+                                    + " unanswered writes, as many as it may");
             case Rejection.TooManyClients clients ->
-                    GrpcErrors.status(
-                            Code.RESOURCE_EXHAUSTED,
+                    ApiError.OVERLOADED.notDone(
                             "the cluster already has "
                                     + clients.max()
-                                    + " registered clients, as many as it may; not done",
-                            GrpcErrors.notDone(ErrorReason.OVERLOADED)
-                                    .setRetryAfterMs(GrpcErrors.RETRY_AFTER_MS));
+                                    + " registered clients, as many as it may");
             case Rejection.AlreadyAcknowledged answered ->
-                    GrpcErrors.status(
-                            Code.OUT_OF_RANGE,
+                    ApiError.ANSWER_NOT_KEPT.exception(
                             "the client has confirmed the answer to this write, so the cluster has"
                                     + " dropped it; the lowest sequence with an answer is "
                                     + answered.lowest(),
-                            ErrorDetail.newBuilder()
-                                    .setReason(ErrorReason.ANSWER_NOT_KEPT)
-                                    .setOutcome(OperationOutcome.UNKNOWN));
+                            detail -> detail.setOutcome(OperationOutcome.UNKNOWN));
             case Rejection.ResponseNotCached _ ->
-                    GrpcErrors.status(
-                            Code.OUT_OF_RANGE,
-                            "the write was done before, and its answer was too large to keep",
-                            ErrorDetail.newBuilder()
-                                    .setReason(ErrorReason.ANSWER_NOT_KEPT)
-                                    .setOutcome(OperationOutcome.DONE));
+                    ApiError.ANSWER_NOT_KEPT.exception(
+                            "the write was done before, and its answer was too large to keep");
         };
     }
 
     private static StatusRuntimeException tooLarge(String why) {
-        return GrpcErrors.status(
-                Code.FAILED_PRECONDITION,
-                why + ", too much for one change; not done",
-                GrpcErrors.notDone(ErrorReason.TOO_LARGE));
+        return ApiError.TOO_LARGE.notDone(why + ", too much for one change");
     }
 
     private static String stale(Rejection.StaleFence stale) {

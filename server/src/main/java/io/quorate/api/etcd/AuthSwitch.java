@@ -3,6 +3,7 @@ package io.quorate.api.etcd;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.grpc.Status;
+import io.quorate.call.EtcdError;
 import io.quorate.core.access.AccountEditor;
 import io.quorate.core.access.Accounts;
 import io.quorate.core.access.User;

@@ -20,6 +20,7 @@ import io.netty.channel.EventLoop;
 import io.quorate.api.Router;
 import io.quorate.api.group.ViewReads;
 import io.quorate.auth.RightsSync;
+import io.quorate.call.EtcdError;
 import io.quorate.call.memory.ResponseBudget;
 import io.quorate.core.access.Accounts;
 import io.quorate.core.engine.EngineView;

@@ -8,6 +8,7 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.quorate.api.users.RolesService;
 import io.quorate.api.users.UsersService;
+import io.quorate.call.EtcdError;
 import io.quorate.core.access.AccountEditor;
 import io.quorate.core.access.User;
 import io.quorate.etcd.Etcd;

@@ -13,6 +13,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorate.api.LocalCall;
 import io.quorate.api.MethodSpecs;
+import io.quorate.call.ApiError;
+import io.quorate.call.EtcdError;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.memory.CallMeter;
 import io.quorate.core.command.Keyspaces;
@@ -27,7 +29,6 @@ import io.quorate.v1.AddUserRequest;
 import io.quorate.v1.AlterKeyspaceRequest;
 import io.quorate.v1.CampaignRequest;
 import io.quorate.v1.ErrorDetail;
-import io.quorate.v1.ErrorReason;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.KeyspacesGrpc;
 import io.quorate.v1.LockRequest;
@@ -272,14 +273,7 @@ final class EtcdCall {
 
         private void timeOut() {
             current.orElseThrow().cancel();
-            var unknown =
-                    ErrorDetail.newBuilder()
-                            .setReason(ErrorReason.OUTCOME_UNKNOWN)
-                            .setOutcome(OperationOutcome.UNKNOWN);
-            ended(
-                    Optional.of(
-                            GrpcErrors.status(
-                                    Status.Code.UNAVAILABLE, "no answer in time", unknown)));
+            ended(Optional.of(ApiError.OUTCOME_UNKNOWN.exception("no answer in time")));
         }
 
         @Override

@@ -9,6 +9,8 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.quorate.call.ApiError;
+import io.quorate.call.EtcdError;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.memory.CallMeter;
 import io.quorate.v1.ErrorDetail;
@@ -76,25 +78,7 @@ final class EtcdErrors implements ServerInterceptor {
                         && EtcdCall.authorization(headers).isPresent()
                         && !name.equals("Authenticate");
         if (hasEndedToken && meter.isOverloaded()) return EtcdError.INVALID_TOKEN.status();
-        Optional<EtcdError> error =
-                switch (detail.getReason()) {
-                    case OVERLOADED ->
-                            Optional.of(
-                                    REPEATABLE.contains(name)
-                                            ? EtcdError.TIMED_OUT
-                                            : EtcdError.TOO_MANY_REQUESTS);
-                    case UNAUTHENTICATED ->
-                            Optional.of(
-                                    name.equals("Authenticate")
-                                            ? EtcdError.WRONG_PASSWORD
-                                            : unauthenticated(headers));
-                    // Only the size can be invalid here: other faults were rejected earlier, with
-                    // etcd's errors.
-                    case INVALID ->
-                            Optional.of(EtcdError.TOO_LARGE)
-                                    .filter(_ -> "etcdserverpb.KV".equals(method.getServiceName()));
-                    default -> of(detail.getReason());
-                };
+        Optional<EtcdError> error = of(detail.getReason(), method, headers);
         Status ofEtcd = error.map(EtcdError::status).orElse(status);
         // Clients end a stream for good after "no leader", so send that only if they asked for it.
         boolean mayEnd =
@@ -106,33 +90,28 @@ final class EtcdErrors implements ServerInterceptor {
                 : ofEtcd;
     }
 
+    /** The error of etcd for a reason: that of its row, except where it depends on the call. */
+    private static Optional<EtcdError> of(
+            ErrorReason reason, MethodDescriptor<?, ?> method, Metadata headers) {
+        String name = method.getBareMethodName();
+        if (reason == ErrorReason.OVERLOADED && REPEATABLE.contains(name))
+            return Optional.of(EtcdError.TIMED_OUT);
+        if (reason == ErrorReason.UNAUTHENTICATED)
+            return Optional.of(
+                    name.equals("Authenticate")
+                            ? EtcdError.WRONG_PASSWORD
+                            : unauthenticated(headers));
+        // Only the size can be invalid here: other faults were rejected earlier, with etcd's
+        // errors.
+        if (reason == ErrorReason.INVALID && "etcdserverpb.KV".equals(method.getServiceName()))
+            return Optional.of(EtcdError.TOO_LARGE);
+        return ApiError.of(reason).flatMap(ApiError::etcd);
+    }
+
     static EtcdError unauthenticated(Metadata headers) {
         return EtcdCall.authorization(headers).isPresent()
                 ? EtcdError.INVALID_TOKEN
                 : EtcdError.NO_USER;
-    }
-
-    private static Optional<EtcdError> of(ErrorReason reason) {
-        return Optional.ofNullable(
-                switch (reason) {
-                    case NOT_LEADER,
-                            NO_LEADER,
-                            NOT_CONFIRMED,
-                            SHUTTING_DOWN,
-                            STATE_UNSOUND,
-                            STATES_DIVIDED ->
-                            EtcdError.NO_LEADER;
-                    case OUTCOME_UNKNOWN, ANSWER_NOT_KEPT -> EtcdError.TIMED_OUT;
-                    case NO_SPACE, KEYSPACE_FULL -> EtcdError.NO_SPACE;
-                    case FUTURE_REVISION -> EtcdError.FUTURE_REVISION;
-                    case COMPACTED -> EtcdError.COMPACTED;
-                    case TOO_LARGE -> EtcdError.TOO_LARGE;
-                    case LEASE_NOT_FOUND -> EtcdError.LEASE_NOT_FOUND;
-                    case LEASE_EXISTS -> EtcdError.LEASE_EXISTS;
-                    case PERMISSION_DENIED -> EtcdError.DENIED;
-                    case USERS_OFF -> EtcdError.AUTH_OFF;
-                    default -> null;
-                });
     }
 
     /** Replaces a failure that has this reason with a result. The supplier may throw instead. */

@@ -2,6 +2,7 @@ package io.quorate.api.etcd;
 
 import com.google.protobuf.ByteString;
 
+import io.quorate.call.EtcdError;
 import io.quorate.call.Requests;
 import io.quorate.etcd.Mvcc;
 import io.quorate.v1.KeyRange;

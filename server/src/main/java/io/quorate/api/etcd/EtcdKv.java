@@ -2,6 +2,7 @@ package io.quorate.api.etcd;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.quorate.call.EtcdError;
 import io.quorate.etcd.Etcd;
 import io.quorate.v1.CompactRequest;
 import io.quorate.v1.DeleteRequest;

@@ -9,6 +9,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoop;
+import io.quorate.call.EtcdError;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.RejectionErrors;
 import io.quorate.core.Bytes;

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.protobuf.Message;
 
+import io.quorate.call.EtcdError;
 import io.quorate.core.command.Limits;
 import io.quorate.etcd.Etcd;
 import io.quorate.v1.ErrorReason;

@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorate.api.LocalCall;
 import io.quorate.api.watch.WatchService;
+import io.quorate.call.EtcdError;
 import io.quorate.call.GrpcErrors;
 import io.quorate.etcd.Etcd;
 import io.quorate.etcd.Mvcc;

@@ -2,6 +2,7 @@ package io.quorate.api.etcd;
 
 import com.google.protobuf.ByteString;
 
+import io.quorate.call.EtcdError;
 import io.quorate.call.GrpcErrors;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.v1.DeleteRequest;

@@ -1,5 +1,6 @@
 package io.quorate.api.etcd;
 
+import io.quorate.call.EtcdError;
 import io.quorate.etcd.Etcd;
 import io.quorate.v1.ConsistencyLevel;
 import io.quorate.v1.RangeContent;

@@ -1,5 +1,6 @@
 package io.quorate.api.etcd;
 
+import io.quorate.call.EtcdError;
 import io.quorate.core.command.Limits;
 import io.quorate.etcd.Etcd;
 

@@ -2,6 +2,7 @@ package io.quorate.api.etcd;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.quorate.call.EtcdError;
 import io.quorate.core.command.Limits;
 import io.quorate.etcd.Etcd;
 import io.quorate.v1.Compare;

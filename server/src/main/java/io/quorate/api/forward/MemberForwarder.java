@@ -3,13 +3,12 @@ package io.quorate.api.forward;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.netty.channel.EventLoop;
+import io.quorate.call.ApiError;
 import io.quorate.call.GrpcErrors;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Members;
-import io.quorate.v1.ErrorReason;
 import io.quorate.wire.MemberHeader;
 
 import java.util.function.Supplier;
@@ -52,9 +51,6 @@ public record MemberForwarder(
     }
 
     private StatusRuntimeException unreachable(NodeId member) {
-        return GrpcErrors.status(
-                Status.Code.UNAVAILABLE,
-                self + " cannot reach " + member + "; not done",
-                GrpcErrors.notDone(ErrorReason.MEMBER_UNREACHABLE));
+        return ApiError.MEMBER_UNREACHABLE.notDone(self + " cannot reach " + member);
     }
 }

@@ -4,7 +4,6 @@ import io.grpc.BindableService;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
@@ -16,13 +15,13 @@ import io.quorate.api.users.MemberRequests;
 import io.quorate.api.users.RolesService;
 import io.quorate.api.users.RootAccount;
 import io.quorate.api.users.UsersService;
+import io.quorate.call.ApiError;
 import io.quorate.call.GrpcErrors;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.ReplicaPosition;
-import io.quorate.v1.ErrorReason;
 import io.quorate.v1.ResponseHeader;
 import io.quorate.wire.ClusterHeader;
 
@@ -137,9 +136,6 @@ final class AccountServices {
     }
 
     private static StatusRuntimeException unsafe(String why) {
-        return GrpcErrors.status(
-                Status.Code.FAILED_PRECONDITION,
-                why + "; not done",
-                GrpcErrors.notDone(ErrorReason.UNFIT_CHANGE));
+        return ApiError.UNFIT_CHANGE.notDone(why);
     }
 }

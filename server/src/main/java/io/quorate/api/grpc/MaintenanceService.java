@@ -1,9 +1,9 @@
 package io.quorate.api.grpc;
 
-import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoop;
+import io.quorate.call.ApiError;
 import io.quorate.call.GrpcErrors;
 import io.quorate.core.Bytes;
 import io.quorate.core.directory.KeyspaceLocation;
@@ -12,7 +12,6 @@ import io.quorate.replica.snapshot.ByteRateLimiter;
 import io.quorate.replica.snapshot.Manifest;
 import io.quorate.transport.Payloads;
 import io.quorate.transport.Responses;
-import io.quorate.v1.ErrorReason;
 import io.quorate.v1.KeyspaceRoute;
 import io.quorate.v1.MaintenanceGrpc;
 import io.quorate.v1.ReadSnapshotRequest;
@@ -193,16 +192,11 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         return switch (why) {
             case NO_STATE -> failures.of(new Failure.NoState());
             case NO_SPACE ->
-                    GrpcErrors.status(
-                            Code.RESOURCE_EXHAUSTED,
-                            "this member's disk has no room for a snapshot; not done",
-                            GrpcErrors.notDone(ErrorReason.NO_SPACE));
+                    ApiError.NO_SPACE.notDone("this member's disk has no room for a snapshot");
             case FAILED ->
-                    GrpcErrors.status(
-                            Code.UNAVAILABLE,
+                    ApiError.STATE_UNSOUND.notDone(
                             "this member could not read its data for a snapshot, and its log"
-                                    + " says why; not done",
-                            GrpcErrors.notDone(ErrorReason.STATE_UNSOUND));
+                                    + " says why");
         };
     }
 

@@ -1,9 +1,9 @@
 package io.quorate.api.grpc;
 
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.quorate.api.group.GroupContext;
+import io.quorate.call.ApiError;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.ResponseHeaders;
 import io.quorate.core.NodeId;
@@ -22,7 +22,6 @@ import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.transport.Responses;
 import io.quorate.v1.CheckResponse;
-import io.quorate.v1.ErrorReason;
 import io.quorate.v1.KeyspaceImpact;
 
 import java.util.ArrayList;
@@ -83,16 +82,14 @@ final class MembershipSafetyChecks {
     private static void refuseUnsafe(List<KeyspaceImpact> impacts) {
         List<KeyspaceImpact> unsafe = impacts.stream().filter(one -> !one.getSafe()).toList();
         if (unsafe.isEmpty()) return;
-        throw GrpcErrors.status(
-                Status.Code.FAILED_PRECONDITION,
+        throw ApiError.WOULD_LOSE_QUORUM.exception(
                 "the keyspace %s %s%s; not done"
                         .formatted(
                                 unsafe.getFirst().getKeyspace(),
                                 unsafe.getFirst().getReason(),
                                 unsafe.size() == 1
                                         ? ""
-                                        : "; other keyspaces at risk: " + (unsafe.size() - 1)),
-                GrpcErrors.notDone(ErrorReason.WOULD_LOSE_QUORUM));
+                                        : "; other keyspaces at risk: " + (unsafe.size() - 1)));
     }
 
     void checkChange(MembershipChange change, StreamObserver<CheckResponse> call) {
@@ -153,10 +150,8 @@ final class MembershipSafetyChecks {
     }
 
     private static StatusRuntimeException behind() {
-        return GrpcErrors.status(
-                Status.Code.UNAVAILABLE,
-                "this member has not caught up, and may not know all keyspaces; not done",
-                GrpcErrors.notDone(ErrorReason.NOT_CONFIRMED));
+        return ApiError.NOT_CONFIRMED.notDone(
+                "this member has not caught up, and may not know all keyspaces");
     }
 
     private void requireKnown(NodeId node) {

@@ -1,9 +1,9 @@
 package io.quorate.api.grpc;
 
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.quorate.api.group.GroupContext;
+import io.quorate.call.ApiError;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.ResponseHeaders;
 import io.quorate.core.NodeId;
@@ -17,7 +17,6 @@ import io.quorate.replica.standby.PromotionRequest;
 import io.quorate.replica.standby.StandbyMessage;
 import io.quorate.replica.standby.StandbyStatus;
 import io.quorate.transport.Responses;
-import io.quorate.v1.ErrorReason;
 import io.quorate.v1.GroupLag;
 import io.quorate.v1.PromoteSiteRequest;
 import io.quorate.v1.PromoteSiteResponse;
@@ -198,10 +197,7 @@ final class StandbyService extends StandbyGrpc.StandbyImplBase {
     }
 
     private static StatusRuntimeException refusal(String why) {
-        return GrpcErrors.status(
-                Status.Code.FAILED_PRECONDITION,
-                why + "; not done",
-                GrpcErrors.notDone(ErrorReason.UNFIT_CHANGE));
+        return ApiError.UNFIT_CHANGE.notDone(why);
     }
 
     private ResponseHeader header() {

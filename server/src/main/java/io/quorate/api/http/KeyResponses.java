@@ -6,6 +6,7 @@ import com.google.rpc.Status;
 
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.quorate.call.ApiError;
 import io.quorate.call.GrpcErrors;
 import io.quorate.v1.DeleteResponse;
 import io.quorate.v1.ErrorDetail;
@@ -84,25 +85,35 @@ final class KeyResponses {
     private static void fail(Status status, boolean isWrite, ResponseWriter out)
             throws IOException {
         ErrorDetail detail = detail(status, isWrite);
-        int code =
-                detail.getOutcome() != OperationOutcome.NOT_DONE
-                        ? 504
-                        : switch (detail.getReason()) {
-                            case COMPACTED -> 410;
-                            case TOO_LARGE -> 413;
-                            case NO_SPACE, KEYSPACE_FULL -> 507;
-                            default ->
-                                    switch (Code.forNumber(status.getCode())) {
-                                        case INVALID_ARGUMENT, OUT_OF_RANGE, UNIMPLEMENTED -> 400;
-                                        case UNAUTHENTICATED -> 401;
-                                        case PERMISSION_DENIED -> 403;
-                                        case NOT_FOUND -> 404;
-                                        case FAILED_PRECONDITION -> 409;
-                                        case RESOURCE_EXHAUSTED -> 429;
-                                        default -> 503;
-                                    };
-                        };
-        error(HttpResponseStatus.valueOf(code), status.getMessage(), detail, out);
+        error(
+                HttpResponseStatus.valueOf(httpStatus(status, detail)),
+                status.getMessage(),
+                detail,
+                out);
+    }
+
+    /**
+     * The HTTP status of an error's row. The gRPC code decides if there is no row, or if the code
+     * differs from the row's. But a ring's TOO_LARGE keeps its row, although it has another code.
+     */
+    private static int httpStatus(Status status, ErrorDetail detail) {
+        if (detail.getOutcome() != OperationOutcome.NOT_DONE) return 504;
+        return ApiError.of(detail.getReason())
+                .filter(row -> row.code().value() == status.getCode() || row == ApiError.TOO_LARGE)
+                .map(ApiError::httpStatus)
+                .orElseGet(() -> httpStatus(Code.forNumber(status.getCode())));
+    }
+
+    private static int httpStatus(Code code) {
+        return switch (code) {
+            case INVALID_ARGUMENT, OUT_OF_RANGE, UNIMPLEMENTED -> 400;
+            case UNAUTHENTICATED -> 401;
+            case PERMISSION_DENIED -> 403;
+            case NOT_FOUND -> 404;
+            case FAILED_PRECONDITION -> 409;
+            case RESOURCE_EXHAUSTED -> 429;
+            default -> 503;
+        };
     }
 
     private static ErrorDetail detail(Status status, boolean isWrite) {

@@ -1,15 +1,11 @@
 package io.quorate.api.kv;
 
-import com.google.protobuf.Any;
 import com.google.rpc.Status;
 
-import io.grpc.Metadata;
-import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
-import io.grpc.protobuf.StatusProto;
+import io.quorate.call.ApiError;
 import io.quorate.call.GrpcErrors;
 import io.quorate.replica.api.Failure;
-import io.quorate.v1.ErrorDetail;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.OperationOutcome;
 import io.quorate.v1.PipelineFailure;
@@ -54,12 +50,8 @@ public final class PipelineFailures {
 
     /** Changes an error's reason from OVERLOADED to INVALID, so that the client does not retry. */
     static StatusRuntimeException nonRetryable(StatusRuntimeException why) {
-        Status rpc = GrpcErrors.rpc(why);
-        ErrorDetail detail = GrpcErrors.detail(rpc);
-        if (detail.getReason() != ErrorReason.OVERLOADED) return why;
-        ErrorDetail.Builder invalid = GrpcErrors.notDone(ErrorReason.INVALID);
-        Code code = io.grpc.Status.fromCodeValue(rpc.getCode()).getCode();
-        return GrpcErrors.status(code, rpc.getMessage(), invalid);
+        if (GrpcErrors.detail(why).getReason() != ErrorReason.OVERLOADED) return why;
+        return GrpcErrors.withDetail(why, ApiError.INVALID.detail());
     }
 
     /** Converts a call's status to the failure of an operation. */
@@ -76,10 +68,7 @@ public final class PipelineFailures {
      * done.
      */
     static StatusRuntimeException endingWith(StatusRuntimeException last) {
-        Status rpc = GrpcErrors.rpc(last);
-        ErrorDetail notDone =
-                GrpcErrors.detail(rpc).toBuilder().setOutcome(OperationOutcome.NOT_DONE).build();
-        Status end = rpc.toBuilder().clearDetails().addDetails(Any.pack(notDone)).build();
-        return StatusProto.toStatusRuntimeException(end, new Metadata());
+        return GrpcErrors.withDetail(
+                last, GrpcErrors.detail(last).toBuilder().setOutcome(OperationOutcome.NOT_DONE));
     }
 }

@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 
 import io.grpc.Context;
 import io.grpc.Deadline;
-import io.grpc.Status;
 import io.quorate.api.group.ReadLevel;
+import io.quorate.call.ApiError;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.KeyspaceErrors;
 import io.quorate.call.RejectionErrors;
@@ -20,7 +20,6 @@ import io.quorate.core.dynamo.api.RingRequest;
 import io.quorate.core.dynamo.api.RingSession;
 import io.quorate.v1.ConsistencyLevel;
 import io.quorate.v1.DeleteRequest;
-import io.quorate.v1.ErrorReason;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.QuorumOptions;
 import io.quorate.v1.RangeRequest;
@@ -144,11 +143,8 @@ final class RingRequestValidator {
                         .orElse(RingSession.NONE);
         // The session used a group that this node does not know, which may now own the name.
         if (token.isPresent() && token.get().usesGroupAfter(headers.lastGroup())) {
-            throw GrpcErrors.status(
-                    Status.Code.UNAVAILABLE,
-                    "the session has used a keyspace that this member does not know yet; not done",
-                    GrpcErrors.notDone(ErrorReason.BEHIND)
-                            .setRetryAfterMs(GrpcErrors.RETRY_AFTER_MS));
+            throw ApiError.BEHIND.notDone(
+                    "the session has used a keyspace that this member does not know yet");
         }
         long waitNanos =
                 context.getWaitMs() > 0 ? Requests.nanos(context.getWaitMs()) : Long.MAX_VALUE;

@@ -3,6 +3,7 @@ package io.quorate.api.ring;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import io.quorate.call.ApiError;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.ResponseHeaders;
 import io.quorate.core.NodeId;
@@ -17,8 +18,6 @@ import io.quorate.replica.api.RingCallback;
 import io.quorate.transport.Payloads;
 import io.quorate.transport.Responses;
 import io.quorate.v1.ConsistencyLevel;
-import io.quorate.v1.ErrorDetail;
-import io.quorate.v1.ErrorReason;
 import io.quorate.v1.OperationOutcome;
 import io.quorate.v1.QuorumReceipt;
 import io.quorate.v1.ReadRepair;
@@ -163,10 +162,7 @@ final class RingResponses {
     }
 
     private StatusRuntimeException status(RingReply.Unknown unknown) {
-        var detail =
-                ErrorDetail.newBuilder()
-                        .setReason(ErrorReason.TOO_FEW_REPLICAS)
-                        .setOutcome(OperationOutcome.UNKNOWN);
+        var detail = ApiError.TOO_FEW_REPLICAS.detail().setOutcome(OperationOutcome.UNKNOWN);
         unknown.receipt()
                 .map(this::receipt)
                 .filter(receipt -> receipt.getSerializedSize() <= RECEIPT_BYTES_MAX)
@@ -174,23 +170,16 @@ final class RingResponses {
                         receipt ->
                                 detail.setReceipt(
                                         headers.ofEpoch(ring.epoch()).setQuorum(receipt)));
-        return GrpcErrors.status(Code.UNAVAILABLE, "outcome unknown: " + unknown.why(), detail);
+        return GrpcErrors.status(
+                ApiError.TOO_FEW_REPLICAS.code(), "outcome unknown: " + unknown.why(), detail);
     }
 
+    /** Unlike a group, a ring gives every UNAVAILABLE a delay, and TOO_LARGE another code. */
     private static StatusRuntimeException status(RingReply.Refused refused) {
-        Code code =
-                switch (refused.reason()) {
-                    case INVALID -> Code.INVALID_ARGUMENT;
-                    case UNSUPPORTED -> Code.UNIMPLEMENTED;
-                    case TOO_FEW_REPLICAS, NOT_CONFIRMED, BEHIND, SHUTTING_DOWN -> Code.UNAVAILABLE;
-                    case SIBLINGS_FULL -> Code.FAILED_PRECONDITION;
-                    case FUTURE_FLOOR, OVERFLOW -> Code.OUT_OF_RANGE;
-                    case OVERLOADED, NO_SPACE, KEYSPACE_FULL, TOO_LARGE -> Code.RESOURCE_EXHAUSTED;
-                };
-        var detail = GrpcErrors.notDone(ErrorReason.valueOf(refused.reason().name()));
-        if (code == Code.UNAVAILABLE || refused.reason() == RingReply.Reason.OVERLOADED) {
-            detail.setRetryAfterMs(GrpcErrors.RETRY_AFTER_MS);
-        }
+        ApiError error = ApiError.valueOf(refused.reason().name());
+        Code code = error == ApiError.TOO_LARGE ? Code.RESOURCE_EXHAUSTED : error.code();
+        var detail = error.detail();
+        if (code == Code.UNAVAILABLE) detail.setRetryAfterMs(GrpcErrors.RETRY_AFTER_MS);
         return GrpcErrors.status(code, refused.why() + "; not done", detail);
     }
 }

@@ -4,10 +4,8 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.grpc.Status;
-import io.quorate.call.GrpcErrors;
+import io.quorate.call.ApiError;
 import io.quorate.transport.Responses;
-import io.quorate.v1.ErrorReason;
 import io.quorate.v1.MaintenanceGrpc;
 
 /** Refuses to snapshot a ring at a member that is not a serving replica. */
@@ -30,11 +28,9 @@ public final class SnapshotReplicaCheck implements ServerInterceptor {
         }
         return Responses.refuse(
                 call,
-                GrpcErrors.status(
-                        Status.Code.UNAVAILABLE,
+                ApiError.TOO_FEW_REPLICAS.notDone(
                         "this member is not a serving replica of keyspace '"
                                 + ring.keyspace().name()
-                                + "'; not done",
-                        GrpcErrors.notDone(ErrorReason.TOO_FEW_REPLICAS)));
+                                + "'"));
     }
 }

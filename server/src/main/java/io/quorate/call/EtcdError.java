@@ -1,10 +1,10 @@
-package io.quorate.api.etcd;
+package io.quorate.call;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 
 /** The errors of etcd. Its clients compare the texts, so they must match exactly. */
-enum EtcdError {
+public enum EtcdError {
     NO_KEY(Status.Code.INVALID_ARGUMENT, "key is not provided"),
     VALUE_PROVIDED(Status.Code.INVALID_ARGUMENT, "value is provided"),
     LEASE_PROVIDED(Status.Code.INVALID_ARGUMENT, "lease is provided"),
@@ -50,15 +50,15 @@ enum EtcdError {
         this.text = text;
     }
 
-    Status status() {
+    public Status status() {
         return code.toStatus().withDescription("etcdserver: " + text);
     }
 
-    boolean is(Status status) {
+    public boolean is(Status status) {
         return status().getDescription().equals(status.getDescription());
     }
 
-    StatusRuntimeException exception() {
+    public StatusRuntimeException exception() {
         return status().asRuntimeException();
     }
 }

@@ -1,0 +1,146 @@
+package io.quorate.call;
+
+import static io.quorate.call.GrpcErrors.RETRY_AFTER_MS;
+import static io.quorate.v1.OperationOutcome.DONE;
+import static io.quorate.v1.OperationOutcome.NOT_DONE;
+import static io.quorate.v1.OperationOutcome.UNKNOWN;
+
+import io.grpc.Status.Code;
+import io.grpc.StatusRuntimeException;
+import io.quorate.v1.ErrorDetail;
+import io.quorate.v1.ErrorReason;
+import io.quorate.v1.OperationOutcome;
+
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * The table of errors, with a row for each {@link ErrorReason} of the same name. The columns are
+ * the gRPC code, the outcome, the retry delay in milliseconds (0 for none), the HTTP status, and
+ * etcd's error if it has one. The few errors that differ from their row say so where they are made.
+ */
+public enum ApiError {
+    // Leaders and members.
+    NOT_LEADER(Code.FAILED_PRECONDITION, NOT_DONE, 0, 409, EtcdError.NO_LEADER),
+    NO_LEADER(Code.UNAVAILABLE, NOT_DONE, RETRY_AFTER_MS, 503, EtcdError.NO_LEADER),
+    NOT_CONFIRMED(Code.UNAVAILABLE, NOT_DONE, 0, 503, EtcdError.NO_LEADER),
+    SHUTTING_DOWN(Code.UNAVAILABLE, NOT_DONE, 0, 503, EtcdError.NO_LEADER),
+    STATE_UNSOUND(Code.UNAVAILABLE, NOT_DONE, 0, 503, EtcdError.NO_LEADER),
+    // The longer delay leaves time for a comparison or two, which settles most divergences.
+    STATES_DIVIDED(Code.UNAVAILABLE, NOT_DONE, 500, 503, EtcdError.NO_LEADER),
+    OUTCOME_UNKNOWN(Code.UNAVAILABLE, UNKNOWN, 0, 504, EtcdError.TIMED_OUT),
+    WRONG_CLUSTER(Code.FAILED_PRECONDITION, NOT_DONE, 0, 409),
+    MEMBER_UNREACHABLE(Code.UNAVAILABLE, NOT_DONE, 0, 503),
+
+    // Requests and limits.
+    INVALID(Code.INVALID_ARGUMENT, NOT_DONE, 0, 400),
+    UNSUPPORTED(Code.UNIMPLEMENTED, NOT_DONE, 0, 400),
+    TOO_LARGE(Code.FAILED_PRECONDITION, NOT_DONE, 0, 413, EtcdError.TOO_LARGE),
+    OVERLOADED(Code.RESOURCE_EXHAUSTED, NOT_DONE, RETRY_AFTER_MS, 429, EtcdError.TOO_MANY_REQUESTS),
+    NO_SPACE(Code.RESOURCE_EXHAUSTED, NOT_DONE, 0, 507, EtcdError.NO_SPACE),
+
+    // Changes of the members or of the leader.
+    CHANGE_IN_PROGRESS(Code.UNAVAILABLE, NOT_DONE, RETRY_AFTER_MS, 503),
+    WOULD_LOSE_QUORUM(Code.FAILED_PRECONDITION, NOT_DONE, 0, 409),
+    WOULD_LOSE_SOUND_MAJORITY(Code.FAILED_PRECONDITION, NOT_DONE, 0, 409),
+    UNFIT_CHANGE(Code.FAILED_PRECONDITION, NOT_DONE, 0, 409),
+    NOT_HANDED_OVER(Code.UNAVAILABLE, NOT_DONE, 0, 503),
+
+    // Revisions and sessions.
+    FUTURE_REVISION(Code.OUT_OF_RANGE, NOT_DONE, 0, 400, EtcdError.FUTURE_REVISION),
+    COMPACTED(Code.OUT_OF_RANGE, NOT_DONE, 0, 410, EtcdError.COMPACTED),
+    BEHIND(Code.UNAVAILABLE, NOT_DONE, RETRY_AFTER_MS, 503),
+    FOREIGN_TOKEN(Code.FAILED_PRECONDITION, NOT_DONE, 0, 409),
+    OTHER_EPOCH(Code.FAILED_PRECONDITION, NOT_DONE, 0, 409),
+    FUTURE_FLOOR(Code.OUT_OF_RANGE, NOT_DONE, 0, 400),
+
+    // Exactly-once writes, leases, locks and transactions.
+    CLIENT_UNKNOWN(Code.NOT_FOUND, NOT_DONE, 0, 404),
+    SEQUENCE_SKIPPED(Code.ABORTED, NOT_DONE, RETRY_AFTER_MS, 503),
+    ANSWER_NOT_KEPT(Code.OUT_OF_RANGE, DONE, 0, 504, EtcdError.TIMED_OUT),
+    LEASE_NOT_FOUND(Code.NOT_FOUND, NOT_DONE, 0, 404, EtcdError.LEASE_NOT_FOUND),
+    LEASE_EXISTS(Code.ALREADY_EXISTS, NOT_DONE, 0, 503, EtcdError.LEASE_EXISTS),
+    FENCE_STALE(Code.FAILED_PRECONDITION, NOT_DONE, 0, 409),
+    TXN_ABORTED(Code.ABORTED, NOT_DONE, 0, 503),
+
+    // Keyspaces and rings.
+    KEYSPACE_NOT_FOUND(Code.NOT_FOUND, NOT_DONE, 0, 404),
+    KEYSPACE_EXISTS(Code.ALREADY_EXISTS, NOT_DONE, 0, 503),
+    KEYSPACE_FULL(Code.RESOURCE_EXHAUSTED, NOT_DONE, 0, 507, EtcdError.NO_SPACE),
+    TOO_FEW_REPLICAS(Code.UNAVAILABLE, NOT_DONE, 0, 503),
+    SIBLINGS_FULL(Code.FAILED_PRECONDITION, NOT_DONE, 0, 409),
+    OVERFLOW(Code.OUT_OF_RANGE, NOT_DONE, 0, 400),
+
+    // Users.
+    UNAUTHENTICATED(Code.UNAUTHENTICATED, NOT_DONE, 0, 401, EtcdError.INVALID_TOKEN),
+    PERMISSION_DENIED(Code.PERMISSION_DENIED, NOT_DONE, 0, 403, EtcdError.DENIED),
+    USERS_OFF(Code.FAILED_PRECONDITION, NOT_DONE, 0, 409, EtcdError.AUTH_OFF),
+    ACCOUNT_NOT_FOUND(Code.NOT_FOUND, NOT_DONE, 0, 404),
+    ACCOUNT_EXISTS(Code.ALREADY_EXISTS, NOT_DONE, 0, 503);
+
+    private final Code code;
+    private final OperationOutcome outcome;
+    private final long retryAfterMs;
+    private final int httpStatus;
+    private final Optional<EtcdError> etcd;
+
+    /**
+     * @param etcd one error, or none if etcd's clients get Quorate's code and message
+     */
+    ApiError(
+            Code code,
+            OperationOutcome outcome,
+            long retryAfterMs,
+            int httpStatus,
+            EtcdError... etcd) {
+        this.code = code;
+        this.outcome = outcome;
+        this.retryAfterMs = retryAfterMs;
+        this.httpStatus = httpStatus;
+        this.etcd = Stream.of(etcd).findFirst();
+    }
+
+    /** The row of a reason; empty if the reason is not set, or is of a later release. */
+    public static Optional<ApiError> of(ErrorReason reason) {
+        return reason == ErrorReason.ERROR_REASON_UNSPECIFIED || reason == ErrorReason.UNRECOGNIZED
+                ? Optional.empty()
+                : Optional.of(valueOf(reason.name()));
+    }
+
+    public Code code() {
+        return code;
+    }
+
+    public int httpStatus() {
+        return httpStatus;
+    }
+
+    public Optional<EtcdError> etcd() {
+        return etcd;
+    }
+
+    /** The detail with this row's reason, outcome and retry delay. */
+    public ErrorDetail.Builder detail() {
+        return ErrorDetail.newBuilder()
+                .setReason(ErrorReason.valueOf(name()))
+                .setOutcome(outcome)
+                .setRetryAfterMs(retryAfterMs);
+    }
+
+    /** This error, with a message that ends in "; not done". */
+    public StatusRuntimeException notDone(String why) {
+        return exception(why + "; not done");
+    }
+
+    /** This error, with exactly this message. */
+    public StatusRuntimeException exception(String message) {
+        return GrpcErrors.status(code, message, detail());
+    }
+
+    /** This error, with exactly this message, and with additions or changes to its detail. */
+    public StatusRuntimeException exception(
+            String message, UnaryOperator<ErrorDetail.Builder> change) {
+        return GrpcErrors.status(code, message, change.apply(detail()));
+    }
+}
