@@ -1,10 +1,7 @@
 package io.quorate.auth;
 
-import io.quorate.core.state.KeyValueMachine;
-import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReadCallback;
 import io.quorate.replica.api.ReplicaInput;
-import io.quorate.replica.api.ReplicaPosition;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -89,18 +86,7 @@ public final class RightsSync {
         waiting = new ArrayList<>();
         waitingBytes = 0;
         isReading = true;
-        var callback =
-                new ReadCallback() {
-                    @Override
-                    public void serve(KeyValueMachine state, ReplicaPosition position) {
-                        ended(asked, true);
-                    }
-
-                    @Override
-                    public void failed(Failure failure) {
-                        ended(asked, false);
-                    }
-                };
+        var callback = ReadCallback.of((_, _) -> ended(asked, true), _ -> ended(asked, false));
         firstGroup.accept(new ReplicaInput.Read(ReplicaInput.ReadLevel.LINEARIZABLE, callback));
     }
 

@@ -5,6 +5,8 @@ import io.grpc.stub.StreamObserver;
 import io.quorate.replica.api.Failure;
 import io.quorate.transport.Responses;
 
+import java.util.function.Consumer;
+
 /** Notifies a caller, once, of why its request failed. */
 public interface FailureCallback {
 
@@ -16,15 +18,20 @@ public interface FailureCallback {
 
     /** A callback that ends a call with the failure. */
     static FailureCallback of(StreamObserver<?> call, GrpcErrors failures) {
+        return of(failures.failing(call), why -> Responses.fail(call, why));
+    }
+
+    static FailureCallback of(
+            Consumer<Failure> onFailure, Consumer<StatusRuntimeException> onRefusal) {
         return new FailureCallback() {
             @Override
             public void failed(Failure why) {
-                Responses.fail(call, failures.of(why));
+                onFailure.accept(why);
             }
 
             @Override
             public void refused(StatusRuntimeException why) {
-                Responses.fail(call, why);
+                onRefusal.accept(why);
             }
         };
     }

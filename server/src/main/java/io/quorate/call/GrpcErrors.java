@@ -8,6 +8,7 @@ import io.grpc.Metadata;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
+import io.grpc.stub.StreamObserver;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.NodeId;
 import io.quorate.core.access.Access;
@@ -19,6 +20,7 @@ import io.quorate.core.engine.Refusal;
 import io.quorate.peer.PeerDirectory;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.watch.WatchEnd;
+import io.quorate.transport.Responses;
 import io.quorate.v1.ErrorDetail;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.LeaderHint;
@@ -26,6 +28,7 @@ import io.quorate.v1.OperationOutcome;
 import io.quorate.v1.ResponseHeader;
 
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -160,6 +163,11 @@ public final class GrpcErrors {
                                     + unknown.why()
                                     + (group.isFirst() ? "" : ", in group " + group.value()));
         };
+    }
+
+    /** A callback that ends this call with the error for a failure. */
+    public Consumer<Failure> failing(StreamObserver<?> call) {
+        return failure -> Responses.fail(call, of(failure));
     }
 
     /** The error for a locked key. Its reason is OVERLOADED, which all released clients retry. */

@@ -18,12 +18,9 @@ import io.quorate.call.EtcdError;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.memory.CallMeter;
 import io.quorate.core.command.Keyspaces;
-import io.quorate.core.state.KeyValueMachine;
 import io.quorate.etcd.Etcd;
-import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReadCallback;
 import io.quorate.replica.api.ReplicaInput;
-import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.transport.RemoteEnd;
 import io.quorate.v1.AddUserRequest;
 import io.quorate.v1.AlterKeyspaceRequest;
@@ -385,17 +382,9 @@ final class EtcdCall {
         if (node.revision() >= revision) return completedFuture(true);
         var isApplied = new CompletableFuture<Boolean>();
         var callback =
-                new ReadCallback() {
-                    @Override
-                    public void serve(KeyValueMachine state, ReplicaPosition position) {
-                        node.loop().execute(() -> isApplied.complete(true));
-                    }
-
-                    @Override
-                    public void failed(Failure why) {
-                        isApplied.complete(false);
-                    }
-                };
+                ReadCallback.of(
+                        (_, _) -> node.loop().execute(() -> isApplied.complete(true)),
+                        _ -> isApplied.complete(false));
         node.first().mailbox().post(new ReplicaInput.ReadAtLeast(revision, callback));
         return isApplied;
     }

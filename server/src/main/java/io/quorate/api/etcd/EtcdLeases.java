@@ -7,10 +7,10 @@ import com.google.protobuf.Message;
 
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoop;
 import io.quorate.call.EtcdError;
 import io.quorate.call.GrpcErrors;
+import io.quorate.call.Observers;
 import io.quorate.call.RejectionErrors;
 import io.quorate.core.Bytes;
 import io.quorate.core.access.Access;
@@ -161,18 +161,7 @@ final class EtcdLeases {
         var found = new CompletableFuture<Optional<List<Bytes>>>();
         EventLoop loop = call.node().loop();
         var failure =
-                new StreamObserver<Void>() {
-                    @Override
-                    public void onNext(Void nothing) {}
-
-                    @Override
-                    public void onError(Throwable why) {
-                        loop.execute(() -> found.completeExceptionally(why));
-                    }
-
-                    @Override
-                    public void onCompleted() {}
-                };
+                Observers.ofFailure(why -> loop.execute(() -> found.completeExceptionally(why)));
         call.node()
                 .first()
                 .reads()

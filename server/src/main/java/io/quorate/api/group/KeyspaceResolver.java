@@ -266,7 +266,7 @@ public final class KeyspaceResolver {
                     if (state.keyspaces().isLive(keyspace)) then.serve(state, position, keyspace);
                     else caller.refused(KeyspaceErrors.deleted());
                 };
-        mailbox.accept(level.read(callback(keys, caller::failed, ifLive)));
+        mailbox.accept(level.read(ReadCallback.of(keys, ifLive, caller::failed)));
     }
 
     /** Looks up a keyspace with a linearizable read. */
@@ -278,28 +278,6 @@ public final class KeyspaceResolver {
         mailbox.accept(
                 new ReplicaInput.Read(
                         ReplicaInput.ReadLevel.LINEARIZABLE,
-                        callback(Optional.empty(), routeOrFail(name, caller), lookup)));
-    }
-
-    private static ReadCallback callback(
-            Optional<KeySpan> keys,
-            Consumer<Failure> otherwise,
-            BiConsumer<KeyValueMachine, ReplicaPosition> then) {
-        return new ReadCallback() {
-            @Override
-            public void serve(KeyValueMachine state, ReplicaPosition position) {
-                then.accept(state, position);
-            }
-
-            @Override
-            public void failed(Failure failure) {
-                otherwise.accept(failure);
-            }
-
-            @Override
-            public Optional<KeySpan> keys() {
-                return keys;
-            }
-        };
+                        ReadCallback.of(lookup, routeOrFail(name, caller))));
     }
 }

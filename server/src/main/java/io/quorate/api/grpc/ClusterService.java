@@ -72,25 +72,18 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
     public void status(StatusRequest request, StreamObserver<StatusResponse> responses) {
         Permit permit = Permit.ofCall();
         var callback =
-                new ReadCallback() {
-                    @Override
-                    public void serve(KeyValueMachine state, ReplicaPosition position) {
-                        StatusResponse status = description.of(mailbox.status(), state, position);
-
-                        boolean observes =
-                                permit.authorize(state, user -> user.has(Right.OBSERVE))
-                                        == Access.ALLOWED;
-                        Responses.send(
-                                responses,
-                                observes ? status : StatusBuilder.withoutDetails(status));
-                    }
-
-                    @Override
-                    public void failed(Failure failure) {
-                        Responses.fail(responses, failures.of(failure));
-                    }
-                };
+                ReadCallback.of(
+                        (state, position) ->
+                                Responses.send(responses, describe(permit, state, position)),
+                        failures.failing(responses));
         mailbox.post(new ReplicaInput.Read(ReplicaInput.ReadLevel.EVENTUAL, callback));
+    }
+
+    private StatusResponse describe(
+            Permit permit, KeyValueMachine state, ReplicaPosition position) {
+        StatusResponse status = description.of(mailbox.status(), state, position);
+        Access access = permit.authorize(state, user -> user.has(Right.OBSERVE));
+        return access == Access.ALLOWED ? status : StatusBuilder.withoutDetails(status);
     }
 
     @Override

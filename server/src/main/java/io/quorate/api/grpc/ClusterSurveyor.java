@@ -7,6 +7,7 @@ import io.grpc.stub.StreamObserver;
 import io.quorate.api.forward.ForwardingChannels;
 import io.quorate.auth.Permit;
 import io.quorate.call.GrpcErrors;
+import io.quorate.call.Observers;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.replica.api.Failure;
@@ -139,23 +140,11 @@ final class ClusterSurveyor {
 
     private CompletableFuture<ListGroupsResponse> request(NodeId peer, String address) {
         var result = new CompletableFuture<ListGroupsResponse>();
-        var observer =
-                new StreamObserver<ListGroupsResponse>() {
-                    @Override
-                    public void onNext(ListGroupsResponse response) {
-                        result.complete(response);
-                    }
-
-                    @Override
-                    public void onError(Throwable failure) {
-                        result.completeExceptionally(failure);
-                    }
-
-                    @Override
-                    public void onCompleted() {
-                        result.cancel(false);
-                    }
-                };
+        StreamObserver<ListGroupsResponse> observer =
+                Observers.of(
+                        result::complete,
+                        result::completeExceptionally,
+                        () -> result.cancel(false));
         var headers = new Metadata();
         headers.put(ClusterHeader.KEY, ClusterHeader.text(node.links().self().clusterId()));
         var stub =

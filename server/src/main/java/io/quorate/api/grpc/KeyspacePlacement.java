@@ -6,6 +6,7 @@ import io.quorate.api.ring.RingKeyspaceService;
 import io.quorate.api.ring.ServedRing;
 import io.quorate.call.GrpcErrors;
 import io.quorate.call.KeyspaceErrors;
+import io.quorate.call.Observers;
 import io.quorate.call.WireKeys;
 import io.quorate.core.NodeId;
 import io.quorate.core.causal.Ring;
@@ -91,22 +92,15 @@ final class KeyspacePlacement {
                 throw KeyspaceErrors.noCapacity(capacity.explain(member));
         }
         pendingCreations++;
-        return new StreamObserver<>() {
-            @Override
-            public void onNext(T created) {
-                pendingCreations--;
-                Responses.send(call, created);
-            }
-
-            @Override
-            public void onError(Throwable refusal) {
-                pendingCreations--;
-                call.onError(refusal);
-            }
-
-            @Override
-            public void onCompleted() {}
-        };
+        return Observers.of(
+                created -> {
+                    pendingCreations--;
+                    Responses.send(call, created);
+                },
+                refusal -> {
+                    pendingCreations--;
+                    call.onError(refusal);
+                });
     }
 
     /** Throws a gRPC error unless all members support {@link ClusterVersion#WITH_RING_TYPES}. */
@@ -201,25 +195,12 @@ final class KeyspacePlacement {
      */
     <T> StreamObserver<T> afterNameIsFree(StreamObserver<T> call) {
         if (group.id().isFirst()) return call;
-        return new StreamObserver<>() {
-            @Override
-            public void onNext(T deleted) {
-                var _ = end.thenRun(() -> Responses.send(call, deleted));
-                var _ =
-                        loop.schedule(
-                                KeyspacePlacement.this::ended,
-                                NAME_RELEASE_SECONDS_MAX,
-                                TimeUnit.SECONDS);
-            }
-
-            @Override
-            public void onError(Throwable refusal) {
-                call.onError(refusal);
-            }
-
-            @Override
-            public void onCompleted() {}
-        };
+        return Observers.of(
+                deleted -> {
+                    var _ = end.thenRun(() -> Responses.send(call, deleted));
+                    var _ = loop.schedule(this::ended, NAME_RELEASE_SECONDS_MAX, TimeUnit.SECONDS);
+                },
+                call::onError);
     }
 
     /** Signals that this node no longer serves the group, which releases delayed responses. */

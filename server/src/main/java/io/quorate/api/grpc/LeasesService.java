@@ -211,31 +211,28 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
     public void list(ListLeasesRequest request, StreamObserver<ListLeasesResponse> responses) {
         Permit permit = Permit.ofCall();
         var callback =
-                new ReadCallback() {
-                    @Override
-                    public void serve(KeyValueMachine state, ReplicaPosition position) {
-                        Access access = permit.authorize(state, user -> user.has(Right.LEASE));
-                        if (access != Access.ALLOWED) {
-                            Responses.fail(responses, AccessErrors.of(access));
-                            return;
-                        }
-                        var response =
-                                ListLeasesResponse.newBuilder()
-                                        .setHeader(
-                                                headers.ofRead(
-                                                        position,
-                                                        ReplicaInput.ReadLevel.LINEARIZABLE));
-                        Responses.send(
-                                responses,
-                                response.addAllLeases(state.leases(permit.owner(state))).build());
-                    }
-
-                    @Override
-                    public void failed(Failure failure) {
-                        Responses.fail(responses, failures.of(failure));
-                    }
-                };
+                ReadCallback.of(
+                        (current, position) -> list(permit, current, position, responses),
+                        failures.failing(responses));
         mailbox.post(new ReplicaInput.Read(ReplicaInput.ReadLevel.LINEARIZABLE, callback));
+    }
+
+    private void list(
+            Permit permit,
+            KeyValueMachine current,
+            ReplicaPosition position,
+            StreamObserver<ListLeasesResponse> responses) {
+        Access access = permit.authorize(current, user -> user.has(Right.LEASE));
+        if (access != Access.ALLOWED) {
+            Responses.fail(responses, AccessErrors.of(access));
+            return;
+        }
+        Responses.send(
+                responses,
+                ListLeasesResponse.newBuilder()
+                        .setHeader(headers.ofRead(position, ReplicaInput.ReadLevel.LINEARIZABLE))
+                        .addAllLeases(current.leases(permit.owner(current)))
+                        .build());
     }
 
     private LeaseResponse leased(Outcome outcome, ReplicaPosition position) {

@@ -1,8 +1,6 @@
 package io.quorate.api.kv;
 
-import io.grpc.StatusRuntimeException;
 import io.quorate.call.FailureCallback;
-import io.quorate.replica.api.Failure;
 import io.quorate.v1.PipelineOperation;
 
 /**
@@ -26,17 +24,9 @@ final class PipelineLookup extends PipelineStep {
         isStarted = true;
         Pipelines pipelines = stream().pipelines();
         var caller =
-                new FailureCallback() {
-                    @Override
-                    public void failed(Failure why) {
-                        stream().endWith(pipelines.status(why));
-                    }
-
-                    @Override
-                    public void refused(StatusRuntimeException why) {
-                        stream().resolved(PipelineStep.refused(stream(), requestBytes(), why));
-                    }
-                };
+                FailureCallback.of(
+                        why -> stream().endWith(pipelines.status(why)),
+                        why -> stream().resolved(refused(stream(), requestBytes(), why)));
         pipelines.confirm(
                 operation,
                 caller,

@@ -142,17 +142,9 @@ public final class Pipelines {
 
     void readHistorical(PipelineGet get, ReadLevel.AtRevision level) {
         var caller =
-                new FailureCallback() {
-                    @Override
-                    public void failed(Failure why) {
-                        loop.execute(() -> get.failed(why));
-                    }
-
-                    @Override
-                    public void refused(StatusRuntimeException why) {
-                        loop.execute(() -> get.refused(why));
-                    }
-                };
+                FailureCallback.of(
+                        why -> loop.execute(() -> get.failed(why)),
+                        why -> loop.execute(() -> get.refused(why)));
         historicalGets.begin(
                 get.request(),
                 level,

@@ -2,10 +2,10 @@ package io.quorate.api.lock;
 
 import com.google.rpc.Status;
 
-import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.quorate.call.GrpcErrors;
+import io.quorate.call.Observers;
 import io.quorate.transport.Responses;
 import io.quorate.v1.ErrorDetail;
 import io.quorate.v1.ErrorReason;
@@ -15,30 +15,17 @@ import io.quorate.v1.OperationOutcome;
  * Fails a call that has already joined a lock's queue. Its queue entry stays, and the client may
  * yet get the lock, so the error never has the outcome "not done".
  */
-final class EnqueuedCall implements StreamObserver<Object> {
+final class EnqueuedCall {
 
     private static final String NOT_DONE = "; not done";
     private static final String STAYS = "; its place in the queue stays as long as its lease";
 
-    private final StreamObserver<?> call;
+    private EnqueuedCall() {}
 
-    EnqueuedCall(StreamObserver<?> call) {
-        this.call = call;
-    }
-
-    @Override
-    public void onNext(Object none) {
-        throw new UnsupportedOperationException("only told of failures");
-    }
-
-    @Override
-    public void onError(Throwable why) {
-        Responses.fail(call, toClientStatus((StatusRuntimeException) why));
-    }
-
-    @Override
-    public void onCompleted() {
-        throw new UnsupportedOperationException("only told of failures");
+    /** The observer that passes a failure on to this call. */
+    static StreamObserver<?> of(StreamObserver<?> call) {
+        return Observers.ofFailure(
+                why -> Responses.fail(call, toClientStatus((StatusRuntimeException) why)));
     }
 
     /** The error for the caller. Its outcome is unknown unless the queue entry is gone. */
@@ -52,9 +39,8 @@ final class EnqueuedCall implements StreamObserver<Object> {
         String message = rpc.getMessage();
         boolean saysNotDone = message.endsWith(NOT_DONE);
         int end = message.length() - (saysNotDone ? NOT_DONE.length() : 0);
-        Code code = io.grpc.Status.fromCodeValue(rpc.getCode()).getCode();
         return GrpcErrors.status(
-                code,
+                why.getStatus().getCode(),
                 message.substring(0, end) + STAYS,
                 detail.toBuilder().setOutcome(OperationOutcome.UNKNOWN));
     }

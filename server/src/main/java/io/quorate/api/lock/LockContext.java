@@ -6,14 +6,10 @@ import io.quorate.api.group.KeyspaceResolver;
 import io.quorate.api.group.WriteSubmitter;
 import io.quorate.auth.Permit;
 import io.quorate.call.ResponseHeaders;
-import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.mvcc.WatchSelector;
-import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReadCallback;
 import io.quorate.replica.api.ReplicaInput;
-import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.replica.watch.WatchHub;
-import io.quorate.transport.Responses;
 import io.quorate.v1.Fence;
 import io.quorate.v1.ResponseHeader;
 
@@ -66,21 +62,7 @@ public record LockContext(GroupContext group, WatchHub hub, LongSupplier clock) 
 
     /** Runs a task on the loop. Any thread may call this. */
     void onLoop(StreamObserver<?> call, Runnable what) {
-        group.mailbox()
-                .post(
-                        new ReplicaInput.Read(
-                                ReplicaInput.ReadLevel.EVENTUAL,
-                                new ReadCallback() {
-                                    @Override
-                                    public void serve(
-                                            KeyValueMachine state, ReplicaPosition position) {
-                                        what.run();
-                                    }
-
-                                    @Override
-                                    public void failed(Failure failure) {
-                                        Responses.fail(call, group.failures().of(failure));
-                                    }
-                                }));
+        var callback = ReadCallback.of((_, _) -> what.run(), group.failures().failing(call));
+        group.mailbox().post(new ReplicaInput.Read(ReplicaInput.ReadLevel.EVENTUAL, callback));
     }
 }

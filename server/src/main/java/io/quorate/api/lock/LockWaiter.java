@@ -5,6 +5,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.quorate.auth.Permit;
 import io.quorate.call.GrpcErrors;
+import io.quorate.call.Observers;
 import io.quorate.call.RejectionErrors;
 import io.quorate.core.Bytes;
 import io.quorate.core.command.Rejection;
@@ -90,7 +91,7 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
 
     private WaitRequest request;
     private final ServerCallStreamObserver<T> call;
-    private final EnqueuedCall enqueuedCall;
+    private final StreamObserver<?> enqueuedCall;
     private final ResponseFactory<T> response;
     private final LockContext context;
     private final Permit permit = Permit.ofCall().forLock();
@@ -107,7 +108,7 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
             LockContext context) {
         this.request = request;
         this.call = (ServerCallStreamObserver<T>) responses;
-        this.enqueuedCall = new EnqueuedCall(call);
+        this.enqueuedCall = EnqueuedCall.of(call);
         this.response = response;
         this.context = context;
         this.createRevision = request.createRevision();
@@ -128,24 +129,10 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
     }
 
     private void enqueue() {
-        var entered =
-                new StreamObserver<OptionalLong>() {
-                    @Override
-                    public void onNext(OptionalLong created) {
-                        createRevision = created.orElse(0);
-                    }
-
-                    @Override
-                    public void onError(Throwable refused) {
-                        Responses.fail(call, (StatusRuntimeException) refused);
-                    }
-
-                    @Override
-                    public void onCompleted() {
-                        if (createRevision != 0) checkRank();
-                        else Responses.fail(call, keyIsTaken());
-                    }
-                };
+        StreamObserver<OptionalLong> entered =
+                Observers.of(
+                        this::enqueued,
+                        refused -> Responses.fail(call, (StatusRuntimeException) refused));
         context.group()
                 .writes()
                 .command(
@@ -153,6 +140,12 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
                         LockCommands.enqueue(request.queue(), request.lease(), request.value()),
                         entered,
                         (outcome, _) -> LockCommands.enqueued(outcome));
+    }
+
+    private void enqueued(OptionalLong created) {
+        createRevision = created.orElse(0);
+        if (createRevision != 0) checkRank();
+        else Responses.fail(call, keyIsTaken());
     }
 
     private static StatusRuntimeException keyIsTaken() {

@@ -10,6 +10,7 @@ import io.quorate.auth.Permit;
 import io.quorate.auth.ReadGuard;
 import io.quorate.call.AccessErrors;
 import io.quorate.call.FailureCallback;
+import io.quorate.call.Observers;
 import io.quorate.call.Requests;
 import io.quorate.core.access.AccountChange;
 import io.quorate.core.access.AccountRefusal;
@@ -116,24 +117,14 @@ public final class AccountChanges {
     }
 
     private StreamObserver<AccountsResponse> afterCopies(StreamObserver<AccountsResponse> call) {
-        return new StreamObserver<>() {
-            @Override
-            public void onNext(AccountsResponse done) {
-                awaitCopies(
-                        access.rights().first().version(),
-                        System.nanoTime() + COPIES_NANOS_MAX,
-                        done,
-                        call);
-            }
-
-            @Override
-            public void onError(Throwable refusal) {
-                Responses.fail(call, (StatusRuntimeException) refusal);
-            }
-
-            @Override
-            public void onCompleted() {}
-        };
+        return Observers.of(
+                done ->
+                        awaitCopies(
+                                access.rights().first().version(),
+                                System.nanoTime() + COPIES_NANOS_MAX,
+                                done,
+                                call),
+                refusal -> Responses.fail(call, (StatusRuntimeException) refusal));
     }
 
     private void awaitCopies(

@@ -6,6 +6,7 @@ import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoop;
 import io.quorate.auth.AccessControl;
 import io.quorate.auth.Permit;
+import io.quorate.call.Observers;
 import io.quorate.core.Bytes;
 import io.quorate.core.access.AccountChange;
 import io.quorate.core.access.Accounts;
@@ -75,21 +76,8 @@ public final class MemberRequests {
     private CompletableFuture<Void> publish(Bytes key) {
         var ended = new CompletableFuture<Void>();
         Runnable end = () -> ended.complete(null);
-        var observer =
-                new StreamObserver<AccountsResponse>() {
-                    @Override
-                    public void onNext(AccountsResponse done) {}
-
-                    @Override
-                    public void onError(Throwable failure) {
-                        onCompleted();
-                    }
-
-                    @Override
-                    public void onCompleted() {
-                        loop.execute(end);
-                    }
-                };
+        StreamObserver<AccountsResponse> observer =
+                Observers.of(_ -> {}, _ -> loop.execute(end), () -> loop.execute(end));
         var _ = loop.schedule(end, PUBLISH_SECONDS_MAX, TimeUnit.SECONDS);
         var request = PublishKeyRequest.newBuilder().setPublicKey(Payloads.toWire(key)).build();
         Context.ROOT.run(

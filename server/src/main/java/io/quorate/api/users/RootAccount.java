@@ -6,6 +6,7 @@ import io.quorate.auth.AccessControl;
 import io.quorate.auth.Permit;
 import io.quorate.auth.audit.AuditLine;
 import io.quorate.call.AccessErrors;
+import io.quorate.call.Observers;
 import io.quorate.core.access.Accounts;
 import io.quorate.core.access.User;
 import io.quorate.v1.AccountsResponse;
@@ -68,31 +69,13 @@ public final class RootAccount {
     /** Sets root's password. If the future fails, the change may still have been made. */
     public Future<?> setPassword(String password) {
         var result = new CompletableFuture<AccountsResponse>();
-        var observer =
-                new StreamObserver<AccountsResponse>() {
-                    @Override
-                    public void onNext(AccountsResponse done) {
-                        access.audit()
-                                .ifPresent(
-                                        log ->
-                                                log.file()
-                                                        .add(
-                                                                new AuditLine()
-                                                                        .text(
-                                                                                "call",
-                                                                                "--reset-root")
-                                                                        .text("outcome", "OK")));
-                        result.complete(done);
-                    }
-
-                    @Override
-                    public void onError(Throwable failure) {
-                        result.completeExceptionally(failure);
-                    }
-
-                    @Override
-                    public void onCompleted() {}
-                };
+        StreamObserver<AccountsResponse> observer =
+                Observers.of(
+                        done -> {
+                            auditReset();
+                            result.complete(done);
+                        },
+                        result::completeExceptionally);
         var request = ResetRootRequest.newBuilder().setPassword(password).build();
         loop.execute(
                 () ->
@@ -106,5 +89,16 @@ public final class RootAccount {
                                                         .resetRoot(request, observer),
                                         () -> changes.resetRoot(Permit.NODE, password, observer)));
         return result;
+    }
+
+    private void auditReset() {
+        access.audit()
+                .ifPresent(
+                        log ->
+                                log.file()
+                                        .add(
+                                                new AuditLine()
+                                                        .text("call", "--reset-root")
+                                                        .text("outcome", "OK")));
     }
 }

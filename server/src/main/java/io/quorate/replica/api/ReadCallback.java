@@ -4,6 +4,8 @@ import io.quorate.core.state.KeyValueMachine;
 import io.quorate.core.state.mvcc.KeySpan;
 
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /** The callback for a read. The replica calls exactly one of the two methods, once, on its loop. */
 public interface ReadCallback {
@@ -19,5 +21,34 @@ public interface ReadCallback {
      */
     default Optional<KeySpan> keys() {
         return Optional.empty();
+    }
+
+    /** A callback of two functions, for a read that waits for no transaction. */
+    static ReadCallback of(
+            BiConsumer<KeyValueMachine, ReplicaPosition> onServe, Consumer<Failure> onFailure) {
+        return of(Optional.empty(), onServe, onFailure);
+    }
+
+    /** A callback of two functions, for a read with these {@link #keys}. */
+    static ReadCallback of(
+            Optional<KeySpan> keys,
+            BiConsumer<KeyValueMachine, ReplicaPosition> onServe,
+            Consumer<Failure> onFailure) {
+        return new ReadCallback() {
+            @Override
+            public void serve(KeyValueMachine state, ReplicaPosition position) {
+                onServe.accept(state, position);
+            }
+
+            @Override
+            public void failed(Failure failure) {
+                onFailure.accept(failure);
+            }
+
+            @Override
+            public Optional<KeySpan> keys() {
+                return keys;
+            }
+        };
     }
 }

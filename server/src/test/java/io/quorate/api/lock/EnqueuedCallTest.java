@@ -22,8 +22,8 @@ import java.util.Optional;
 final class EnqueuedCallTest {
 
     private final List<Throwable> told = new ArrayList<>();
-    private final EnqueuedCall place =
-            new EnqueuedCall(
+    private final StreamObserver<?> place =
+            EnqueuedCall.of(
                     new StreamObserver<String>() {
                         @Override
                         public void onNext(String none) {

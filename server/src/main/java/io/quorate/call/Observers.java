@@ -1,0 +1,41 @@
+package io.quorate.call;
+
+import io.grpc.stub.StreamObserver;
+
+import java.util.function.Consumer;
+
+/** Makes the observers of a call's responses from functions. */
+public final class Observers {
+
+    private Observers() {}
+
+    /** An observer for code that only reports failures to it. */
+    public static StreamObserver<Void> ofFailure(Consumer<Throwable> onError) {
+        return of(_ -> {}, onError);
+    }
+
+    /** An observer of one response, which has nothing more to do when the call completes. */
+    public static <T> StreamObserver<T> of(Consumer<T> onNext, Consumer<Throwable> onError) {
+        return of(onNext, onError, () -> {});
+    }
+
+    public static <T> StreamObserver<T> of(
+            Consumer<T> onNext, Consumer<Throwable> onError, Runnable onCompleted) {
+        return new StreamObserver<>() {
+            @Override
+            public void onNext(T response) {
+                onNext.accept(response);
+            }
+
+            @Override
+            public void onError(Throwable failure) {
+                onError.accept(failure);
+            }
+
+            @Override
+            public void onCompleted() {
+                onCompleted.run();
+            }
+        };
+    }
+}
