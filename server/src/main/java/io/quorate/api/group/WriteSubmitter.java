@@ -55,6 +55,14 @@ public final class WriteSubmitter {
                 () -> !Responses.isCancelled(responses));
     }
 
+    /** Submits a command for the call that is being handled. An invalid command fails the call. */
+    public <T> void serve(
+            Command command,
+            StreamObserver<T> responses,
+            BiFunction<Outcome, ReplicaPosition, T> response) {
+        Responses.checked(responses, () -> command(Permit.ofCall(), command, responses, response));
+    }
+
     /** Submits a command and responds to the call. Throws a gRPC error if it is invalid. */
     public <T> void command(
             Permit permit,

@@ -19,9 +19,7 @@ import io.quorate.call.ApiError;
 import io.quorate.call.GrpcErrors;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
-import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReplicaInput;
-import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.v1.ResponseHeader;
 import io.quorate.wire.ClusterHeader;
 
@@ -76,12 +74,7 @@ final class AccountServices {
                                 PUBLISH_SECONDS,
                                 TimeUnit.SECONDS);
         Supplier<ResponseHeader> header =
-                () ->
-                        context.headers()
-                                .ofRead(
-                                        ReplicaPosition.of(
-                                                first.engineView().round(), first.state()),
-                                        ReplicaInput.ReadLevel.EVENTUAL);
+                () -> context.headers().ofRead(first.position(), ReplicaInput.ReadLevel.EVENTUAL);
         services =
                 List.of(
                         new AuthService(
@@ -107,8 +100,7 @@ final class AccountServices {
      * reaches such a peer port can impersonate a member, and so any user.
      */
     private void requireClosedPeerPorts(StreamObserver<?> call, Runnable then) {
-        if (!first.engineView().leads())
-            throw failures.of(new Failure.NotLeader(first.engineView().leader()));
+        first.requireLeader(failures);
         if (first.state().clusterVersion() < ClusterVersion.WITH_USERS) {
             throw GrpcErrors.unsupported(
                     "users need cluster version "

@@ -3,13 +3,11 @@ package io.quorate.api.grpc;
 import io.grpc.stub.StreamObserver;
 import io.quorate.api.group.GroupContext;
 import io.quorate.api.group.WriteSubmitter;
-import io.quorate.auth.Permit;
 import io.quorate.call.ResponseHeaders;
 import io.quorate.core.InvariantViolation;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Outcome;
 import io.quorate.replica.api.ReplicaPosition;
-import io.quorate.transport.Responses;
 import io.quorate.v1.ClientsGrpc;
 import io.quorate.v1.ForgetClientRequest;
 import io.quorate.v1.ForgetClientResponse;
@@ -19,7 +17,6 @@ import io.quorate.v1.RegisterClientRequest;
 import io.quorate.v1.RegisterClientResponse;
 
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
 
 /** Registers clients whose writes take effect exactly once. */
 final class ClientsService extends ClientsGrpc.ClientsImplBase {
@@ -39,7 +36,7 @@ final class ClientsService extends ClientsGrpc.ClientsImplBase {
             RegisterClientRequest request, StreamObserver<RegisterClientResponse> responses) {
         long ttlMs = request.getTtlMs() == 0 ? TTL_MS_DEFAULT : request.getTtlMs();
         var order = request.getUnordered() ? Command.Order.ANY : Command.Order.BY_SEQUENCE;
-        command(
+        writes.serve(
                 new Command.RegisterClient(TimeUnit.MILLISECONDS.toNanos(ttlMs), order),
                 responses,
                 (outcome, position) -> registered(outcome, position, ttlMs));
@@ -59,7 +56,7 @@ final class ClientsService extends ClientsGrpc.ClientsImplBase {
 
     @Override
     public void keepAlive(KeepClientRequest request, StreamObserver<KeepClientResponse> responses) {
-        command(
+        writes.serve(
                 new Command.KeepAliveClient(request.getClientId()),
                 responses,
                 (_, position) ->
@@ -71,20 +68,12 @@ final class ClientsService extends ClientsGrpc.ClientsImplBase {
     @Override
     public void forget(
             ForgetClientRequest request, StreamObserver<ForgetClientResponse> responses) {
-        command(
+        writes.serve(
                 new Command.UnregisterClient(request.getClientId()),
                 responses,
                 (_, position) ->
                         ForgetClientResponse.newBuilder()
                                 .setHeader(headers.ofChange(position))
                                 .build());
-    }
-
-    private <T> void command(
-            Command command,
-            StreamObserver<T> responses,
-            BiFunction<Outcome, ReplicaPosition, T> response) {
-        Responses.checked(
-                responses, () -> writes.command(Permit.ofCall(), command, responses, response));
     }
 }

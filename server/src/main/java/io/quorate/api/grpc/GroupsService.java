@@ -13,7 +13,6 @@ import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.Members;
 import io.quorate.peer.GrpcPeers;
 import io.quorate.replica.api.ReplicaInput;
-import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.transport.Responses;
 import io.quorate.v1.Group;
 import io.quorate.v1.GroupsGrpc;
@@ -48,10 +47,10 @@ final class GroupsService extends GroupsGrpc.GroupsImplBase {
     ListGroupsResponse list(Permit permit) {
         List<ServedGroup> groups = localGroups.groups();
         ServedGroup first = groups.getFirst();
-        ReplicaPosition position = ReplicaPosition.of(first.engineView().round(), first.state());
         var response =
                 ListGroupsResponse.newBuilder()
-                        .setHeader(headers.ofRead(position, ReplicaInput.ReadLevel.EVENTUAL));
+                        .setHeader(
+                                headers.ofRead(first.position(), ReplicaInput.ReadLevel.EVENTUAL));
         for (ServedGroup group : groups) {
             if (!localGroups.directory().hasEnded(group.id()) && permit.sees(group.id()))
                 response.addGroups(describe(group, first.engineView().members()));

@@ -35,10 +35,7 @@ final class HistoryService extends HistoryGrpc.HistoryImplBase {
 
     @Override
     public void compact(CompactRequest request, StreamObserver<CompactResponse> responses) {
-        var command = new Command.Compact(request.getRevision());
-        Responses.checked(
-                responses,
-                () -> writes.command(Permit.ofCall(), command, responses, this::compacted));
+        writes.serve(new Command.Compact(request.getRevision()), responses, this::compacted);
     }
 
     @Override

@@ -37,7 +37,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
 
 /** Grants, renews, describes, revokes and lists leases. */
 final class LeasesService extends LeasesGrpc.LeasesImplBase {
@@ -60,29 +59,17 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
     @Override
     public void grant(GrantLeaseRequest request, StreamObserver<LeaseResponse> responses) {
         long ttlNanos = TimeUnit.MILLISECONDS.toNanos(request.getTtlMs());
-        command(
-                Permit.ofCall(),
-                new Command.GrantLease(request.getLease(), ttlNanos),
-                responses,
-                this::leased);
+        writes.serve(new Command.GrantLease(request.getLease(), ttlNanos), responses, this::leased);
     }
 
     @Override
     public void keepOnce(KeepLeaseRequest request, StreamObserver<LeaseResponse> responses) {
-        command(
-                Permit.ofCall(),
-                new Command.KeepAliveLease(request.getLease()),
-                responses,
-                this::leased);
+        writes.serve(new Command.KeepAliveLease(request.getLease()), responses, this::leased);
     }
 
     @Override
     public void timeToLive(TimeToLiveRequest request, StreamObserver<LeaseResponse> responses) {
-        command(
-                Permit.ofCall(),
-                new Command.LeaseTimeToLive(request.getLease()),
-                responses,
-                this::leased);
+        writes.serve(new Command.LeaseTimeToLive(request.getLease()), responses, this::leased);
     }
 
     @Override
@@ -92,11 +79,7 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
             Responses.fail(responses, AccessErrors.of(access));
             return;
         }
-        command(
-                Permit.ofCall(),
-                new Command.RevokeLease(request.getLease()),
-                responses,
-                this::revoked);
+        writes.serve(new Command.RevokeLease(request.getLease()), responses, this::revoked);
     }
 
     /**
@@ -157,7 +140,10 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
             if (waiting.isEmpty() || !call.isReady()) return;
             Command keep = waiting.get();
             waiting = Optional.empty();
-            command(permit, keep, responseObserver(), LeasesService.this::leased);
+            StreamObserver<LeaseResponse> renewal = responseObserver();
+            Responses.checked(
+                    renewal,
+                    () -> writes.command(permit, keep, renewal, LeasesService.this::leased));
         }
 
         /** An observer that forwards one renewal's response, then asks for the next request. */
@@ -255,13 +241,5 @@ final class LeasesService extends LeasesGrpc.LeasesImplBase {
 
     private static InvariantViolation unexpected(Outcome outcome) {
         return new InvariantViolation("a lease's command came out as " + outcome);
-    }
-
-    private <T> void command(
-            Permit permit,
-            Command command,
-            StreamObserver<T> responses,
-            BiFunction<Outcome, ReplicaPosition, T> response) {
-        Responses.checked(responses, () -> writes.command(permit, command, responses, response));
     }
 }

@@ -19,7 +19,6 @@ import io.quorate.core.engine.Refusal;
 import io.quorate.core.engine.TargetMembership;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReplicaInput;
-import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.transport.Responses;
 import io.quorate.v1.CheckResponse;
 import io.quorate.v1.KeyspaceImpact;
@@ -93,7 +92,7 @@ final class MembershipSafetyChecks {
     }
 
     void checkChange(MembershipChange change, StreamObserver<CheckResponse> call) {
-        requireLeader();
+        first.requireLeader(failures);
         switch (change.from(members())) {
             case MembershipChange.Result.Valid(TargetMembership target) ->
                     evaluate(target, call, impacts -> respond(call, impacts));
@@ -108,7 +107,7 @@ final class MembershipSafetyChecks {
         surveyor.survey(
                 call,
                 survey -> {
-                    requireLeader();
+                    first.requireLeader(failures);
                     Members cluster = members();
                     if (!cluster.target().equals(before))
                         throw failures.of(new Failure.ChangeInProgress());
@@ -118,11 +117,6 @@ final class MembershipSafetyChecks {
                                     group -> group.ofChange(cluster, target),
                                     ring -> ring.ofChange(cluster, target, localGroups.zones())));
                 });
-    }
-
-    private void requireLeader() {
-        if (!first.engineView().leads())
-            throw failures.of(new Failure.NotLeader(first.engineView().leader()));
     }
 
     void checkStop(Set<NodeId> stopped, NodeId self, StreamObserver<CheckResponse> call) {
@@ -203,11 +197,11 @@ final class MembershipSafetyChecks {
     }
 
     private void respond(StreamObserver<CheckResponse> call, List<KeyspaceImpact> impacts) {
-        ReplicaPosition position = ReplicaPosition.of(first.engineView().round(), first.state());
         Responses.send(
                 call,
                 CheckResponse.newBuilder()
-                        .setHeader(headers.ofRead(position, ReplicaInput.ReadLevel.EVENTUAL))
+                        .setHeader(
+                                headers.ofRead(first.position(), ReplicaInput.ReadLevel.EVENTUAL))
                         .addAllImpacts(impacts)
                         .build());
     }

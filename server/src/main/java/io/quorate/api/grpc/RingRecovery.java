@@ -55,8 +55,7 @@ final class RingRecovery {
     void recover(RecoverKeyspaceRequest request, StreamObserver<RecoverKeyspaceResponse> call) {
         failures.requireFirstGroup();
         Requests.check(Keyspaces.whyInvalidName(request.getName()));
-        if (!first.engineView().leads())
-            throw failures.of(new Failure.NotLeader(first.engineView().leader()));
+        first.requireLeader(failures);
         Runnable survey =
                 () -> surveyor.survey(call, it -> recover(request, it.responders(), call));
         names.confirm(
@@ -100,9 +99,7 @@ final class RingRecovery {
             RecoverKeyspaceResponse.Builder response,
             StreamObserver<RecoverKeyspaceResponse> call) {
         if (leavers.isEmpty()) {
-            ReplicaPosition position =
-                    ReplicaPosition.of(first.engineView().round(), first.state());
-            Responses.send(call, response.setHeader(headers.ofChange(position)).build());
+            Responses.send(call, response.setHeader(headers.ofChange(first.position())).build());
             return;
         }
         int seat = home.ring().orElseThrow().seatOf(leavers.getFirst()).orElseThrow();

@@ -1,12 +1,15 @@
 package io.quorate.api.grpc;
 
+import io.quorate.call.GrpcErrors;
 import io.quorate.core.command.Keyspace;
 import io.quorate.core.directory.Directory;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.EngineView;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.state.KeyValueMachine;
+import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReplicaMailbox;
+import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.replica.watch.WatchHub;
 
 import java.util.Optional;
@@ -27,5 +30,15 @@ public record ServedGroup(
         return state.keyspaces()
                 .named(name)
                 .filter(_ -> state.directory().named(name).or(() -> newest.named(name)).isEmpty());
+    }
+
+    /** The position that this member's replica has reached. */
+    ReplicaPosition position() {
+        return ReplicaPosition.of(engineView.round(), state);
+    }
+
+    /** Throws a gRPC error unless this member leads the group. */
+    void requireLeader(GrpcErrors failures) {
+        if (!engineView.leads()) throw failures.of(new Failure.NotLeader(engineView.leader()));
     }
 }

@@ -201,8 +201,6 @@ final class StandbyService extends StandbyGrpc.StandbyImplBase {
     }
 
     private ResponseHeader header() {
-        return headers.ofRead(
-                ReplicaPosition.of(first.engineView().round(), first.state()),
-                ReplicaInput.ReadLevel.EVENTUAL);
+        return headers.ofRead(first.position(), ReplicaInput.ReadLevel.EVENTUAL);
     }
 }

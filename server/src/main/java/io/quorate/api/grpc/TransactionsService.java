@@ -7,7 +7,6 @@ import io.quorate.call.ResponseHeaders;
 import io.quorate.core.engine.GroupId;
 import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReplicaInput;
-import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.replica.txn.TxnDriver;
 import io.quorate.replica.txn.TxnStatus;
 import io.quorate.transport.Responses;
@@ -89,8 +88,6 @@ final class TransactionsService extends TransactionsGrpc.TransactionsImplBase {
     }
 
     private ResponseHeader header() {
-        return headers.ofRead(
-                ReplicaPosition.of(group.engineView().round(), group.state()),
-                ReplicaInput.ReadLevel.EVENTUAL);
+        return headers.ofRead(group.position(), ReplicaInput.ReadLevel.EVENTUAL);
     }
 }

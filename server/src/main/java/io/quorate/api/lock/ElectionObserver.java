@@ -83,8 +83,12 @@ final class ElectionObserver implements OneShotWatch.Listener {
                 first.map(place -> KeySpan.ofKey(queue.keyspace(), place.key()))
                         .orElseGet(queue::span);
         var next =
-                context.nextChange(
-                        WatchSelector.allOf(span), seen.getRevision() + 1, IDLE_NANOS, this);
+                new OneShotWatch(
+                        context,
+                        WatchSelector.allOf(span),
+                        seen.getRevision() + 1,
+                        IDLE_NANOS,
+                        this);
         watch = Optional.of(next);
         next.begin();
     }

@@ -6,7 +6,6 @@ import io.quorate.api.group.KeyspaceResolver;
 import io.quorate.api.group.WriteSubmitter;
 import io.quorate.auth.Permit;
 import io.quorate.call.ResponseHeaders;
-import io.quorate.core.state.mvcc.WatchSelector;
 import io.quorate.replica.api.ReadCallback;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.replica.watch.WatchHub;
@@ -25,11 +24,6 @@ public record LockContext(GroupContext group, WatchHub hub, LongSupplier clock) 
 
     long nanoTime() {
         return clock.getAsLong();
-    }
-
-    OneShotWatch nextChange(
-            WatchSelector selector, long from, long timeoutNanos, OneShotWatch.Listener waiter) {
-        return new OneShotWatch(group.mailbox(), hub, selector, from, timeoutNanos, waiter);
     }
 
     /**

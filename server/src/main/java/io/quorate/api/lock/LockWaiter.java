@@ -197,7 +197,7 @@ final class LockWaiter<T> implements OneShotWatch.Listener {
                         KeySpan.ofKey(request.queue().keyspace(), predecessor),
                         WatchSelector.Kinds.ALL,
                         WatchSelector.Previous.LEFT_OUT);
-        var next = context.nextChange(selector, revision + 1, left, this);
+        var next = new OneShotWatch(context, selector, revision + 1, left, this);
         watch = Optional.of(next);
         next.begin();
     }

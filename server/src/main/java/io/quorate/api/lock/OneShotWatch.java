@@ -61,14 +61,13 @@ final class OneShotWatch implements ReadCallback, WatchSink {
      * @param idleNanos how often to call {@link Listener#idle}
      */
     OneShotWatch(
-            ReplicaMailbox mailbox,
-            WatchHub hub,
+            LockContext context,
             WatchSelector filter,
             long from,
             long idleNanos,
             Listener listener) {
-        this.mailbox = mailbox;
-        this.hub = hub;
+        this.mailbox = context.group().mailbox();
+        this.hub = context.hub();
         this.filter = filter;
         this.from = from;
         this.idleNanos = idleNanos;
