@@ -55,4 +55,13 @@ public final class WireKeys {
                 .setKeys(keyspace.usage().keys())
                 .setBytes(keyspace.usage().bytes());
     }
+
+    /** The exclusive end of a prefix's range; empty if the range has no end. */
+    public static ByteString endOf(ByteString prefix) {
+        int length = prefix.size();
+        while (length > 0 && prefix.byteAt(length - 1) == (byte) 0xff) length--;
+        byte[] end = prefix.substring(0, length).toByteArray();
+        if (length > 0) end[length - 1]++;
+        return ByteString.copyFrom(end);
+    }
 }

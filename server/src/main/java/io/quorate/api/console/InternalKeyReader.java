@@ -3,6 +3,7 @@ package io.quorate.api.console;
 import com.google.protobuf.ByteString;
 
 import io.grpc.Metadata;
+import io.quorate.call.WireKeys;
 import io.quorate.core.Bytes;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.transport.Payloads;
@@ -115,7 +116,7 @@ public final class InternalKeyReader {
                 RangeRequest.newBuilder()
                         .setContext(now(keyspace, level))
                         .setStart(Payloads.toWire(prefix))
-                        .setEnd(Payloads.toWire(end(prefix)))
+                        .setEnd(WireKeys.endOf(Payloads.toWire(prefix)))
                         .setLimit(KEYS_MAX)
                         .setContent(RangeContent.RANGE_CONTENT_KEYS)
                         .build();
@@ -140,17 +141,6 @@ public final class InternalKeyReader {
         RangeResponse last = pages.getLast();
         return new Found(
                 keys, last.getMore(), last.getHeader().getRevision(), last.getHeader().getNode());
-    }
-
-    /** The smallest key after all keys with this prefix; empty if there is none. */
-    private static Bytes end(Bytes prefix) {
-        byte[] end = prefix.toArray();
-        for (int i = end.length - 1; i >= 0; i--) {
-            if (end[i] == (byte) 0xff) continue;
-            end[i]++;
-            return Bytes.wrap(end, 0, i + 1);
-        }
-        return Bytes.EMPTY;
     }
 
     /** The current version of a key. */

@@ -1,7 +1,10 @@
 package io.quorate.api.forward;
 
 import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
@@ -11,6 +14,7 @@ import io.quorate.core.engine.Member;
 import io.quorate.peer.GrpcPeers;
 import io.quorate.transport.KeepAlive;
 import io.quorate.wire.Address;
+import io.quorate.wire.ClusterHeader;
 
 import java.util.Map;
 import java.util.Optional;
@@ -87,10 +91,14 @@ public final class ForwardingChannels {
         return new CachedChannel(to.address(), new Target(to.id(), channel));
     }
 
-    /** The shared channel to any node, for this node's own requests. */
-    public Optional<Channel> channelTo(NodeId node, String address) {
+    /** The shared channel to any node, for this node's own requests, which name its cluster. */
+    public Optional<Channel> channelTo(NodeId node, String address, long clusterId) {
+        var headers = new Metadata();
+        headers.put(ClusterHeader.KEY, ClusterHeader.text(clusterId));
+        var naming = MetadataUtils.newAttachHeadersInterceptor(headers);
         Member.Suffrage any = Member.Suffrage.LEARNER;
-        return to(new Member(node, address, OptionalLong.empty(), any, any)).map(Target::channel);
+        return to(new Member(node, address, OptionalLong.empty(), any, any))
+                .map(target -> ClientInterceptors.intercept(target.channel(), naming));
     }
 
     /** Shuts the channels down, and lets the calls in flight finish. */

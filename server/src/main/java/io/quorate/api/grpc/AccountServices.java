@@ -2,10 +2,7 @@ package io.quorate.api.grpc;
 
 import io.grpc.BindableService;
 import io.grpc.Channel;
-import io.grpc.ClientInterceptors;
-import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
-import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import io.quorate.api.forward.ForwardingChannels;
 import io.quorate.api.group.GroupContext;
@@ -21,7 +18,6 @@ import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.v1.ResponseHeader;
-import io.quorate.wire.ClusterHeader;
 
 import java.util.List;
 import java.util.Optional;
@@ -49,20 +45,15 @@ final class AccountServices {
         this.first = first;
         this.failures = context.failures();
         this.surveyor = surveyor;
-        var headers = new Metadata();
-        headers.put(ClusterHeader.KEY, ClusterHeader.text(context.headers().clusterId()));
+        long clusterId = context.headers().clusterId();
         Supplier<Optional<Channel>> otherLeader =
                 () ->
                         node.links()
                                 .otherLeader(first.engineView())
                                 .flatMap(
-                                        leader -> channels.channelTo(leader.id(), leader.address()))
-                                .map(
-                                        channel ->
-                                                ClientInterceptors.intercept(
-                                                        channel,
-                                                        MetadataUtils.newAttachHeadersInterceptor(
-                                                                headers)));
+                                        leader ->
+                                                channels.channelTo(
+                                                        leader.id(), leader.address(), clusterId));
         var changes = new AccountChanges(node.loop(), context, node.access());
         root = new RootAccount(node.loop(), node.access(), changes, otherLeader);
         var toLeader = new MemberRequests(node.loop(), node.access(), changes, otherLeader);

@@ -1,8 +1,6 @@
 package io.quorate.api.grpc;
 
 import io.grpc.Context;
-import io.grpc.Metadata;
-import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import io.quorate.api.forward.ForwardingChannels;
 import io.quorate.auth.Permit;
@@ -15,7 +13,6 @@ import io.quorate.transport.Responses;
 import io.quorate.v1.GroupsGrpc;
 import io.quorate.v1.ListGroupsRequest;
 import io.quorate.v1.ListGroupsResponse;
-import io.quorate.wire.ClusterHeader;
 
 import java.util.Map;
 import java.util.Set;
@@ -145,11 +142,9 @@ final class ClusterSurveyor {
                         result::complete,
                         result::completeExceptionally,
                         () -> result.cancel(false));
-        var headers = new Metadata();
-        headers.put(ClusterHeader.KEY, ClusterHeader.text(node.links().self().clusterId()));
+        long clusterId = node.links().self().clusterId();
         var stub =
-                GroupsGrpc.newStub(channels.channelTo(peer, address).orElseThrow())
-                        .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+                GroupsGrpc.newStub(channels.channelTo(peer, address, clusterId).orElseThrow())
                         .withDeadlineAfter(RESPONSE_MILLIS_MAX, TimeUnit.MILLISECONDS);
         // Do not inherit the caller's deadline: a short one would make the peer seem down.
         Context.ROOT.run(() -> stub.list(ListGroupsRequest.getDefaultInstance(), observer));

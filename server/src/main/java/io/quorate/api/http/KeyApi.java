@@ -9,6 +9,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.quorate.api.LocalClient;
 import io.quorate.call.Requests;
+import io.quorate.call.WireKeys;
 import io.quorate.core.command.Limits;
 import io.quorate.v1.Compare;
 import io.quorate.v1.ConsistencyLevel;
@@ -233,7 +234,7 @@ final class KeyApi implements HttpApi {
             var range = KeyRange.newBuilder();
             query.key("prefix")
                     .ifPresentOrElse(
-                            prefix -> range.setStart(prefix).setEnd(endOf(prefix)),
+                            prefix -> range.setStart(prefix).setEnd(WireKeys.endOf(prefix)),
                             () -> query.key("end").ifPresent(range::setEnd));
             // Together with a prefix, a start key selects the next page.
             query.key("start")
@@ -244,15 +245,6 @@ final class KeyApi implements HttpApi {
                                             > 0)
                     .ifPresent(range::setStart);
             return range.build();
-        }
-
-        /** The exclusive end of a prefix's range; empty if the range has no end. */
-        private static ByteString endOf(ByteString prefix) {
-            int length = prefix.size();
-            while (length > 0 && prefix.byteAt(length - 1) == (byte) 0xff) length--;
-            byte[] end = prefix.substring(0, length).toByteArray();
-            if (length > 0) end[length - 1]++;
-            return ByteString.copyFrom(end);
         }
 
         private RequestContext.Builder ofRead() {

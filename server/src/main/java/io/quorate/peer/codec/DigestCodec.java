@@ -1,5 +1,7 @@
 package io.quorate.peer.codec;
 
+import static io.quorate.peer.MalformedMessage.nonNegative;
+
 import io.quorate.core.Bytes;
 import io.quorate.core.command.Digest;
 import io.quorate.core.command.DigestReport.Result;
@@ -104,10 +106,5 @@ public final class DigestCodec {
         }
         return new Result.Computed(
                 nonNegative("revision", sum.getRevision()), Digest.decode(digest));
-    }
-
-    private static long nonNegative(String name, long value) throws MalformedMessage {
-        if (value >= 0) return value;
-        throw new MalformedMessage(name + " " + Long.toUnsignedString(value));
     }
 }

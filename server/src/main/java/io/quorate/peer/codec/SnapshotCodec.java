@@ -1,5 +1,7 @@
 package io.quorate.peer.codec;
 
+import static io.quorate.peer.MalformedMessage.nonNegative;
+
 import com.google.protobuf.ByteString;
 
 import io.quorate.core.Bytes;
@@ -144,15 +146,5 @@ public final class SnapshotCodec {
     private static Bytes id(ByteString snapshot) throws MalformedMessage {
         if (snapshot.size() == ContentHash.BYTES) return Bytes.wrap(snapshot.toByteArray());
         throw new MalformedMessage("a snapshot's name of " + snapshot.size() + " bytes");
-    }
-
-    private static long nonNegative(String name, long value) throws MalformedMessage {
-        if (value < 0) throw new MalformedMessage(name + " " + Long.toUnsignedString(value));
-        return value;
-    }
-
-    private static int nonNegative(String name, int value) throws MalformedMessage {
-        if (value < 0) throw new MalformedMessage(name + " " + Integer.toUnsignedString(value));
-        return value;
     }
 }

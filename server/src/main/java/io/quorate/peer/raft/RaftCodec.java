@@ -1,5 +1,7 @@
 package io.quorate.peer.raft;
 
+import static io.quorate.peer.MalformedMessage.nonNegative;
+
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.LogId;
 import io.quorate.core.raft.RaftMessage;
@@ -136,7 +138,7 @@ public final class RaftCodec {
             }
             case PRE_VOTE_REPLY -> {
                 var body = message.getPreVoteReply();
-                yield new PreVoteReply(natural("term", body.getTerm()), body.getVoteGranted());
+                yield new PreVoteReply(nonNegative("term", body.getTerm()), body.getVoteGranted());
             }
             case REQUEST_VOTE -> {
                 var body = message.getRequestVote();
@@ -148,7 +150,8 @@ public final class RaftCodec {
             }
             case REQUEST_VOTE_REPLY -> {
                 var body = message.getRequestVoteReply();
-                yield new RequestVoteReply(natural("term", body.getTerm()), body.getVoteGranted());
+                yield new RequestVoteReply(
+                        nonNegative("term", body.getTerm()), body.getVoteGranted());
             }
             case APPEND_ENTRIES -> decode(message.getAppendEntries());
             case APPEND_ENTRIES_REPLY -> decode(message.getAppendEntriesReply());
@@ -159,13 +162,13 @@ public final class RaftCodec {
             case READ_INDEX_REPLY -> {
                 var body = message.getReadIndexReply();
                 yield new ReadIndexReply(
-                        natural("term", body.getTerm()),
+                        nonNegative("term", body.getTerm()),
                         body.getContext(),
                         body.getConfirmed(),
-                        natural("index", body.getIndex()));
+                        nonNegative("index", body.getIndex()));
             }
             case TIMEOUT_NOW -> new TimeoutNow(term(message.getTimeoutNow().getTerm()));
-            case REMOVED -> new Removed(natural("term", message.getRemoved().getTerm()));
+            case REMOVED -> new Removed(nonNegative("term", message.getRemoved().getTerm()));
             case BODY_NOT_SET -> throw new MalformedMessage("a message of Raft without a body");
         };
     }
@@ -181,9 +184,9 @@ public final class RaftCodec {
                 term,
                 prev,
                 entries(body, prev),
-                natural("leader_commit", body.getLeaderCommit()),
-                natural("round", body.getRound()),
-                natural("held_by_all", body.getHeldByAll()));
+                nonNegative("leader_commit", body.getLeaderCommit()),
+                nonNegative("round", body.getRound()),
+                nonNegative("held_by_all", body.getHeldByAll()));
     }
 
     private static List<Entry> entries(io.quorate.peer.v1.AppendEntries body, LogId prev)
@@ -216,13 +219,13 @@ public final class RaftCodec {
     private static AppendEntriesReply decode(io.quorate.peer.v1.AppendEntriesReply body)
             throws MalformedMessage {
         return new AppendEntriesReply(
-                natural("term", body.getTerm()),
+                nonNegative("term", body.getTerm()),
                 body.getSuccess(),
-                natural("match_index", body.getMatchIndex()),
-                natural("round", body.getRound()),
-                natural("rejected_index", body.getRejectedIndex()),
+                nonNegative("match_index", body.getMatchIndex()),
+                nonNegative("round", body.getRound()),
+                nonNegative("rejected_index", body.getRejectedIndex()),
                 logId("agreement", body.getAgreementTerm(), body.getAgreementIndex()),
-                natural("promise_nanos", body.getPromiseNanos()));
+                nonNegative("promise_nanos", body.getPromiseNanos()));
     }
 
     private static LogId candidatesLast(long term, long lastLogTerm, long lastLogIndex)
@@ -236,8 +239,8 @@ public final class RaftCodec {
     }
 
     private static LogId logId(String name, long term, long index) throws MalformedMessage {
-        natural(name + "_term", term);
-        natural(name + "_index", index);
+        nonNegative(name + "_term", term);
+        nonNegative(name + "_index", index);
         if ((term == 0) != (index == 0)) {
             throw new MalformedMessage(name + " of term " + term + " at index " + index);
         }
@@ -247,10 +250,5 @@ public final class RaftCodec {
     private static long term(long term) throws MalformedMessage {
         if (term <= 0) throw new MalformedMessage("term " + Long.toUnsignedString(term));
         return term;
-    }
-
-    private static long natural(String name, long value) throws MalformedMessage {
-        if (value < 0) throw new MalformedMessage(name + " " + Long.toUnsignedString(value));
-        return value;
     }
 }
