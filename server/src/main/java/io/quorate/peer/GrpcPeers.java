@@ -351,13 +351,13 @@ public final class GrpcPeers implements Outbox {
 
     /** The peers that seem to be up, with the addresses at which they answer. */
     public SortedMap<NodeId, String> reachable() {
-        var onSelfInLog = new TreeMap<NodeId, String>();
+        var addresses = new TreeMap<NodeId, String>();
         links.forEach(
                 (peer, link) ->
                         link.connectedAddress()
                                 .filter(_ -> directory.probes().on(peer) != MemberLiveness.DEAD)
-                                .ifPresent(there -> onSelfInLog.put(peer, there.toString())));
-        return onSelfInLog;
+                                .ifPresent(there -> addresses.put(peer, there.toString())));
+        return addresses;
     }
 
     /** This node, and the peers that seem to be up. */

@@ -41,8 +41,8 @@ final class RingRequestValidator {
         this.headers = headers;
     }
 
-    static Bytes key(ByteString validated) {
-        Bytes key = Requests.bytes(validated);
+    static Bytes key(ByteString wire) {
+        Bytes key = Requests.bytes(wire);
         Requests.check(Limits.whyInvalidKey(key));
         return key;
     }

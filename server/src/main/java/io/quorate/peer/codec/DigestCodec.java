@@ -38,9 +38,9 @@ public final class DigestCodec {
     private static io.quorate.peer.v1.DigestMessage encode(DigestMessage message) {
         var wire = io.quorate.peer.v1.DigestMessage.newBuilder().setIndex(message.index());
         return switch (message.claim()) {
-            case Result.Computed comes -> wire.setComes(sum(comes)).build();
+            case Result.Computed computed -> wire.setComes(sum(computed)).build();
             case Result.Corrupt(Optional<Result.Computed> kept) -> {
-                kept.ifPresent(comes -> wire.setKept(sum(comes)));
+                kept.ifPresent(computed -> wire.setKept(sum(computed)));
                 yield wire.setDamaged(true).build();
             }
             case Result.Missing _ -> throw new IllegalArgumentException("nobody says that");
@@ -76,30 +76,30 @@ public final class DigestCodec {
         };
     }
 
-    private static DigestSum sum(Result.Computed comes) {
+    private static DigestSum sum(Result.Computed computed) {
         return DigestSum.newBuilder()
-                .setRevision(comes.revision())
-                .setDigest(Payloads.toWire(comes.digest().encode()))
+                .setRevision(computed.revision())
+                .setDigest(Payloads.toWire(computed.digest().encode()))
                 .build();
     }
 
     private static DigestMessage decodeDigest(io.quorate.peer.v1.DigestMessage digest)
             throws MalformedMessage {
-        return new DigestMessage(nonNegative("index", digest.getIndex()), said(digest));
+        return new DigestMessage(nonNegative("index", digest.getIndex()), claim(digest));
     }
 
-    private static Result said(io.quorate.peer.v1.DigestMessage message) throws MalformedMessage {
+    private static Result claim(io.quorate.peer.v1.DigestMessage message) throws MalformedMessage {
         return switch (message.getSaidCase()) {
-            case COMES -> comes(message.getComes());
+            case COMES -> computed(message.getComes());
             case DAMAGED ->
                     message.hasKept()
-                            ? new Result.Corrupt(Optional.of(comes(message.getKept())))
+                            ? new Result.Corrupt(Optional.of(computed(message.getKept())))
                             : new Result.Corrupt();
             case SAID_NOT_SET -> throw new MalformedMessage("a digest's message without a body");
         };
     }
 
-    private static Result.Computed comes(DigestSum sum) throws MalformedMessage {
+    private static Result.Computed computed(DigestSum sum) throws MalformedMessage {
         Bytes digest = Payloads.fromWire(sum.getDigest());
         if (digest.size() != Digest.BYTES) {
             throw new MalformedMessage("a digest of " + digest.size() + " bytes");

@@ -133,7 +133,7 @@ public final class RaftCodec {
                 var body = message.getPreVote();
                 yield new PreVote(
                         term(body.getTerm()),
-                        candidatesLast(
+                        lastLogOfCandidate(
                                 body.getTerm(), body.getLastLogTerm(), body.getLastLogIndex()));
             }
             case PRE_VOTE_REPLY -> {
@@ -144,7 +144,7 @@ public final class RaftCodec {
                 var body = message.getRequestVote();
                 yield new RequestVote(
                         term(body.getTerm()),
-                        candidatesLast(
+                        lastLogOfCandidate(
                                 body.getTerm(), body.getLastLogTerm(), body.getLastLogIndex()),
                         body.getHandedOver());
             }
@@ -228,7 +228,7 @@ public final class RaftCodec {
                 nonNegative("promise_nanos", body.getPromiseNanos()));
     }
 
-    private static LogId candidatesLast(long term, long lastLogTerm, long lastLogIndex)
+    private static LogId lastLogOfCandidate(long term, long lastLogTerm, long lastLogIndex)
             throws MalformedMessage {
         LogId last = logId("last_log", lastLogTerm, lastLogIndex);
         if (last.term() >= term) {
