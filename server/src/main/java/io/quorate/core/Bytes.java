@@ -69,6 +69,13 @@ public final class Bytes implements Comparable<Bytes> {
         return Arrays.copyOfRange(array, offset, offset + length);
     }
 
+    /** The smallest bytes that sort after these: a copy with a zero byte appended. */
+    public Bytes successor() {
+        byte[] next = new byte[length + 1];
+        System.arraycopy(array, offset, next, 0, length);
+        return wrap(next);
+    }
+
     /** Appends the bytes to a buffer that has space for them. */
     public void writeTo(ByteBuffer buffer) {
         buffer.put(array, offset, length);

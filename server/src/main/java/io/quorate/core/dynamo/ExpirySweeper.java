@@ -2,7 +2,6 @@ package io.quorate.core.dynamo;
 
 import io.quorate.core.dynamo.api.Expiry;
 import io.quorate.core.dynamo.api.ReplicaCondition;
-import io.quorate.core.dynamo.api.ScanRange;
 import io.quorate.core.dynamo.api.StoreEdit;
 
 import java.util.List;
@@ -89,7 +88,7 @@ final class ExpirySweeper {
                                             Optional.of(
                                                     new Expiry(
                                                             entry.millis(),
-                                                            ScanRange.after(entry.key()))));
+                                                            entry.key().successor())));
                 });
     }
 

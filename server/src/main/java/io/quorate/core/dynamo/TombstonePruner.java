@@ -6,7 +6,6 @@ import io.quorate.core.causal.DotSet;
 import io.quorate.core.dynamo.api.ClockReport;
 import io.quorate.core.dynamo.api.NodeClock;
 import io.quorate.core.dynamo.api.RingMetadata;
-import io.quorate.core.dynamo.api.ScanRange;
 
 /**
  * Garbage-collects tombstones and the change list (the index from dots to keys), once all replicas
@@ -86,7 +85,7 @@ final class TombstonePruner {
         ctx.forAPage(
                 ctx.stored.tombstones(from),
                 key -> {
-                    scheduleSweep(ScanRange.after(key));
+                    scheduleSweep(key.successor());
                     merger.sweep(key, swept.intersect(ctx.buffer.clock().pruned()));
                 });
     }

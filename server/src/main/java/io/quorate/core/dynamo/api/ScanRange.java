@@ -2,7 +2,6 @@ package io.quorate.core.dynamo.api;
 
 import io.quorate.core.Bytes;
 
-import java.util.Arrays;
 import java.util.Optional;
 
 /**
@@ -18,16 +17,11 @@ public record ScanRange(Bytes from, Bytes to, int rowsMax) {
     }
 
     public static ScanRange of(Bytes key) {
-        return new ScanRange(key, after(key), 1);
+        return new ScanRange(key, key.successor(), 1);
     }
 
     public static ScanRange between(Bytes from, Optional<Bytes> to) {
         return new ScanRange(from, to.orElse(Bytes.EMPTY), Integer.MAX_VALUE);
-    }
-
-    /** The smallest key that is greater than the given one. */
-    public static Bytes after(Bytes key) {
-        return Bytes.wrap(Arrays.copyOf(key.toArray(), key.size() + 1));
     }
 
     public boolean isOneKey() {

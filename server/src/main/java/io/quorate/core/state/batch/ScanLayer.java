@@ -66,7 +66,7 @@ final class ScanLayer {
     Optional<Map.Entry<Bytes, VersionRow>> step() {
         var taken = lookahead;
         lookahead = Optional.empty();
-        if (taken.isPresent()) from = EmptyRanges.successor(taken.get().getKey());
+        if (taken.isPresent()) from = taken.get().getKey().successor();
         else search(spans.element());
         return taken;
     }

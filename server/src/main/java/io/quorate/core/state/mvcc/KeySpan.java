@@ -20,9 +20,7 @@ public record KeySpan(Bytes from, Bytes to) {
 
     /** One key, given as its row in LATEST. */
     public static KeySpan ofRow(Bytes row) {
-        byte[] behind = new byte[row.size() + 1];
-        System.arraycopy(row.array(), row.arrayOffset(), behind, 0, row.size());
-        return new KeySpan(row, Bytes.wrap(behind));
+        return new KeySpan(row, row.successor());
     }
 
     /**

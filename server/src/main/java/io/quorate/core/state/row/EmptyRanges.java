@@ -82,7 +82,7 @@ public final class EmptyRanges {
         if (half < REMOVED_MIN) return;
         if (!spansToScan.getKey().equals(row))
             ranges.put(spansToScan.getKey(), new EmptyRange(row, half));
-        Bytes successor = successor(row);
+        Bytes successor = row.successor();
         if (successor.compareTo(spansToScan.getValue().end()) < 0) {
             ranges.put(successor, new EmptyRange(spansToScan.getValue().end(), half));
         }
@@ -106,12 +106,5 @@ public final class EmptyRanges {
         }
         if (next.compareTo(to) < 0) spans.add(new Span(next, to));
         return spans;
-    }
-
-    /** The smallest row key that is greater than this one. */
-    public static Bytes successor(Bytes row) {
-        byte[] to = new byte[row.size() + 1];
-        System.arraycopy(row.array(), row.arrayOffset(), to, 0, row.size());
-        return Bytes.wrap(to);
     }
 }

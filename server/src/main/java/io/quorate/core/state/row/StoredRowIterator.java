@@ -51,7 +51,7 @@ public final class StoredRowIterator<R> implements Iterator<Map.Entry<Bytes, R>>
     public boolean hasNext() {
         if (isTaken) {
             StoreCursor taken = cursor.orElseThrow();
-            from = EmptyRanges.successor(taken.key());
+            from = taken.key().successor();
             isTaken = false;
             taken.next();
             recordTombstones(taken);
