@@ -1,6 +1,7 @@
 package io.quorate.core.dynamo.api;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.SplitMix64;
 import io.quorate.core.causal.Row;
 import io.quorate.core.causal.Sibling;
 
@@ -28,16 +29,9 @@ public record RowTotals(long keys, long conflicts, long bytes, long tombstones, 
         long digest = 0;
         for (Sibling value : values) {
             bytes += value.value().orElseThrow().size();
-            digest += mix(value.dot().number());
+            digest += SplitMix64.mix(value.dot().number());
         }
         return new RowTotals(1, values.size() > 1 ? 1 : 0, bytes, tombstones, digest);
-    }
-
-    /** The finalizer of SplitMix64. */
-    private static long mix(long number) {
-        long mixed = (number ^ number >>> 30) * 0xBF58476D1CE4E5B9L;
-        mixed = (mixed ^ mixed >>> 27) * 0x94D049BB133111EBL;
-        return mixed ^ mixed >>> 31;
     }
 
     public RowTotals plus(RowTotals more) {

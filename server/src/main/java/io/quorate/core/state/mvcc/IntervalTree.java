@@ -1,6 +1,7 @@
 package io.quorate.core.state.mvcc;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.SplitMix64;
 
 import java.util.function.Consumer;
 
@@ -25,15 +26,8 @@ public final class IntervalTree<T> {
             this.span = span;
             this.number = number;
             this.value = value;
-            this.priority = mixed(number);
+            this.priority = SplitMix64.mix(number);
             this.furthest = span.to();
-        }
-
-        /** Spreads consecutive numbers (the finalizer of SplitMix64). */
-        private static long mixed(long number) {
-            long z = (number ^ number >>> 30) * 0xBF58476D1CE4E5B9L;
-            z = (z ^ z >>> 27) * 0x94D049BB133111EBL;
-            return z ^ z >>> 31;
         }
 
         int compareTo(KeySpan other, long otherNumber) {

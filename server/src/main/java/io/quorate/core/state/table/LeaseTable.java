@@ -1,6 +1,7 @@
 package io.quorate.core.state.table;
 
 import io.quorate.core.Bytes;
+import io.quorate.core.SplitMix64;
 import io.quorate.core.access.Owner;
 import io.quorate.core.command.ApplyRules;
 import io.quorate.core.command.Command;
@@ -179,19 +180,9 @@ public final class LeaseTable implements StateTable {
         long seed = index;
         while (rules != ApplyRules.OF_VERSION_1 && (id == 0 || find(id).isPresent())) {
             seed += GOLDEN_GAMMA;
-            id = mix(seed) & (TTL_LEASE_ID_MIN - 1);
+            id = SplitMix64.mix(seed) & (TTL_LEASE_ID_MIN - 1);
         }
         return id;
-    }
-
-    /**
-     * The finalizer of SplitMix64 (Steele, Lea and Flood, 2014), which gives a different result for
-     * each seed.
-     */
-    private static long mix(long seed) {
-        long z = (seed ^ (seed >>> 30)) * 0xBF58476D1CE4E5B9L;
-        z = (z ^ (z >>> 27)) * 0x94D049BB133111EBL;
-        return z ^ (z >>> 31);
     }
 
     /**
@@ -315,7 +306,7 @@ public final class LeaseTable implements StateTable {
 
     /** The cache key of a lease. The id is scrambled, because consecutive ids hash poorly. */
     private static Bytes cacheKey(long id) {
-        return LeaseRows.key(mix(id));
+        return LeaseRows.key(SplitMix64.mix(id));
     }
 
     private static Optional<Bytes> next(StoredRowIterator<Bytes> rows) {
