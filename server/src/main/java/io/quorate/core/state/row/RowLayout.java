@@ -7,7 +7,11 @@ import io.quorate.core.engine.LogId;
 import io.quorate.core.store.BigEndian;
 import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.RowReader;
+import io.quorate.core.store.RowWriter;
 import io.quorate.core.store.Varints;
+
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
 /**
  * The storage layout of the state machine: encodes and decodes the rows of the store.
@@ -195,6 +199,22 @@ public final class RowLayout {
     /** Decodes a log index from a row's value. */
     public static long index(Bytes value) {
         return BigEndian.getLong(value, 0);
+    }
+
+    /** Encodes a map as a row's value: each key and its value in eight bytes, ascending. */
+    public static Bytes longMap(NavigableMap<Long, Long> map) {
+        var to = new RowWriter(map.size() * 2 * Long.BYTES);
+        map.forEach((key, value) -> to.fixedLong(key).fixedLong(value));
+        return to.done();
+    }
+
+    /** Decodes a map from a row's value. */
+    public static NavigableMap<Long, Long> longMap(Bytes row) {
+        NavigableMap<Long, Long> map = new TreeMap<>();
+        for (int at = 0; at < row.size(); at += 2 * Long.BYTES) {
+            map.put(BigEndian.getLong(row, at), BigEndian.getLong(row, at + Long.BYTES));
+        }
+        return map;
     }
 
     /** Encodes a key as its row key in LATEST. */

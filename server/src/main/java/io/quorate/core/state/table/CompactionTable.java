@@ -1,12 +1,10 @@
 package io.quorate.core.state.table;
 
-import io.quorate.core.Bytes;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.Outcome;
 import io.quorate.core.command.Rejection;
 import io.quorate.core.state.row.RowLayout;
 import io.quorate.core.state.row.StateTable;
-import io.quorate.core.store.BigEndian;
 import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
@@ -45,7 +43,7 @@ public final class CompactionTable implements StateTable {
                         .orElse(0L);
         marks =
                 store.get(ColumnFamily.META, RowLayout.MARKS_KEY)
-                        .map(CompactionTable::decode)
+                        .map(RowLayout::longMap)
                         .orElseGet(TreeMap::new);
         begin();
     }
@@ -127,7 +125,7 @@ public final class CompactionTable implements StateTable {
                     ColumnFamily.META, RowLayout.COMPACTED_KEY, RowLayout.compacted(pendingFloor));
         }
         if (pendingMarks != marks)
-            batch.put(ColumnFamily.META, RowLayout.MARKS_KEY, encode(pendingMarks));
+            batch.put(ColumnFamily.META, RowLayout.MARKS_KEY, RowLayout.longMap(pendingMarks));
     }
 
     /** Called when the store has written the batch. */
@@ -135,24 +133,5 @@ public final class CompactionTable implements StateTable {
     public void commit() {
         floor = pendingFloor;
         marks = pendingMarks;
-    }
-
-    private static Bytes encode(NavigableMap<Long, Long> marks) {
-        byte[] to = new byte[marks.size() * 2 * Long.BYTES];
-        int at = 0;
-        for (Map.Entry<Long, Long> mark : marks.entrySet()) {
-            BigEndian.putLong(to, at, mark.getKey());
-            BigEndian.putLong(to, at + Long.BYTES, mark.getValue());
-            at += 2 * Long.BYTES;
-        }
-        return Bytes.wrap(to);
-    }
-
-    private static NavigableMap<Long, Long> decode(Bytes row) {
-        NavigableMap<Long, Long> marks = new TreeMap<>();
-        for (int at = 0; at < row.size(); at += 2 * Long.BYTES) {
-            marks.put(BigEndian.getLong(row, at), BigEndian.getLong(row, at + Long.BYTES));
-        }
-        return marks;
     }
 }

@@ -1,7 +1,7 @@
 package io.quorate.core.state.table;
 
 import io.quorate.core.Bytes;
-import io.quorate.core.store.BigEndian;
+import io.quorate.core.state.row.RowLayout;
 import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.Store;
 
@@ -32,26 +32,15 @@ public final class RevisionJumps {
 
     /** Loads the jumps from a store. */
     public static RevisionJumps of(Store store) {
-        NavigableMap<Long, Long> jumps = new TreeMap<>();
         Bytes row = store.get(ColumnFamily.META, KEY).orElse(Bytes.EMPTY);
-        for (int at = 0; at < row.size(); at += 2 * Long.BYTES) {
-            jumps.put(BigEndian.getLong(row, at), BigEndian.getLong(row, at + Long.BYTES));
-        }
-        return new RevisionJumps(jumps);
+        return new RevisionJumps(RowLayout.longMap(row));
     }
 
     /** Encodes these jumps plus a new one, from revision {@code last} to {@code first}. */
     public Bytes encodeWith(long last, long first) {
         NavigableMap<Long, Long> all = new TreeMap<>(jumps);
         all.put(last, first);
-        byte[] to = new byte[all.size() * 2 * Long.BYTES];
-        int at = 0;
-        for (Map.Entry<Long, Long> jump : all.entrySet()) {
-            BigEndian.putLong(to, at, jump.getKey());
-            BigEndian.putLong(to, at + Long.BYTES, jump.getValue());
-            at += 2 * Long.BYTES;
-        }
-        return Bytes.wrap(to);
+        return RowLayout.longMap(all);
     }
 
     /** The revision itself, or the first one after the jump if the history skipped it. */
