@@ -1,14 +1,11 @@
 package io.quorate.core.command;
 
-import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.DigestReport.Result;
 import io.quorate.core.command.DigestReport.Weight;
 import io.quorate.core.store.RowReader;
 import io.quorate.core.store.RowWriter;
 
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -36,7 +33,7 @@ public record DigestReports(long index, List<DigestReport> all) {
         to.varint(index).varint(all.size());
         for (DigestReport report : all) {
             int flags = report.weight() == Weight.LEARNER ? LEARNER : 0;
-            to.sized(Bytes.utf8(report.node().name()));
+            to.text(report.node().name());
             switch (report.result()) {
                 case Result.Missing _ -> to.unsignedByte(flags | MISSING);
                 case Result.Corrupt(Optional<Result.Computed> expected) -> {
@@ -71,20 +68,18 @@ public record DigestReports(long index, List<DigestReport> all) {
     }
 
     static DigestReports read(RowReader from) {
-        long index = from.varint();
-        int count = from.intVarint();
-        List<DigestReport> all = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            NodeId node = node(from);
-            int flags = from.unsignedByte();
-            Weight weight = (flags & LEARNER) == 0 ? Weight.VOTER : Weight.LEARNER;
-            all.add(new DigestReport(node, weight, readResult(from, flags & ~LEARNER)));
-        }
-        return new DigestReports(index, all);
+        return new DigestReports(from.varint(), from.list(Integer.MAX_VALUE, () -> report(from)));
+    }
+
+    private static DigestReport report(RowReader from) {
+        NodeId node = node(from);
+        int flags = from.unsignedByte();
+        Weight weight = (flags & LEARNER) == 0 ? Weight.VOTER : Weight.LEARNER;
+        return new DigestReport(node, weight, readResult(from, flags & ~LEARNER));
     }
 
     static NodeId node(RowReader from) {
-        var name = new String(from.sized().toArray(), StandardCharsets.UTF_8);
+        String name = from.text();
         if (!NodeId.isValid(name)) throw from.malformed("names the node '" + name + "'");
         return new NodeId(name);
     }

@@ -6,7 +6,6 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.core.store.RowReader;
 import io.quorate.core.store.RowWriter;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -208,10 +207,7 @@ public final class OutcomeCodec {
 
     private static Outcome.Txn txn(RowReader from, Outcome.Branch branch) {
         long revision = from.varint();
-        int count = from.intVarint();
-        List<Outcome> results = new ArrayList<>();
-        for (int i = 0; i < count; i++) results.add(read(from));
-        return new Outcome.Txn(revision, branch, results);
+        return new Outcome.Txn(revision, branch, from.list(Integer.MAX_VALUE, () -> read(from)));
     }
 
     private static boolean flag(RowReader from) {
@@ -221,13 +217,7 @@ public final class OutcomeCodec {
     }
 
     private static List<KeyVersion> found(RowReader from) {
-        int count = from.intVarint();
-        List<KeyVersion> found = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            Bytes key = from.sized();
-            found.add(new KeyVersion(key, version(from)));
-        }
-        return found;
+        return from.list(Integer.MAX_VALUE, () -> new KeyVersion(from.sized(), version(from)));
     }
 
     private static Version version(RowReader from) {
