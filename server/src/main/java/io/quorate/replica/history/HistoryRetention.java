@@ -18,11 +18,7 @@ public sealed interface HistoryRetention {
     /**
      * Keep history that is younger than this.
      *
-     * @param nanos in log time; at least {@link #NANOS_MIN}
+     * @param nanos in log time
      */
-    record ByAge(long nanos) implements HistoryRetention {
-
-        /** The shortest retention time that may be configured. */
-        public static final long NANOS_MIN = 1_000_000_000L;
-    }
+    record ByAge(long nanos) implements HistoryRetention {}
 }

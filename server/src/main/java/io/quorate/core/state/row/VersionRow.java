@@ -74,11 +74,6 @@ public record VersionRow(Bytes head, Bytes tail) {
         return head(reader(head));
     }
 
-    /** The version without its value. */
-    Version withoutValue() {
-        return readHead().with(Bytes.EMPTY);
-    }
-
     /** Decodes the metadata, without the value. */
     public static Head headOf(Bytes row) {
         return head(reader(row));
