@@ -122,19 +122,7 @@ final class ProposalQueue implements Timed {
                     internal--;
                     onDone.run();
                 };
-        return new ReplicaInput.Write(
-                command,
-                new WriteCallback() {
-                    @Override
-                    public void done(Outcome outcome, ReplicaPosition position) {
-                        ended.run();
-                    }
-
-                    @Override
-                    public void failed(Failure failure) {
-                        ended.run();
-                    }
-                });
+        return new ReplicaInput.Write(command, WriteCallback.always(ended));
     }
 
     /**

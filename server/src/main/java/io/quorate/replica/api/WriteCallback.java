@@ -14,6 +14,21 @@ public interface WriteCallback {
      */
     long LOCK_WAIT_NANOS = 250_000_000;
 
+    /** A callback that runs one action, whether the write is done or has failed. */
+    static WriteCallback always(Runnable action) {
+        return new WriteCallback() {
+            @Override
+            public void done(Outcome outcome, ReplicaPosition position) {
+                action.run();
+            }
+
+            @Override
+            public void failed(Failure failure) {
+                action.run();
+            }
+        };
+    }
+
     /** The replica applied the committed command. */
     void done(Outcome outcome, ReplicaPosition position);
 

@@ -4,12 +4,9 @@ import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.core.command.Command;
 import io.quorate.core.command.CommandCodec;
-import io.quorate.core.command.Outcome;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.placement.Sites;
-import io.quorate.replica.api.Failure;
 import io.quorate.replica.api.ReplicaInput;
-import io.quorate.replica.api.ReplicaPosition;
 import io.quorate.replica.api.WriteCallback;
 
 import java.util.SortedMap;
@@ -18,7 +15,7 @@ import java.util.TreeMap;
 /**
  * On the leader of group 1: records the members' sites and the standby timeout in the directory.
  */
-final class SiteRecorder implements WriteCallback {
+final class SiteRecorder {
 
     private final StandbyContext context;
     private final SiteMonitor monitor;
@@ -61,16 +58,8 @@ final class SiteRecorder implements WriteCallback {
         isProposing = true;
         context.host.post(
                 GroupId.FIRST,
-                new ReplicaInput.Write(CommandCodec.encode(new Command.SetSites(next)), this));
-    }
-
-    @Override
-    public void done(Outcome outcome, ReplicaPosition position) {
-        isProposing = false;
-    }
-
-    @Override
-    public void failed(Failure failure) {
-        isProposing = false;
+                new ReplicaInput.Write(
+                        CommandCodec.encode(new Command.SetSites(next)),
+                        WriteCallback.always(() -> isProposing = false)));
     }
 }
