@@ -3,18 +3,17 @@ package io.quorate.boot.config;
 import io.quorate.adapter.tls.NodeTls;
 import io.quorate.adapter.tls.TlsSettings;
 import io.quorate.auth.limit.UserLimits;
+import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
+import io.quorate.core.store.BigEndian;
 import io.quorate.replica.history.HistoryRetention;
+import io.quorate.replica.snapshot.ContentHash;
 import io.quorate.wire.Address;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -257,13 +256,6 @@ public record KvdConfig(
             text.append('\n').append(member.getKey()).append('=');
             text.append(member.getValue().canonical());
         }
-        try {
-            byte[] digest =
-                    MessageDigest.getInstance("SHA-256")
-                            .digest(text.toString().getBytes(StandardCharsets.UTF_8));
-            return ByteBuffer.wrap(digest).getLong();
-        } catch (NoSuchAlgorithmException everyPlatformHasIt) {
-            throw new IllegalStateException(everyPlatformHasIt);
-        }
+        return BigEndian.getLong(ContentHash.of(Bytes.utf8(text.toString())), 0);
     }
 }
