@@ -10,7 +10,6 @@ import org.rocksdb.DBOptions;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.Status;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -108,7 +107,6 @@ final class RocksOpener {
                                 .findFirst();
                 if (orphan.isEmpty()) return false;
                 throw new StoreOpenException(
-                        StoreOpenException.Reason.CORRUPT,
                         directory,
                         "it has a " + orphan.get() + ", and " + CURRENT + " is missing",
                         null);
@@ -116,11 +114,7 @@ final class RocksOpener {
         } catch (StoreOpenException known) {
             throw known;
         } catch (IOException failure) {
-            throw new StoreOpenException(
-                    StoreOpenException.Reason.NOT_ACCESSIBLE,
-                    directory,
-                    failure.toString(),
-                    failure);
+            throw new StoreOpenException(directory, failure.toString(), failure);
         }
     }
 
@@ -135,8 +129,7 @@ final class RocksOpener {
         for (byte[] name : found) {
             if (known.stream().anyMatch(family -> Arrays.equals(family, name))) continue;
             String shown = new String(name, StandardCharsets.UTF_8);
-            throw new StoreOpenException(
-                    StoreOpenException.Reason.NEWER, directory, "unknown family " + shown, null);
+            throw new StoreOpenException(directory, "unknown family " + shown, null);
         }
     }
 
@@ -147,7 +140,6 @@ final class RocksOpener {
         int format = RowLayout.format(row.get());
         if (format <= RowLayout.FORMAT) return;
         throw new StoreOpenException(
-                StoreOpenException.Reason.NEWER,
                 directory,
                 "it has format "
                         + format
@@ -157,19 +149,6 @@ final class RocksOpener {
     }
 
     private static StoreOpenException openFailure(Path directory, RocksDBException failure) {
-        return new StoreOpenException(reason(failure), directory, failure.getMessage(), failure);
-    }
-
-    private static StoreOpenException.Reason reason(RocksDBException failure) {
-        String message = String.valueOf(failure.getMessage());
-        if (message.contains("lock")) return StoreOpenException.Reason.LOCKED;
-        if (message.contains("Permission denied") || message.contains("Read-only file system")) {
-            return StoreOpenException.Reason.NOT_ACCESSIBLE;
-        }
-        boolean isIo =
-                failure.getStatus() != null
-                        && failure.getStatus().getCode() == Status.Code.IOError
-                        && !message.contains("No such file");
-        return isIo ? StoreOpenException.Reason.NOT_ACCESSIBLE : StoreOpenException.Reason.CORRUPT;
+        return new StoreOpenException(directory, failure.getMessage(), failure);
     }
 }

@@ -1,7 +1,7 @@
 package io.quorate.adapter.rocks;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.core.Bytes;
 import io.quorate.core.state.row.RowLayout;
@@ -51,7 +51,7 @@ class RocksStoreTest extends StoreContract {
 
     @Test
     void saysThatAnotherHasItOpen() {
-        assertEquals(StoreOpenException.Reason.LOCKED, whyNot());
+        assertRefused("/LOCK");
     }
 
     @Test
@@ -61,14 +61,14 @@ class RocksStoreTest extends StoreContract {
         store.write(batch);
         store.flush();
         store.close();
-        assertEquals(StoreOpenException.Reason.NEWER, whyNot());
+        assertRefused("this release reads up to format");
     }
 
     @Test
     void saysThatItIsCorruptWithoutItsCurrentFile() throws IOException {
         store.close();
         Files.delete(directory.resolve("CURRENT"));
-        assertEquals(StoreOpenException.Reason.CORRUPT, whyNot());
+        assertRefused("CURRENT is missing");
     }
 
     @Test
@@ -81,7 +81,7 @@ class RocksStoreTest extends StoreContract {
                 Files.delete(file);
             }
         }
-        assertEquals(StoreOpenException.Reason.CORRUPT, whyNot());
+        assertRefused(".sst");
     }
 
     @Test
@@ -89,10 +89,11 @@ class RocksStoreTest extends StoreContract {
         store.close();
         Path file = Files.write(directory.resolve("file"), Bytes.utf8("x").toArray());
         directory = file;
-        assertEquals(StoreOpenException.Reason.NOT_ACCESSIBLE, whyNot());
+        assertRefused("FileAlreadyExistsException");
     }
 
-    private StoreOpenException.Reason whyNot() {
-        return assertThrows(StoreOpenException.class, () -> RocksStore.open(directory)).reason();
+    private void assertRefused(String part) {
+        var refused = assertThrows(StoreOpenException.class, () -> RocksStore.open(directory));
+        assertTrue(refused.getMessage().contains(part), refused.getMessage());
     }
 }
