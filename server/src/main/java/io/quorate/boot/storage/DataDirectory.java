@@ -1,7 +1,6 @@
 package io.quorate.boot.storage;
 
 import io.quorate.adapter.file.FileStateDisk;
-import io.quorate.boot.storage.DataDirectoryException.Reason;
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.EngineKind;
@@ -109,8 +108,7 @@ public final class DataDirectory implements AutoCloseable {
         } catch (DataDirectoryException refused) {
             throw refused;
         } catch (IOException failed) {
-            throw new DataDirectoryException(
-                    Reason.NOT_WRITABLE, path, "cannot be read and written: " + failed, failed);
+            throw new DataDirectoryException(path, "cannot be read and written: " + failed, failed);
         }
     }
 
@@ -142,7 +140,6 @@ public final class DataDirectory implements AutoCloseable {
             restrictToOwner(path, new ArrayList<>());
             if (IdentityFile.read(path).isPresent()) {
                 throw new DataDirectoryException(
-                        Reason.IN_USE,
                         path,
                         "already holds a node's data, and a restored node needs an empty directory;"
                                 + " to start the existing node, leave out --restore-from");
@@ -189,15 +186,14 @@ public final class DataDirectory implements AutoCloseable {
         } catch (DataDirectoryException refused) {
             throw refused;
         } catch (IOException failed) {
-            throw new DataDirectoryException(
-                    Reason.NOT_WRITABLE, path, "cannot be read and written: " + failed, failed);
+            throw new DataDirectoryException(path, "cannot be read and written: " + failed, failed);
         }
     }
 
     private static void createIfMissing(Path path) throws IOException {
         if (Files.isDirectory(path)) return;
         if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
-            throw new DataDirectoryException(Reason.NOT_A_DIRECTORY, path, "is not a directory");
+            throw new DataDirectoryException(path, "is not a directory");
         }
         Path parent = path.toAbsolutePath().getParent();
         createIfMissing(parent);
@@ -215,7 +211,6 @@ public final class DataDirectory implements AutoCloseable {
                             .findAny();
             if (foreignFile.isEmpty()) return;
             throw new DataDirectoryException(
-                    Reason.FOREIGN,
                     path,
                     "holds files such as '"
                             + foreignFile.get()
@@ -254,7 +249,6 @@ public final class DataDirectory implements AutoCloseable {
                 return;
             }
             throw new DataDirectoryException(
-                    Reason.EXPOSED,
                     path,
                     "can be changed by every user (" + found + "), and kvd cannot forbid that",
                     notOurs);
@@ -290,13 +284,10 @@ public final class DataDirectory implements AutoCloseable {
         IdentityFile identity = found.get();
         if (!identity.node().equals(node)) {
             throw new DataDirectoryException(
-                    Reason.ANOTHER_NODE,
-                    path,
-                    "belongs to node " + identity.node() + ", and this is node " + node);
+                    path, "belongs to node " + identity.node() + ", and this is node " + node);
         }
         if (identity.clusterId() != clusterId) {
             throw new DataDirectoryException(
-                    Reason.ANOTHER_CLUSTER,
                     path,
                     String.format(
                             "belongs to cluster %016x, and this is cluster %016x: --initial-cluster"
@@ -311,7 +302,6 @@ public final class DataDirectory implements AutoCloseable {
         for (String part : List.of(JOURNAL, STORE)) {
             if (Files.isDirectory(path.resolve(part))) continue;
             throw new DataDirectoryException(
-                    Reason.DAMAGED,
                     path,
                     "its '"
                             + part
@@ -332,7 +322,6 @@ public final class DataDirectory implements AutoCloseable {
                 if (files.findAny().isEmpty()) continue;
             }
             throw new DataDirectoryException(
-                    Reason.DAMAGED,
                     path,
                     "holds a '"
                             + part

@@ -1,6 +1,5 @@
 package io.quorate.boot.storage;
 
-import io.quorate.boot.storage.DataDirectoryException.Reason;
 import io.quorate.core.CloseGuard;
 
 import java.io.Closeable;
@@ -60,7 +59,7 @@ final class DirectoryLock implements Closeable {
     }
 
     private static DataDirectoryException inUse(Path path) {
-        return new DataDirectoryException(Reason.LOCKED, path, "is in use by another kvd");
+        return new DataDirectoryException(path, "is in use by another kvd");
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.quorate.boot.storage;
 
 import io.quorate.boot.storage.ChecksummedFile.Content;
-import io.quorate.boot.storage.DataDirectoryException.Reason;
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.command.ClusterVersion;
@@ -103,7 +102,6 @@ record IdentityFile(
     void requireEngine(Path directory, EngineKind wanted) throws DataDirectoryException {
         if (wanted == engine) return;
         throw new DataDirectoryException(
-                Reason.ANOTHER_ENGINE,
                 directory,
                 "was made with --engine "
                         + engine.word()
@@ -169,7 +167,6 @@ record IdentityFile(
         Matcher format = FORMAT_LINE.matcher(text);
         if (!format.matches() || Integer.parseInt(format.group(1)) <= FORMAT) return;
         throw new DataDirectoryException(
-                Reason.NEWER,
                 directory,
                 "has format "
                         + format.group(1)
@@ -179,7 +176,6 @@ record IdentityFile(
 
     private static DataDirectoryException corrupt(Path directory) {
         return new DataDirectoryException(
-                Reason.DAMAGED,
                 directory,
                 "its file '" + FILE + "' is damaged, so kvd cannot tell which node it belongs to");
     }

@@ -1,7 +1,6 @@
 package io.quorate.boot.storage;
 
 import io.quorate.boot.storage.ChecksummedFile.Content;
-import io.quorate.boot.storage.DataDirectoryException.Reason;
 import io.quorate.core.NodeId;
 import io.quorate.replica.node.DataDirStatus;
 
@@ -75,7 +74,6 @@ public record JournalBinding(long journal, DataDirStatus status) {
 
     private static DataDirectoryException corrupt(Path directory) {
         return new DataDirectoryException(
-                Reason.DAMAGED,
                 directory,
                 "its file '"
                         + FILE

@@ -1,7 +1,6 @@
 package io.quorate.boot.storage;
 
 import io.quorate.boot.storage.ChecksummedFile.Content;
-import io.quorate.boot.storage.DataDirectoryException.Reason;
 import io.quorate.core.NodeId;
 
 import java.io.IOException;
@@ -61,7 +60,6 @@ public final class KnownPeers {
 
     private static DataDirectoryException corrupt(Path directory) {
         return new DataDirectoryException(
-                Reason.DAMAGED,
                 directory,
                 "its file '"
                         + FILE

@@ -55,7 +55,6 @@ public final class PromotionFile {
         return state.orElseThrow(
                 () ->
                         new DataDirectoryException(
-                                DataDirectoryException.Reason.DAMAGED,
                                 dataDir,
                                 "its file '"
                                         + FILE

@@ -2,7 +2,6 @@ package io.quorate.boot.storage;
 
 import io.quorate.adapter.file.FileStateDisk;
 import io.quorate.boot.storage.ChecksummedFile.Content;
-import io.quorate.boot.storage.DataDirectoryException.Reason;
 import io.quorate.core.Bytes;
 import io.quorate.core.command.Route;
 import io.quorate.core.directory.Directory;
@@ -102,7 +101,6 @@ public record RosterFile(Directory directory, long epoch) {
 
     private static DataDirectoryException corrupt(Path dataDir) {
         return new DataDirectoryException(
-                Reason.DAMAGED,
                 dataDir,
                 "its file '"
                         + FILE

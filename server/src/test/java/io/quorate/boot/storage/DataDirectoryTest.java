@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.quorate.boot.storage.DataDirectoryException.Reason;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.EngineKind;
 
@@ -83,7 +82,7 @@ class DataDirectoryTest {
     @Test
     void aDirectoryInUseIsRefusedAndFreeOnceClosed() throws IOException {
         var open = DataDirectory.open(path, N1, CLUSTER, EngineKind.RAFT);
-        assertRefused(Reason.LOCKED, "is in use by another kvd");
+        assertRefused("is in use by another kvd");
         open.close();
         DataDirectory.open(path, N1, CLUSTER, EngineKind.RAFT).close();
     }
@@ -91,14 +90,14 @@ class DataDirectoryTest {
     @Test
     void aRefusedOpeningKeepsNoLock() throws IOException {
         DataDirectory.open(path, N2, CLUSTER, EngineKind.RAFT).close();
-        assertRefused(Reason.ANOTHER_NODE, "belongs to node n2, and this is node n1");
+        assertRefused("belongs to node n2, and this is node n1");
         DataDirectory.open(path, N2, CLUSTER, EngineKind.RAFT).close();
     }
 
     @Test
     void anotherClustersDirectoryIsRefusedWithBothIdsAndTheFlagsToLookAt() throws IOException {
         DataDirectory.open(path, N1, 0x1234L, EngineKind.RAFT).close();
-        String why = assertRefused(Reason.ANOTHER_CLUSTER, "belongs to cluster 0000000000001234");
+        String why = assertRefused("belongs to cluster 0000000000001234");
         assertTrue(why.contains("this is cluster fedcba9876543210"), why);
         assertTrue(why.contains("--initial-cluster or --cluster-name"), why);
         assertTrue(why.contains("--initial-cluster n1=FIRST-PEER-ADDRESS"), why);
@@ -107,7 +106,7 @@ class DataDirectoryTest {
     @Test
     void theDirectoryOfAnotherEngineIsRefused() throws IOException {
         DataDirectory.open(path, N1, CLUSTER, EngineKind.PAXOS).close();
-        assertRefused(Reason.ANOTHER_ENGINE, "was made with --engine paxos");
+        assertRefused("was made with --engine paxos");
         DataDirectory.open(path, N1, CLUSTER, EngineKind.PAXOS).close();
         assertTrue(Files.readString(path.resolve("identity")).contains("format 2"));
 
@@ -117,7 +116,8 @@ class DataDirectoryTest {
                 assertThrows(
                         DataDirectoryException.class,
                         () -> DataDirectory.open(ofRaft, N1, CLUSTER, EngineKind.PAXOS));
-        assertEquals(Reason.ANOTHER_ENGINE, refused.reason());
+        assertTrue(
+                refused.getMessage().contains("was made with --engine raft"), refused.getMessage());
     }
 
     @Test
@@ -147,7 +147,7 @@ class DataDirectoryTest {
         DataDirectory.open(path, N1, CLUSTER, EngineKind.RAFT).close();
         Files.writeString(
                 path.resolve("identity"), "quorate data directory, format 30\nsha-256: 00\n");
-        assertRefused(Reason.NEWER, "has format 30 of a later version");
+        assertRefused("has format 30 of a later version");
     }
 
     @Test
@@ -159,10 +159,10 @@ class DataDirectoryTest {
             byte[] damaged = sound.clone();
             damaged[bit / 8] ^= (byte) (1 << bit % 8);
             Files.write(identity, damaged);
-            var refused = assertThrows(DataDirectoryException.class, this::open);
+            String why = assertThrows(DataDirectoryException.class, this::open).getMessage();
             assertTrue(
-                    refused.reason() == Reason.DAMAGED || refused.reason() == Reason.NEWER,
-                    "bit " + bit + ": " + refused.getMessage());
+                    why.contains("is damaged") || why.contains("of a later version"),
+                    "bit " + bit + ": " + why);
         }
     }
 
@@ -173,7 +173,7 @@ class DataDirectoryTest {
         byte[] sound = Files.readAllBytes(identity);
         for (int length = 0; length < sound.length; length++) {
             Files.write(identity, Arrays.copyOf(sound, length));
-            assertRefused(Reason.DAMAGED, "'identity' is damaged");
+            assertRefused("'identity' is damaged");
         }
     }
 
@@ -183,7 +183,7 @@ class DataDirectoryTest {
             Files.writeString(made.journal().resolve("segment"), "votes");
         }
         Files.delete(path.resolve("identity"));
-        assertRefused(Reason.DAMAGED, "holds a 'journal' but its 'identity' is missing");
+        assertRefused("holds a 'journal' but its 'identity' is missing");
     }
 
     @Test
@@ -192,7 +192,7 @@ class DataDirectoryTest {
             path = temporary.resolve("without-" + part);
             DataDirectory.open(path, N1, CLUSTER, EngineKind.RAFT).close();
             Files.delete(path.resolve(part));
-            assertRefused(Reason.DAMAGED, "'" + part + "' is missing");
+            assertRefused("'" + part + "' is missing");
         }
     }
 
@@ -215,7 +215,7 @@ class DataDirectoryTest {
         Files.createDirectories(path);
         Files.writeString(path.resolve("thesis.txt"), "precious");
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxr-xr-x"));
-        assertRefused(Reason.FOREIGN, "holds files such as 'thesis.txt'");
+        assertRefused("holds files such as 'thesis.txt'");
         assertEquals("rwxr-xr-x", permissions(path));
         assertFalse(Files.exists(path.resolve("lock")));
     }
@@ -235,16 +235,16 @@ class DataDirectoryTest {
     void aFileOrADanglingLinkInItsPlaceIsRefused() throws IOException {
         Files.createDirectories(path.getParent());
         Files.writeString(path, "");
-        assertRefused(Reason.NOT_A_DIRECTORY, "not a directory");
+        assertRefused("not a directory");
         Files.delete(path);
         Files.createSymbolicLink(path, temporary.resolve("nowhere"));
-        assertRefused(Reason.NOT_A_DIRECTORY, "not a directory");
+        assertRefused("not a directory");
     }
 
     @Test
     void aPlaceThatCannotBeWrittenIsRefused() {
         path = Path.of("/proc/quorate-test");
-        assertRefused(Reason.NOT_WRITABLE, "cannot be read and written");
+        assertRefused("cannot be read and written");
     }
 
     @Test
@@ -278,16 +278,15 @@ class DataDirectoryTest {
         }
         Path peers = path.resolve("peers");
         Files.writeString(peers, Files.readString(peers).replace("n2", "n3"));
-        assertRefused(Reason.DAMAGED, "'peers' is damaged");
+        assertRefused("'peers' is damaged");
     }
 
     private DataDirectory open() throws DataDirectoryException {
         return DataDirectory.open(path, N1, CLUSTER, EngineKind.RAFT);
     }
 
-    private String assertRefused(Reason reason, String part) {
+    private String assertRefused(String part) {
         var refused = assertThrows(DataDirectoryException.class, this::open);
-        assertEquals(reason, refused.reason(), refused.getMessage());
         assertTrue(refused.getMessage().contains(part), refused.getMessage());
         assertTrue(refused.getMessage().contains(path.toString()), refused.getMessage());
         return refused.getMessage();
