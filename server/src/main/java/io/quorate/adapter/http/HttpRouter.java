@@ -135,7 +135,7 @@ final class HttpRouter {
     }
 
     private HttpReply metrics() {
-        return HttpReply.metrics(pages.metrics().text());
+        return HttpReply.metrics(pages.metrics().get());
     }
 
     static boolean isRead(Request request) {

@@ -16,10 +16,12 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorate.adapter.tls.TlsPort;
 
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Serves {@code /livez}, {@code /readyz}, {@code /metrics} and {@code /console} on a thread of its
@@ -56,7 +58,7 @@ public final class HttpServer implements AutoCloseable {
             HealthProbe live,
             HealthProbe ready,
             HealthProbe readyForAny,
-            TextPage metrics,
+            Supplier<String> metrics,
             Console console,
             List<String> names,
             Authority authority,
@@ -65,11 +67,11 @@ public final class HttpServer implements AutoCloseable {
     /**
      * Opens the server.
      *
-     * @throws HttpBindException if the address is not available; nothing is then open
+     * @throws IOException if the address is not available; nothing is then open
      */
     public static HttpServer open(
             InetSocketAddress address, TlsPort tls, Pages pages, HttpLimits limits)
-            throws HttpBindException {
+            throws IOException {
         var threads = new DefaultThreadFactory("http", true);
         var loop = new MultiThreadIoEventLoopGroup(1, threads, NioIoHandler.newFactory());
         var access = new AccessCheck(pages.authority(), loop);
@@ -97,7 +99,14 @@ public final class HttpServer implements AutoCloseable {
                         .awaitUninterruptibly();
         if (bound.isSuccess()) return new HttpServer(loop, bound.channel(), connections);
         loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
-        throw new HttpBindException(address, bound.cause());
+        throw new IOException(
+                "cannot listen for HTTP on "
+                        + address.getHostString()
+                        + ":"
+                        + address.getPort()
+                        + ": "
+                        + bound.cause().getMessage(),
+                bound.cause());
     }
 
     private static void addHttp(

@@ -39,7 +39,7 @@ class ConsoleChangesTest {
     private HttpServer server;
 
     @BeforeEach
-    void open() throws HttpBindException {
+    void open() throws IOException {
         server =
                 HttpServer.open(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),

@@ -38,7 +38,7 @@ class ConsoleRoutesTest {
     private HttpServer server;
 
     @BeforeEach
-    void open() throws HttpBindException {
+    void open() throws IOException {
         server = serve(new Asked());
     }
 
@@ -66,7 +66,7 @@ class ConsoleRoutesTest {
         }
     }
 
-    private static HttpServer serve(Console console) throws HttpBindException {
+    private static HttpServer serve(Console console) throws IOException {
         return HttpServer.open(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 TlsPort.plain(Port.HTTP),

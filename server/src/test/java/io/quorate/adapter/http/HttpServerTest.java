@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 @Timeout(20)
 class HttpServerTest {
@@ -34,7 +35,7 @@ class HttpServerTest {
     private final List<HttpServer> servers = new ArrayList<>();
     private HealthProbe live = () -> YES;
     private HealthProbe ready = () -> YES;
-    private TextPage metrics = () -> "up 1\n";
+    private Supplier<String> metrics = () -> "up 1\n";
     private HttpLimits limits = new HttpLimits(4, LONG, LONG);
 
     @AfterEach
@@ -258,7 +259,7 @@ class HttpServerTest {
         InetSocketAddress taken = open().address();
         var refused =
                 assertThrows(
-                        HttpBindException.class,
+                        IOException.class,
                         () ->
                                 HttpServer.open(
                                         taken,
@@ -289,7 +290,7 @@ class HttpServerTest {
                 false);
     }
 
-    private HttpServer open() throws HttpBindException {
+    private HttpServer open() throws IOException {
         var server =
                 HttpServer.open(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),

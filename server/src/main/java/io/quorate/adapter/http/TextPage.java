@@ -1,8 +1,0 @@
-package io.quorate.adapter.http;
-
-/** A text page that is rendered for each request, on the HTTP server's thread. */
-public interface TextPage {
-
-    /** The whole text. */
-    String text();
-}
