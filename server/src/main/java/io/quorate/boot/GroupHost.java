@@ -1,7 +1,6 @@
 package io.quorate.boot;
 
 import io.quorate.adapter.file.StateThread.Flush;
-import io.quorate.adapter.rocks.RocksStats;
 import io.quorate.boot.storage.FileDescriptorBudget;
 import io.quorate.boot.storage.GroupStorage;
 import io.quorate.boot.storage.ResourceBudgets;
@@ -9,6 +8,7 @@ import io.quorate.boot.storage.RosterFile;
 import io.quorate.core.command.Route;
 import io.quorate.core.directory.KeyspaceLocation;
 import io.quorate.core.engine.GroupId;
+import io.quorate.core.store.StoreStats;
 import io.quorate.replica.journal.JournalCorruptException;
 
 import org.slf4j.Logger;
@@ -91,7 +91,7 @@ final class GroupHost {
         long bytes =
                 replicas.ofKind(HostedGroup.class)
                         .flatMap(group -> group.storeStats().stream())
-                        .mapToLong(RocksStats::historyBytes)
+                        .mapToLong(StoreStats::historyBytes)
                         .sum();
         historyAlarm.check(bytes, disk.getUsableSpace());
     }

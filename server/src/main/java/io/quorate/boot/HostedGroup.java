@@ -6,7 +6,6 @@ import io.quorate.adapter.loop.LoopValue;
 import io.quorate.adapter.loop.WatchReadPool;
 import io.quorate.adapter.metrics.DigestMetrics;
 import io.quorate.adapter.metrics.GroupSample;
-import io.quorate.adapter.rocks.RocksStats;
 import io.quorate.adapter.rocks.RocksStores;
 import io.quorate.api.grpc.ServedGroup;
 import io.quorate.boot.config.KvdConfig;
@@ -21,6 +20,7 @@ import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.state.KeyValueMachine;
+import io.quorate.core.store.StoreStats;
 import io.quorate.replica.Replica;
 import io.quorate.replica.ReplicaPorts;
 import io.quorate.replica.api.ChangeCallback;
@@ -139,7 +139,7 @@ final class HostedGroup implements HostedReplica {
     }
 
     @Override
-    public Optional<RocksStats> storeStats() {
+    public Optional<StoreStats> storeStats() {
         return stores.stats();
     }
 

@@ -1,8 +1,8 @@
 package io.quorate.boot;
 
 import io.quorate.adapter.file.StateThread.Flush;
-import io.quorate.adapter.rocks.RocksStats;
 import io.quorate.core.engine.Members;
+import io.quorate.core.store.StoreStats;
 import io.quorate.replica.node.StartupGate.Progress;
 
 import java.io.IOException;
@@ -34,7 +34,7 @@ interface HostedReplica {
     boolean isStoppedByQuota();
 
     /** The statistics of its store; empty if that is closed. Any thread may call this. */
-    Optional<RocksStats> storeStats();
+    Optional<StoreStats> storeStats();
 
     /** Stops the replica from starting new background disk tasks. */
     void stopWork();

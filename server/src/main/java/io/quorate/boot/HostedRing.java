@@ -3,7 +3,6 @@ package io.quorate.boot;
 import io.quorate.adapter.file.StateThread;
 import io.quorate.adapter.file.StateThread.Flush;
 import io.quorate.adapter.metrics.RingSample;
-import io.quorate.adapter.rocks.RocksStats;
 import io.quorate.adapter.rocks.RocksStores;
 import io.quorate.api.ring.ServedRing;
 import io.quorate.boot.storage.GroupStorage;
@@ -13,6 +12,7 @@ import io.quorate.core.dynamo.api.RingLimits;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.store.Store;
+import io.quorate.core.store.StoreStats;
 import io.quorate.replica.dynamo.RingPorts;
 import io.quorate.replica.dynamo.RingReplica;
 import io.quorate.replica.node.CatchUpCheck;
@@ -110,7 +110,7 @@ final class HostedRing implements HostedReplica {
     }
 
     @Override
-    public Optional<RocksStats> storeStats() {
+    public Optional<StoreStats> storeStats() {
         return stores.stats();
     }
 

@@ -3,14 +3,13 @@ package io.quorate.boot;
 import io.quorate.adapter.metrics.CallsSample;
 import io.quorate.adapter.metrics.DiskSample;
 import io.quorate.adapter.metrics.NodeMetrics;
-import io.quorate.adapter.metrics.StoreSample;
-import io.quorate.adapter.rocks.RocksStats;
 import io.quorate.adapter.rocks.StoreListener;
 import io.quorate.api.grpc.GroupStorageStats;
 import io.quorate.auth.AccessControl;
 import io.quorate.auth.audit.AuditFile;
 import io.quorate.call.memory.CallMemoryStats;
 import io.quorate.core.NodeId;
+import io.quorate.core.store.StoreStats;
 import io.quorate.peer.PeerListener;
 
 import java.io.IOException;
@@ -88,29 +87,7 @@ final class MetricsWiring {
         return new DiskSample(stats.journalFirstIndex(), stats.journalBytes(), free, size);
     }
 
-    static Optional<StoreSample> stores(Stream<HostedReplica> replicas) {
-        return replicas.flatMap(replica -> replica.storeStats().stream())
-                .map(MetricsWiring::store)
-                .reduce(StoreSample::plus);
-    }
-
-    private static StoreSample store(RocksStats stats) {
-        return new StoreSample(
-                stats.families().stream().map(MetricsWiring::family).toList(),
-                stats.cacheBytes(),
-                stats.flushes(),
-                stats.compactions(),
-                stats.isWriteStopped(),
-                stats.backgroundErrors());
-    }
-
-    private static StoreSample.Family family(RocksStats.FamilyStats family) {
-        return new StoreSample.Family(
-                family.name(),
-                family.keys(),
-                family.fileBytes(),
-                family.newFiles(),
-                family.memtableBytes(),
-                family.compactionPendingBytes());
+    static Optional<StoreStats> stores(Stream<HostedReplica> replicas) {
+        return replicas.flatMap(replica -> replica.storeStats().stream()).reduce(StoreStats::plus);
     }
 }

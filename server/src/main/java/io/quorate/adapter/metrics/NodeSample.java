@@ -1,5 +1,6 @@
 package io.quorate.adapter.metrics;
 
+import io.quorate.core.store.StoreStats;
 import io.quorate.replica.api.ReplicaStatus;
 
 import java.util.Optional;
@@ -26,4 +27,4 @@ public record NodeSample(
         long connectionsRefused,
         CallsSample calls,
         DiskSample disk,
-        Optional<StoreSample> store) {}
+        Optional<StoreStats> store) {}

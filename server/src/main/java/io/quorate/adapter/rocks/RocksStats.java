@@ -1,6 +1,7 @@
 package io.quorate.adapter.rocks;
 
 import io.quorate.core.store.ColumnFamily;
+import io.quorate.core.store.StoreStats;
 
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDB;
@@ -11,62 +12,23 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/**
- * RocksDB's statistics, for metrics.
- *
- * @param families the statistics of each family, in their order
- * @param cacheBytes the size of cached blocks, indexes and filters, with the memtables' share
- * @param flushes the number of flushes under way
- * @param compactions the number of compactions under way
- * @param isWriteStopped whether writes have to wait for flushes and compactions
- * @param backgroundErrors the errors of flushes and compactions since the database was opened
- */
-public record RocksStats(
-        List<FamilyStats> families,
-        long cacheBytes,
-        long flushes,
-        long compactions,
-        boolean isWriteStopped,
-        long backgroundErrors) {
+/** Reads a store's statistics from RocksDB's properties. */
+final class RocksStats {
 
-    /**
-     * The statistics of one family.
-     *
-     * @param name in lower case
-     * @param keys about how many rows it has
-     * @param fileBytes the size of its live files
-     * @param newFiles the flushed files that no compaction has merged yet
-     * @param memtableBytes the size of data that is not in files yet
-     * @param compactionPendingBytes about how many bytes compactions still have to rewrite
-     */
-    public record FamilyStats(
-            String name,
-            long keys,
-            long fileBytes,
-            long newFiles,
-            long memtableBytes,
-            long compactionPendingBytes) {}
-
-    /** The size of the files that hold a consensus group's MVCC history. */
-    public long historyBytes() {
-        return families.stream()
-                .filter(family -> List.of("changes", "history").contains(family.name()))
-                .mapToLong(FamilyStats::fileBytes)
-                .sum();
-    }
+    private RocksStats() {}
 
     /** The statistics of a store; empty if it is closed. */
-    static Optional<RocksStats> of(RocksStore store) {
+    static Optional<StoreStats> of(RocksStore store) {
         return store.readProperty(RocksStats::read);
     }
 
-    private static RocksStats read(RocksDB db, ColumnFamilyHandle[] handles)
+    private static StoreStats read(RocksDB db, ColumnFamilyHandle[] handles)
             throws RocksDBException {
-        List<FamilyStats> families = new ArrayList<>();
+        List<StoreStats.Family> families = new ArrayList<>();
         for (ColumnFamily family : ColumnFamily.values()) {
             ColumnFamilyHandle handle = handles[family.ordinal()];
             families.add(
-                    new FamilyStats(
+                    new StoreStats.Family(
                             family.name().toLowerCase(Locale.ROOT),
                             db.getLongProperty(handle, "rocksdb.estimate-num-keys"),
                             db.getLongProperty(handle, "rocksdb.live-sst-files-size"),
@@ -75,7 +37,7 @@ public record RocksStats(
                             db.getLongProperty(
                                     handle, "rocksdb.estimate-pending-compaction-bytes")));
         }
-        return new RocksStats(
+        return new StoreStats(
                 families,
                 db.getLongProperty("rocksdb.block-cache-usage"),
                 db.getLongProperty("rocksdb.num-running-flushes"),

@@ -1,6 +1,7 @@
 package io.quorate.adapter.rocks;
 
 import io.quorate.core.store.Store;
+import io.quorate.core.store.StoreStats;
 import io.quorate.replica.storage.StoreFactory;
 
 import java.nio.file.Path;
@@ -36,7 +37,7 @@ public final class RocksStores implements StoreFactory {
      * The statistics of the live database; empty if none is open. That is the one that has been
      * open for longest, because an incoming state is opened beside it.
      */
-    public Optional<RocksStats> stats() {
+    public Optional<StoreStats> stats() {
         return opened.stream().flatMap(store -> RocksStats.of(store).stream()).findFirst();
     }
 

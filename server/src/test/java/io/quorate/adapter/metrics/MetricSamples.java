@@ -1,5 +1,6 @@
 package io.quorate.adapter.metrics;
 
+import io.quorate.core.store.StoreStats;
 import io.quorate.core.swim.SwimStatus;
 import io.quorate.replica.standby.StandbyStatus;
 import io.quorate.replica.txn.TxnStats;
@@ -11,11 +12,11 @@ import java.util.TreeMap;
 /** What goes into a scrape, and what comes out. */
 final class MetricSamples {
 
-    static final StoreSample STORE =
-            new StoreSample(
+    static final StoreStats STORE =
+            new StoreStats(
                     List.of(
-                            new StoreSample.Family("latest", 1, 10, 1, 5, 0),
-                            new StoreSample.Family("meta", 1, 20, 1, 5, 0)),
+                            new StoreStats.Family("latest", 1, 10, 1, 5, 0),
+                            new StoreStats.Family("meta", 1, 20, 1, 5, 0)),
                     7,
                     0,
                     2,

@@ -16,6 +16,7 @@ import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.Members;
 import io.quorate.core.engine.OpenSlots;
 import io.quorate.core.placement.Zones;
+import io.quorate.core.store.StoreStats;
 import io.quorate.replica.api.InFlightStats;
 import io.quorate.replica.api.ReplicaStatus;
 import io.quorate.replica.history.HistoryStatus;
@@ -138,9 +139,9 @@ final class NodeStatsTest {
 
     @Test
     void storesAddUpExceptForTheirCacheAndTheirNewFiles() {
-        StoreSample both = MetricSamples.STORE.plus(MetricSamples.STORE);
-        assertEquals(new StoreSample.Family("meta", 2, 40, 1, 10, 0), both.families().getLast());
-        assertEquals(new StoreSample(both.families(), 7, 0, 4, true, 0), both);
+        StoreStats both = MetricSamples.STORE.plus(MetricSamples.STORE);
+        assertEquals(new StoreStats.Family("meta", 2, 40, 1, 10, 0), both.families().getLast());
+        assertEquals(new StoreStats(both.families(), 7, 0, 4, true, 0), both);
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.quorate.core.Bytes;
 import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
+import io.quorate.core.store.StoreStats;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,11 +34,11 @@ class RocksStatsTest {
         batch.put(ColumnFamily.LATEST, Bytes.utf8("k"), Bytes.utf8("v"));
         assertTrue(store.write(batch));
         assertTrue(store.flush());
-        RocksStats stats = stores.stats().orElseThrow();
+        StoreStats stats = stores.stats().orElseThrow();
         assertEquals(
                 List.of("latest", "history", "changes", "meta"),
-                stats.families().stream().map(RocksStats.FamilyStats::name).toList());
-        RocksStats.FamilyStats latest = stats.families().getFirst();
+                stats.families().stream().map(StoreStats.Family::name).toList());
+        StoreStats.Family latest = stats.families().getFirst();
         assertEquals(1, latest.keys());
         assertEquals(1, latest.newFiles());
         assertTrue(latest.fileBytes() > 0);

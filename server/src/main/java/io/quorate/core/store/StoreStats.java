@@ -1,10 +1,10 @@
-package io.quorate.adapter.metrics;
+package io.quorate.core.store;
 
 import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The statistics of the state's database.
+ * The statistics of a store's database, for metrics.
  *
  * @param families its column families
  * @param cacheBytes the size of its cache's content
@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
  * @param isWriteStopped whether it takes no writes for now
  * @param backgroundErrors the errors of flushes and compactions
  */
-public record StoreSample(
+public record StoreStats(
         List<Family> families,
         long cacheBytes,
         long flushes,
@@ -24,8 +24,8 @@ public record StoreSample(
     /**
      * The statistics of two databases together. They have the same families, and share one cache.
      */
-    public StoreSample plus(StoreSample other) {
-        return new StoreSample(
+    public StoreStats plus(StoreStats other) {
+        return new StoreStats(
                 IntStream.range(0, families.size())
                         .mapToObj(i -> families.get(i).plus(other.families.get(i)))
                         .toList(),
@@ -36,9 +36,18 @@ public record StoreSample(
                 backgroundErrors + other.backgroundErrors);
     }
 
+    /** The size of the files that hold a consensus group's MVCC history. */
+    public long historyBytes() {
+        return families.stream()
+                .filter(family -> List.of("changes", "history").contains(family.name()))
+                .mapToLong(Family::fileBytes)
+                .sum();
+    }
+
     /**
      * A column family.
      *
+     * @param name in lower case
      * @param keys about how many rows it has
      * @param fileBytes the size of its files
      * @param newFiles the files that are not merged yet
@@ -53,7 +62,7 @@ public record StoreSample(
             long memtableBytes,
             long compactionPendingBytes) {
 
-        /** Adds two samples. New files take the maximum, as write stalls are per database. */
+        /** Adds two families. New files take the maximum, as write stalls are per database. */
         private Family plus(Family other) {
             return new Family(
                     name,
