@@ -87,18 +87,11 @@ public final class KeyValueView implements AutoCloseable {
      */
     public Optional<Version> getAt(int keyspace, Bytes key, long at) {
         requireReadable(at);
-        Optional<Bytes> latest = view.get(ColumnFamily.LATEST, RowLayout.latest(keyspace, key));
-        Optional<ChangeId> last = latest.map(row -> VersionRow.headOf(row).change());
+        Bytes row = RowLayout.latest(keyspace, key);
+        Optional<Bytes> latest = view.get(ColumnFamily.LATEST, row);
+        Optional<ChangeId> last = latest.map(live -> VersionRow.headOf(live).change());
         if (last.isPresent() && last.get().revision() <= at) return latest.map(VersionRow::decode);
-        Bytes from = RowLayout.history(keyspace, key, at + 1);
-        Bytes to = RowLayout.history(keyspace, key, Long.MAX_VALUE);
-        Optional<ChangeId> later;
-        try (StoreCursor history = view.cursor(ColumnFamily.HISTORY, from, to)) {
-            later =
-                    history.isValid()
-                            ? Optional.of(RowLayout.changeOf(history.key(), history.value()))
-                            : last;
-        }
+        Optional<ChangeId> later = VersionChain.nextIndexedChange(view, row, at).or(() -> last);
         return later.flatMap(change -> VersionChain.versionAt(view, change, at));
     }
 

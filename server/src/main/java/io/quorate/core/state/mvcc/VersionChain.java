@@ -64,7 +64,10 @@ public final class VersionChain {
         if (latest.isPresent() && last.get().equals(change)) {
             return VersionRow.decode(latest.get());
         }
-        return searchChain(view, nextIndexedChange(view, row, change).or(() -> last), change)
+        return searchChain(
+                        view,
+                        nextIndexedChange(view, row, change.revision()).or(() -> last),
+                        change)
                 .or(() -> supersededInSameEntry(view, row, change))
                 .orElseThrow(
                         () -> new InvariantViolation("no way into the history near " + change));
@@ -103,9 +106,8 @@ public final class VersionChain {
     }
 
     /** The key's first change in a later revision that HISTORY indexes. */
-    private static Optional<ChangeId> nextIndexedChange(
-            StoreView view, Bytes row, ChangeId change) {
-        Bytes from = RowLayout.historyKeyOf(row, change.revision() + 1);
+    static Optional<ChangeId> nextIndexedChange(StoreView view, Bytes row, long revision) {
+        Bytes from = RowLayout.historyKeyOf(row, revision + 1);
         Bytes to = RowLayout.historyKeyOf(row, Long.MAX_VALUE);
         try (StoreCursor history = view.cursor(ColumnFamily.HISTORY, from, to)) {
             return history.isValid()

@@ -219,14 +219,7 @@ public final class RowLayout {
 
     /** Encodes a key as its row key in LATEST. */
     public static Bytes latest(int keyspace, Bytes key) {
-        return Bytes.wrap(encodeKey(keyspace, key, 0));
-    }
-
-    /** Encodes a key's row key in HISTORY: its row key in LATEST, followed by the revision. */
-    public static Bytes history(int keyspace, Bytes key, long supersedingRevision) {
-        byte[] to = encodeKey(keyspace, key, Long.BYTES);
-        BigEndian.putLong(to, to.length - Long.BYTES, supersedingRevision);
-        return Bytes.wrap(to);
+        return Bytes.wrap(encodeKey(keyspace, key));
     }
 
     /** Converts a row key of LATEST to one of HISTORY, by appending the revision. */
@@ -354,7 +347,7 @@ public final class RowLayout {
         return Bytes.wrap(key);
     }
 
-    private static byte[] encodeKey(int keyspace, Bytes key, int suffixBytes) {
+    private static byte[] encodeKey(int keyspace, Bytes key) {
         byte[] from = key.array();
         int first = key.arrayOffset();
         int last = first + key.size();
@@ -363,7 +356,7 @@ public final class RowLayout {
             if (from[i] == ZERO) zeros++;
         }
         int head = keyspaceBytes(keyspace);
-        byte[] to = new byte[head + key.size() + zeros + END_BYTES + suffixBytes];
+        byte[] to = new byte[head + key.size() + zeros + END_BYTES];
         writeKeyspace(to, keyspace);
         if (zeros == 0) {
             System.arraycopy(from, first, to, head, key.size());
@@ -374,7 +367,7 @@ public final class RowLayout {
                 if (from[i] == ZERO) to[at++] = ESCAPED_ZERO;
             }
         }
-        to[to.length - suffixBytes - 1] = END;
+        to[to.length - 1] = END;
         return to;
     }
 

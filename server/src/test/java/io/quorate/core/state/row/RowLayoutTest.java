@@ -45,8 +45,8 @@ class RowLayoutTest {
             assertEquals(
                     Integer.signum(byRevision),
                     Integer.signum(
-                            RowLayout.history(keyspace, key, revision)
-                                    .compareTo(RowLayout.history(other, otherKey, otherRevision))));
+                            history(keyspace, key, revision)
+                                    .compareTo(history(other, otherKey, otherRevision))));
         }
     }
 
@@ -68,8 +68,7 @@ class RowLayoutTest {
             for (Bytes key : keys()) {
                 Bytes latest = RowLayout.latest(keyspace, key);
                 assertEquals(key, RowLayout.key(latest));
-                Bytes history = RowLayout.history(keyspace, key, 77);
-                assertEquals(history, RowLayout.historyKeyOf(latest, 77));
+                Bytes history = history(keyspace, key, 77);
                 assertEquals(latest, RowLayout.latestOf(history));
                 assertEquals(77, RowLayout.supersedingRevision(history));
             }
@@ -83,13 +82,13 @@ class RowLayoutTest {
         assertEquals(RowLayout.latest(1, same), RowLayout.latest(1, whole.slice(1, 4)));
         assertEquals(
                 RowLayout.historyKeyOf(RowLayout.latest(1, same), 5),
-                RowLayout.history(1, whole.slice(1, 4), 5));
+                history(1, whole.slice(1, 4), 5));
     }
 
     @Test
     void sortsAKeyWithAnyRevisionBeforeTheNextKey() {
         for (long revision : REVISIONS) {
-            Bytes history = RowLayout.history(1, Bytes.utf8("a"), revision);
+            Bytes history = history(1, Bytes.utf8("a"), revision);
             assertTrue(history.compareTo(RowLayout.latest(1, Bytes.utf8("a\0"))) < 0);
             assertTrue(history.compareTo(RowLayout.latest(1, Bytes.utf8("a"))) > 0);
         }
@@ -103,7 +102,7 @@ class RowLayoutTest {
             Bytes end = RowLayout.end(keyspace, Bytes.EMPTY);
             for (int other : KEYSPACES) {
                 for (Bytes key : keys) {
-                    Bytes row = RowLayout.history(other, key, Long.MAX_VALUE);
+                    Bytes row = history(other, key, Long.MAX_VALUE);
                     boolean within = row.compareTo(begin) >= 0 && row.compareTo(end) < 0;
                     assertEquals(other == keyspace, within);
                 }
@@ -203,5 +202,9 @@ class RowLayoutTest {
             keys.add(Bytes.wrap(high));
         }
         return keys.stream().distinct().toList();
+    }
+
+    private static Bytes history(int keyspace, Bytes key, long supersedingRevision) {
+        return RowLayout.historyKeyOf(RowLayout.latest(keyspace, key), supersedingRevision);
     }
 }
