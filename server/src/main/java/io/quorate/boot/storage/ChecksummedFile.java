@@ -12,6 +12,9 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /**
@@ -80,6 +83,25 @@ final class ChecksummedFile {
         return text.get().substring(at).equals(checksumLine(body) + "\n")
                 ? new Content.Valid(body)
                 : new Content.Corrupt(text.get());
+    }
+
+    /**
+     * Reads a file whose whole text must match a pattern.
+     *
+     * @param corrupt makes the exception for a wrong checksum, or a text that does not match
+     * @return the match; empty if there is no file
+     */
+    static Optional<Matcher> readMatching(Path path, Pattern pattern, Supplier<IOException> corrupt)
+            throws IOException {
+        return switch (read(path)) {
+            case Content.Missing _ -> Optional.empty();
+            case Content.Corrupt _ -> throw corrupt.get();
+            case Content.Valid(String text) -> {
+                Matcher parts = pattern.matcher(text);
+                if (!parts.matches()) throw corrupt.get();
+                yield Optional.of(parts);
+            }
+        };
     }
 
     private static Optional<String> decode(byte[] bytes) {

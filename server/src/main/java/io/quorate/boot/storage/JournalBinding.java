@@ -1,6 +1,5 @@
 package io.quorate.boot.storage;
 
-import io.quorate.boot.storage.ChecksummedFile.Content;
 import io.quorate.core.NodeId;
 import io.quorate.replica.node.DataDirStatus;
 
@@ -44,21 +43,15 @@ public record JournalBinding(long journal, DataDirStatus status) {
     }
 
     public static Optional<JournalBinding> read(Path directory) throws IOException {
-        return switch (ChecksummedFile.read(directory.resolve(FILE))) {
-            case Content.Missing _ -> Optional.empty();
-            case Content.Corrupt _ -> throw corrupt(directory);
-            case Content.Valid(String text) -> {
-                Matcher parts = TEXT.matcher(text);
-                if (!parts.matches()) throw corrupt(directory);
-                long journal = Long.parseUnsignedLong(parts.group(1), 16);
-                Optional<NodeId> by =
-                        Optional.ofNullable(parts.group(3))
-                                .filter(NodeId::isValid)
-                                .map(NodeId::new);
-                yield Optional.of(
-                        new JournalBinding(journal, status(directory, parts.group(2), by)));
-            }
-        };
+        Optional<Matcher> found =
+                ChecksummedFile.readMatching(
+                        directory.resolve(FILE), TEXT, () -> corrupt(directory));
+        if (found.isEmpty()) return Optional.empty();
+        Matcher parts = found.get();
+        long journal = Long.parseUnsignedLong(parts.group(1), 16);
+        Optional<NodeId> by =
+                Optional.ofNullable(parts.group(3)).filter(NodeId::isValid).map(NodeId::new);
+        return Optional.of(new JournalBinding(journal, status(directory, parts.group(2), by)));
     }
 
     private static DataDirStatus status(Path directory, String statusText, Optional<NodeId> by)

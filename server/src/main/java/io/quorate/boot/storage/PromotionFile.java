@@ -38,27 +38,19 @@ public final class PromotionFile {
      * @throws DataDirectoryException if the file is corrupt
      */
     static PromotionState read(Path dataDir) throws IOException {
-        Optional<PromotionState> state =
-                switch (ChecksummedFile.read(dataDir.resolve(FILE))) {
-                    case ChecksummedFile.Content.Missing _ -> Optional.of(PromotionState.NONE);
-                    case ChecksummedFile.Content.Corrupt _ -> Optional.empty();
-                    case ChecksummedFile.Content.Valid(String text) ->
-                            Optional.of(TEXT.matcher(text))
-                                    .filter(Matcher::matches)
-                                    .map(
-                                            parts ->
-                                                    Bytes.wrap(
-                                                            HexFormat.of()
-                                                                    .parseHex(parts.group(1))))
-                                    .flatMap(StandbyCodec::state);
-                };
-        return state.orElseThrow(
-                () ->
-                        new DataDirectoryException(
-                                dataDir,
-                                "its file '"
-                                        + FILE
-                                        + "' is damaged, and without it kvd cannot tell whether"
-                                        + " this node is frozen or fenced"));
+        Optional<Matcher> parts =
+                ChecksummedFile.readMatching(dataDir.resolve(FILE), TEXT, () -> corrupt(dataDir));
+        if (parts.isEmpty()) return PromotionState.NONE;
+        Bytes encoded = Bytes.wrap(HexFormat.of().parseHex(parts.get().group(1)));
+        return StandbyCodec.state(encoded).orElseThrow(() -> corrupt(dataDir));
+    }
+
+    private static DataDirectoryException corrupt(Path dataDir) {
+        return new DataDirectoryException(
+                dataDir,
+                "its file '"
+                        + FILE
+                        + "' is damaged, and without it kvd cannot tell whether"
+                        + " this node is frozen or fenced");
     }
 }

@@ -3,7 +3,6 @@ package io.quorate.boot.storage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -25,14 +24,9 @@ public record RootResetFile(String passwordHash, long generation) {
     /** Reads the file; empty if this node has never started a reset. */
     public static Optional<RootResetFile> read(Path dataDir) throws IOException {
         Path path = dataDir.resolve(FILE);
-        ChecksummedFile.Content content = ChecksummedFile.read(path);
-        if (content instanceof ChecksummedFile.Content.Missing) return Optional.empty();
-        Matcher fields =
-                TEXT.matcher(
-                        content instanceof ChecksummedFile.Content.Valid(String text) ? text : "");
-        if (!fields.matches())
-            throw new IOException(path + " is corrupt; remove it to reset the password again");
-        return Optional.of(new RootResetFile(fields.group(1), Long.parseLong(fields.group(2))));
+        String whyCorrupt = path + " is corrupt; remove it to reset the password again";
+        return ChecksummedFile.readMatching(path, TEXT, () -> new IOException(whyCorrupt))
+                .map(parts -> new RootResetFile(parts.group(1), Long.parseLong(parts.group(2))));
     }
 
     public void write(Path dataDir) throws IOException {

@@ -1,7 +1,6 @@
 package io.quorate.boot.storage;
 
 import io.quorate.adapter.file.FileStateDisk;
-import io.quorate.boot.storage.ChecksummedFile.Content;
 import io.quorate.core.Bytes;
 import io.quorate.core.command.Route;
 import io.quorate.core.directory.Directory;
@@ -61,21 +60,18 @@ public record RosterFile(Directory directory, long epoch) {
      */
     static RosterFile read(Path dataDir) throws IOException {
         RosterFile roster =
-                switch (ChecksummedFile.read(dataDir.resolve(FILE))) {
-                    case Content.Missing _ -> new RosterFile(Directory.EMPTY, 0);
-                    case Content.Corrupt _ -> throw corrupt(dataDir);
-                    case Content.Valid(String text) -> {
-                        Matcher parts = TEXT.matcher(text);
-                        if (!parts.matches()) throw corrupt(dataDir);
-                        Bytes encoded = Bytes.wrap(HexFormat.of().parseHex(parts.group(2)));
-                        yield new RosterFile(
-                                Directory.decode(encoded), Long.parseLong(parts.group(1)));
-                    }
-                };
+                ChecksummedFile.readMatching(dataDir.resolve(FILE), TEXT, () -> corrupt(dataDir))
+                        .map(RosterFile::parse)
+                        .orElse(new RosterFile(Directory.EMPTY, 0));
         for (GroupId group : onDisk(dataDir)) {
             if (group.compareTo(roster.directory.last()) > 0) throw corrupt(dataDir);
         }
         return roster;
+    }
+
+    private static RosterFile parse(Matcher parts) {
+        Bytes encoded = Bytes.wrap(HexFormat.of().parseHex(parts.group(2)));
+        return new RosterFile(Directory.decode(encoded), Long.parseLong(parts.group(1)));
     }
 
     /** The groups that have ended, and still have files. */
