@@ -68,7 +68,7 @@ record NodeNetwork(
                         new GroupMailbox(loop, GroupId.FIRST, () -> replicas.first().status()),
                         storage.first().state()::clusterVersion,
                         PeerCodecs.ALL,
-                        new KnownPeersAdapter(storage.directory().knownPeers()),
+                        storage.directory().knownPeers()::register,
                         gate.lostDiskGuard(),
                         MetricsWiring.peers(metrics),
                         movedTo(config));

@@ -4,9 +4,11 @@ import io.quorate.boot.storage.ChecksummedFile.Content;
 import io.quorate.core.NodeId;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -76,6 +78,26 @@ public final class KnownPeers {
     public synchronized OptionalLong incarnationOf(NodeId peer) {
         Long incarnation = incarnations.get(peer);
         return incarnation == null ? OptionalLong.empty() : OptionalLong.of(incarnation);
+    }
+
+    /**
+     * Checks a peer's disk id at its handshake, and durably records that of a new peer.
+     *
+     * @return the recorded id if this one differs
+     * @throws UncheckedIOException if a new peer could not be written
+     */
+    public Optional<Long> register(NodeId peer, long incarnation) {
+        OptionalLong before = incarnationOf(peer);
+        if (before.isPresent()) {
+            long met = before.getAsLong();
+            return met == incarnation ? Optional.empty() : Optional.of(met);
+        }
+        try {
+            record(peer, incarnation);
+            return Optional.empty();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot remember peer " + peer, e);
+        }
     }
 
     /**
