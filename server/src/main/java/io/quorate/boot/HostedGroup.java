@@ -73,13 +73,7 @@ final class HostedGroup implements HostedReplica {
         this.shares = node.budgets().shares().another();
         NodeId self = node.config().id();
         KvdConfig.Consensus consensus = node.config().consensus().forGroup(id);
-        this.engine =
-                switch (kind) {
-                    case RAFT ->
-                            RaftFactory.engine(self, consensus, storage.recovered(), shares.log());
-                    case PAXOS ->
-                            PaxosFactory.engine(self, consensus, storage.recovered(), shares.log());
-                };
+        this.engine = Engines.create(kind, self, consensus, storage.recovered(), shares.log());
         KeyValueMachine state = storage.state();
         var mailbox = new GroupMailbox(node.loop(), id, this::status);
         this.states = new StateThread(storage.directories(), mailbox::post, node.fatal());

@@ -16,6 +16,7 @@ import io.quorate.boot.storage.NodeStorage;
 import io.quorate.core.Bytes;
 import io.quorate.core.NodeId;
 import io.quorate.core.engine.Engine;
+import io.quorate.core.engine.EngineKind;
 import io.quorate.core.engine.Entry;
 import io.quorate.core.engine.GroupId;
 import io.quorate.core.engine.HardState;
@@ -139,7 +140,8 @@ final class OtherEngineTest {
 
         NodeStorage storage = NodeStorage.open(config, StoreListener.NONE);
         Engine engine =
-                PaxosFactory.engine(
+                Engines.create(
+                        EngineKind.PAXOS,
                         config.id(),
                         config.consensus(),
                         storage.first().recovered(),
