@@ -21,7 +21,7 @@ import java.util.OptionalLong;
 /**
  * Encodes commands for the log. A command begins with one byte each for format, kind and flags. Its
  * fields follow: numbers as {@link Varints}, and keys and values after their length. {@code
- * docs/internals/state-machine.md} has the table of kinds.
+ * docs/internals/state-machine.md} lists the kinds.
  *
  * <p>A node must not skip a command that it does not know. Decoding one throws an {@link
  * InvariantViolation}, which halts the node.

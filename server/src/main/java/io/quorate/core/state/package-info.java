@@ -10,7 +10,7 @@
  * <p>Start reading at {@link io.quorate.core.state.KeyValueMachine}; {@link
  * io.quorate.core.state.row.RowLayout} has the layout of rows. The subpackages, from the lowest:
  * {@code row} (layout and caches), {@code digest} (corruption detection), {@code mvcc} (reads at a
- * revision), {@code batch} (changes that are not written yet) and {@code table} (leases, clients,
- * keyspaces).
+ * revision), {@code batch} (changes that are not written yet), {@code table} (leases, clients,
+ * keyspaces) and {@code txn} (two-phase commit).
  */
 package io.quorate.core.state;

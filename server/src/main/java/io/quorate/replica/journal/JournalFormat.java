@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /**
  * The binary format of the journal (write-ahead log). All numbers are little-endian. {@code
- * docs/internals/storage.md} has the tables.
+ * docs/internals/storage.md} lists the fields.
  *
  * <p>A segment is a header, then batches aligned to eight bytes, then zeros. A batch is everything
  * that one fsync made durable: a header, records, padding to eight bytes, and a trailer. One

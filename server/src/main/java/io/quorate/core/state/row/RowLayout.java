@@ -34,7 +34,8 @@ import java.util.TreeMap;
  * <ul>
  *   <li>{@code 'a'}: the applied LogId and the revision
  *   <li>{@code 'm'}: the members, if an entry has named them
- *   <li>{@code 'e'}: how often the state was restored, if it was
+ *   <li>{@code 'e'}: the epoch, which a restore, a promotion and a sole survivor raise ({@code
+ *       NewEpoch}); a group other than 1 begins with that of group 1
  *   <li>{@code 't'}: the time of the log
  *   <li>{@code 'c', client} and {@code 'o', client, sequence}: a registered client, and the outcome
  *       of its write ({@code ClientRows})
@@ -47,9 +48,14 @@ import java.util.TreeMap;
  *       KeyspaceRows})
  *   <li>{@code 'g'}: the directory, once a keyspace lives outside group 1 ({@code DirectoryTable})
  *   <li>{@code 'g' 'i'}: where the ids of a group other than 1 begin ({@code InitialState})
+ *   <li>{@code 'g' 'p'}: the last promotion of a standby site ({@code LastPromotion})
  *   <li>{@code 'u'}: the users and roles, or a group's copy of them ({@code AccountTable})
  *   <li>{@code 'x'} and more: transactions across groups ({@code TxnTable})
  *   <li>{@code 'd'}: the digest ({@code DigestCoverage})
+ *   <li>{@code 'd' 'r'} and {@code 'd' 'i'}: the reports and the index of the last comparison of
+ *       digests ({@code CorruptionCheckTable})
+ *   <li>{@code 'd' 'd'} and {@code 'd' 'k'}: the index of the last comparison that found a
+ *       divergence, and the member whose state the operator chose to keep
  *   <li>{@code 'v'}: the {@link ClusterVersion}, once it was raised
  *   <li>{@code 'f'}: the format of this layout
  * </ul>
@@ -79,7 +85,7 @@ public final class RowLayout {
      */
     public static final Bytes MEMBERS_KEY = Bytes.utf8("m");
 
-    /** The row of {@link ColumnFamily#META} that counts how often the state was restored. */
+    /** The row of {@link ColumnFamily#META} with the epoch, as eight bytes. */
     public static final Bytes EPOCH_KEY = Bytes.utf8("e");
 
     /** The row of {@link ColumnFamily#META} with the time of the log, as eight bytes. */
