@@ -137,17 +137,7 @@ final class Authenticator {
         var machine = CallMachine.signIn(core.routing(), nowNanos + SIGN_IN_NANOS);
         signIn = Optional.of(machine);
         Completion<SignedIn> ending =
-                new Completion<>() {
-                    @Override
-                    public void succeeded(SignedIn result) {
-                        signedIn(result.token());
-                    }
-
-                    @Override
-                    public void failed(KvException why) {
-                        signInFailed(why);
-                    }
-                };
+                new FunctionCompletion<>(reply -> signedIn(reply.token()), this::signInFailed);
         var method = AuthGrpc.getSignInMethod();
         var call =
                 new UnaryCall<>(

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * even if none of them leads, and even if none stays at a configured address. It also finds out
  * when a silent endpoint answers again. An unused client asks nothing. Owned by the event loop.
  */
-final class MemberDiscovery implements Completion<MemberStatus> {
+final class MemberDiscovery {
 
     /** How often to poll while a member is unresponsive, and the timeout of each poll. */
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -60,7 +60,9 @@ final class MemberDiscovery implements Completion<MemberStatus> {
     private void requestStatus() {
         intervals = 0;
         long deadline = System.nanoTime() + INTERVAL_NANOS;
-        requestStatus(new CallMachine(core.routing(), CallKind.LINEARIZABLE_READ, deadline), this);
+        var machine = new CallMachine(core.routing(), CallKind.LINEARIZABLE_READ, deadline);
+        // A failed poll is ignored: the next interval brings another attempt.
+        requestStatus(machine, new FunctionCompletion<>(this::learnMembers, why -> {}));
     }
 
     /**
@@ -68,14 +70,7 @@ final class MemberDiscovery implements Completion<MemberStatus> {
      * The responses may be stale, and are ignored.
      */
     private void probeSilent() {
-        Completion<MemberStatus> ignored =
-                new Completion<>() {
-                    @Override
-                    public void succeeded(MemberStatus status) {}
-
-                    @Override
-                    public void failed(KvException why) {}
-                };
+        Completion<MemberStatus> ignored = new FunctionCompletion<>(status -> {}, why -> {});
         long deadline = System.nanoTime() + INTERVAL_NANOS;
         for (Endpoint endpoint : core.routing().configured()) {
             if (core.routing().isSilent(endpoint))
@@ -95,8 +90,7 @@ final class MemberDiscovery implements Completion<MemberStatus> {
                 .begin();
     }
 
-    @Override
-    public void succeeded(MemberStatus status) {
+    private void learnMembers(MemberStatus status) {
         if (status.header().clusterId() != core.routing().clusterId()) return;
         Map<String, String> addresses = new LinkedHashMap<>();
         for (MemberStatus.Peer member : status.members()) {
@@ -105,8 +99,4 @@ final class MemberDiscovery implements Completion<MemberStatus> {
         }
         core.routing().learnMembers(addresses);
     }
-
-    /** Ignores a failed poll: the next interval brings another attempt. */
-    @Override
-    public void failed(KvException why) {}
 }

@@ -133,20 +133,7 @@ final class MemberLookup {
         }
 
         void requestStatus(String member, Consumer<MemberStatus> then) {
-            Completion<MemberStatus> callback =
-                    new Completion<>() {
-                        @Override
-                        public void succeeded(MemberStatus status) {
-                            then.accept(status);
-                        }
-
-                        @Override
-                        public void failed(KvException why) {
-                            note(why);
-                            if (!why.reason().mayPass()) balancers.remove(path.endpoint());
-                            giveUp();
-                        }
-                    };
+            Completion<MemberStatus> callback = new FunctionCompletion<>(then, this::failed);
             call =
                     new MemberCall<>(
                                     leg,
@@ -158,6 +145,12 @@ final class MemberLookup {
                                     callback)
                             .asBackground();
             call.run();
+        }
+
+        private void failed(KvException why) {
+            note(why);
+            if (!why.reason().mayPass()) balancers.remove(path.endpoint());
+            giveUp();
         }
 
         void met(MemberStatus status) {

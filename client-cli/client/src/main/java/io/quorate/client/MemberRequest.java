@@ -92,26 +92,9 @@ final class MemberRequest<Q extends MessageLite, R, T extends CallResult> extend
 
     private void send(SharedLookup<Path> member, Path path) {
         Completion<T> checked =
-                new Completion<>() {
-                    @Override
-                    public void succeeded(T response) {
-                        String node = response.header().node();
-                        if (target.is(node)) completion.succeeded(response);
-                        else failed(target.missed(path.endpoint(), node));
-                    }
-
-                    @Override
-                    public void failed(KvException why) {
-                        boolean isBad = OF_THE_CONNECTION.contains(why.reason());
-                        if (isBad) MemberLinks.drop(member, path);
-                        if (isBad && mayRepeat && System.nanoTime() - leg.deadlineNanos() < 0) {
-                            mayRepeat = false;
-                            await(core.memberLinks().to(target));
-                        } else {
-                            completion.failed(isChange() ? ofChange(why) : why);
-                        }
-                    }
-                };
+                new FunctionCompletion<>(
+                        response -> answered(member, path, response),
+                        why -> failed(member, path, why));
         inCallerContext(
                 () -> {
                     var call =
@@ -120,6 +103,23 @@ final class MemberRequest<Q extends MessageLite, R, T extends CallResult> extend
                     cancelStep = call::cancel;
                     call.run();
                 });
+    }
+
+    private void answered(SharedLookup<Path> member, Path path, T response) {
+        String node = response.header().node();
+        if (target.is(node)) completion.succeeded(response);
+        else failed(member, path, target.missed(path.endpoint(), node));
+    }
+
+    private void failed(SharedLookup<Path> member, Path path, KvException why) {
+        boolean isBad = OF_THE_CONNECTION.contains(why.reason());
+        if (isBad) MemberLinks.drop(member, path);
+        if (isBad && mayRepeat && System.nanoTime() - leg.deadlineNanos() < 0) {
+            mayRepeat = false;
+            await(core.memberLinks().to(target));
+        } else {
+            completion.failed(isChange() ? ofChange(why) : why);
+        }
     }
 
     @Override

@@ -39,18 +39,8 @@ final class RegistrationPool {
 
     private void register(long deadlineNanos, Completion<Registration> response) {
         Completion<RegisterResult> adding =
-                new Completion<>() {
-                    @Override
-                    public void succeeded(RegisterResult made) {
-                        response.succeeded(
-                                new Registration(group, made.id(), made.ttlMs()).startRenewing());
-                    }
-
-                    @Override
-                    public void failed(KvException why) {
-                        response.failed(why);
-                    }
-                };
+                new FunctionCompletion<>(
+                        made -> response.succeeded(renewing(made)), response::failed);
         var method = ClientsGrpc.getRegisterMethod();
         var request = RegisterClientRequest.newBuilder().setUnordered(true).build();
         var machine = new CallMachine(group.routing(), CallKind.WRITE_ONCE, deadlineNanos);
@@ -58,5 +48,9 @@ final class RegistrationPool {
         new UnaryCall<>(group, method, request, machine, Wire::registered, counting)
                 .asBackground()
                 .run();
+    }
+
+    private Registration renewing(RegisterResult made) {
+        return new Registration(group, made.id(), made.ttlMs()).startRenewing();
     }
 }

@@ -86,25 +86,21 @@ final class SharedLookup<T> {
         List<Waiter> callers = List.copyOf(waiters);
         request.send(
                 callers.get(0).deadlineNanos,
-                new Completion<>() {
-                    @Override
-                    public void succeeded(T response) {
-                        isInFlight = false;
-                        learn(response);
-                    }
+                new FunctionCompletion<>(this::answered, why -> requestFailed(callers, why)));
+    }
 
-                    @Override
-                    public void failed(KvException why) {
-                        // Calls that joined after the request was sent ask again: its error may
-                        // predate them.
-                        for (Waiter each :
-                                isRetried.test(why.reason()) ? expiredWaiters() : callers) {
-                            each.fail(why.ofUnsent());
-                        }
-                        isInFlight = false;
-                        send();
-                    }
-                });
+    private void answered(T response) {
+        isInFlight = false;
+        learn(response);
+    }
+
+    /** Calls that joined after the request was sent ask again: its error may predate them. */
+    private void requestFailed(List<Waiter> callers, KvException why) {
+        for (Waiter each : isRetried.test(why.reason()) ? expiredWaiters() : callers) {
+            each.fail(why.ofUnsent());
+        }
+        isInFlight = false;
+        send();
     }
 
     private List<Waiter> expiredWaiters() {
