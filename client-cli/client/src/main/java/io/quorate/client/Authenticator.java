@@ -70,8 +70,6 @@ final class Authenticator {
         }
     }
 
-    private record SignedIn(Header header, Bearer token) implements CallResult {}
-
     private final ClientContext core;
     private final Optional<Credentials> password;
     private volatile Optional<Bearer> bearer;
@@ -136,8 +134,8 @@ final class Authenticator {
                         .build();
         var machine = CallMachine.signIn(core.routing(), nowNanos + SIGN_IN_NANOS);
         signIn = Optional.of(machine);
-        Completion<SignedIn> ending =
-                new FunctionCompletion<>(reply -> signedIn(reply.token()), this::signInFailed);
+        Completion<Reply<Bearer>> ending =
+                new FunctionCompletion<>(reply -> signedIn(reply.value()), this::signInFailed);
         var method = AuthGrpc.getSignInMethod();
         var call =
                 new UnaryCall<>(
@@ -151,12 +149,12 @@ final class Authenticator {
         core.executeLater(call.asBackground().withoutCredential());
     }
 
-    private static SignedIn read(SignInResponse response) {
+    private static Reply<Bearer> read(SignInResponse response) {
         long ttlNanos = TimeUnit.MILLISECONDS.toNanos(response.getTtlMs());
         long lifeNanos = ttlNanos - ttlNanos / UNUSED_FRACTION;
         var secret = Optional.of(response.getToken());
-        return new SignedIn(
-                Wire.header(response.getHeader()),
+        return Reply.of(
+                response.getHeader(),
                 new Bearer(secret, System.nanoTime(), ttlNanos / 2, lifeNanos));
     }
 

@@ -13,8 +13,6 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class History {
 
-    private record Skipped(Header header) implements CallResult {}
-
     private final KvClient client;
 
     History(KvClient client) {
@@ -59,7 +57,7 @@ public final class History {
                                         CallKind.WRITE,
                                         HistoryGrpc.getSkipRevisionsMethod(),
                                         request,
-                                        response -> new Skipped(Wire.header(response.getHeader()))))
+                                        response -> Reply.of(response.getHeader(), response)))
                 .header()
                 .revision();
     }

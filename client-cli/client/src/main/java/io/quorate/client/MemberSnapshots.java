@@ -138,13 +138,11 @@ public final class MemberSnapshots {
                         .setOffset(offset)
                         .setLength(length)
                         .build();
-        Function<ReadSnapshotResponse, SnapshotContent> reader =
-                response ->
-                        new SnapshotContent(
-                                Wire.header(response.getHeader()), Bytes.of(response.getContent()));
+        Function<ReadSnapshotResponse, Reply<Bytes>> reader =
+                response -> Reply.of(response.getHeader(), Bytes.of(response.getContent()));
         return client.userFuture(
                 ask(MaintenanceGrpc.getReadSnapshotMethod(), request, reader)
-                        .thenApply(SnapshotContent::content));
+                        .thenApply(Reply::value));
     }
 
     /** Tells the member that it can delete a snapshot. */
@@ -154,10 +152,8 @@ public final class MemberSnapshots {
                 ask(
                                 MaintenanceGrpc.getReleaseSnapshotMethod(),
                                 request,
-                                response ->
-                                        new SnapshotContent(
-                                                Wire.header(response.getHeader()), Bytes.EMPTY))
-                        .thenAccept(content -> {}));
+                                response -> Reply.of(response.getHeader(), response))
+                        .thenAccept(released -> {}));
     }
 
     private <Q extends MessageLite, R, T extends CallResult> CompletableFuture<T> ask(

@@ -4,6 +4,7 @@ import io.quorate.client.core.CallKind;
 import io.quorate.client.core.CallMachine;
 import io.quorate.v1.ClientsGrpc;
 import io.quorate.v1.RegisterClientRequest;
+import io.quorate.v1.RegisterClientResponse;
 
 import java.util.ArrayDeque;
 
@@ -38,9 +39,9 @@ final class RegistrationPool {
     }
 
     private void register(long deadlineNanos, Completion<Registration> response) {
-        Completion<RegisterResult> adding =
+        Completion<Reply<RegisterClientResponse>> adding =
                 new FunctionCompletion<>(
-                        made -> response.succeeded(renewing(made)), response::failed);
+                        made -> response.succeeded(renewing(made.value())), response::failed);
         var method = ClientsGrpc.getRegisterMethod();
         var request = RegisterClientRequest.newBuilder().setUnordered(true).build();
         var machine = new CallMachine(group.routing(), CallKind.WRITE_ONCE, deadlineNanos);
@@ -50,7 +51,7 @@ final class RegistrationPool {
                 .run();
     }
 
-    private Registration renewing(RegisterResult made) {
-        return new Registration(group, made.id(), made.ttlMs()).startRenewing();
+    private Registration renewing(RegisterClientResponse made) {
+        return new Registration(group, made.getClientId(), made.getTtlMs()).startRenewing();
     }
 }

@@ -111,9 +111,8 @@ final class Wire {
         return new LeaseList(header(response.getHeader()), List.copyOf(response.getLeasesList()));
     }
 
-    static RegisterResult registered(RegisterClientResponse response) {
-        return new RegisterResult(
-                header(response.getHeader()), response.getClientId(), response.getTtlMs());
+    static Reply<RegisterClientResponse> registered(RegisterClientResponse response) {
+        return Reply.of(response.getHeader(), response);
     }
 
     static PutResult put(PutResponse response) {
