@@ -103,7 +103,7 @@ final class ClientContext {
         }
         this.credentials = credentials;
         this.authenticator = new Authenticator(this, credentials, token);
-        this.interceptors = InterceptorGuard.around(interceptors, this::executeLater);
+        this.interceptors = GuardedCall.around(interceptors, this::executeLater);
         this.metrics = metrics;
         this.batching = batching;
         this.hostNames = hostNames;

@@ -96,7 +96,7 @@ public final class Elections {
                 CallKind.LINEARIZABLE_READ,
                 method,
                 request,
-                response -> LockWire.leader(response, keyspace));
+                response -> Wire.leader(response, keyspace));
     }
 
     /**

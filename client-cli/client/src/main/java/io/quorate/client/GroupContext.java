@@ -3,7 +3,10 @@ package io.quorate.client;
 import io.grpc.Metadata;
 import io.quorate.client.core.CallKind;
 import io.quorate.client.core.Routing;
+import io.quorate.wire.ClusterHeader;
 import io.quorate.wire.EpochHeader;
+import io.quorate.wire.GroupHeader;
+import io.quorate.wire.RedirectHeader;
 
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -31,7 +34,6 @@ final class GroupContext {
     private final ClientContext core;
     private final int number;
     private final Routing routing;
-    private final CallHeaders headers;
     private final Map<CallKind, List<BatchStream>> pipes = new EnumMap<>(CallKind.class);
     private final Set<LeaderWaiter> waiting = new LinkedHashSet<>();
     private final RegistrationPool registrations = new RegistrationPool(this);
@@ -39,11 +41,18 @@ final class GroupContext {
     private boolean isRing;
     private boolean hasEnded;
 
+    /**
+     * The usual headers, encoded once for the cluster {@link #directClusterId}. Calls get copies.
+     */
+    private Metadata direct;
+
+    private long directClusterId;
+
     GroupContext(ClientContext core, int number, Routing routing) {
         this.core = core;
         this.number = number;
         this.routing = routing;
-        this.headers = new CallHeaders(number);
+        this.direct = encodeDirect(0);
     }
 
     ClientContext core() {
@@ -87,14 +96,39 @@ final class GroupContext {
 
     /** The headers of a call that any member serves. */
     Metadata headers(long clusterId) {
-        return withEpoch(headers.of(clusterId));
+        return withEpoch(groupHeaders(clusterId));
     }
 
     /** The headers of a call for the leader. They ask for a redirect, unless members forward it. */
     Metadata leadersHeaders(long nowNanos) {
         long clusterId = routing.clusterId();
         return withEpoch(
-                routing.isHandedOn(nowNanos) ? headers.of(clusterId) : headers.direct(clusterId));
+                routing.isHandedOn(nowNanos) ? groupHeaders(clusterId) : directHeaders(clusterId));
+    }
+
+    /** The headers that name the group of a call, and its cluster once that is known. */
+    private Metadata groupHeaders(long clusterId) {
+        var headers = new Metadata();
+        if (clusterId != 0) headers.put(ClusterHeader.KEY, ClusterHeader.text(clusterId));
+        GroupHeader.addTo(headers, number);
+        return headers;
+    }
+
+    /** The headers for a call that finds the leader itself: members redirect it, not forward it. */
+    private Metadata directHeaders(long clusterId) {
+        if (clusterId != directClusterId) {
+            directClusterId = clusterId;
+            direct = encodeDirect(clusterId);
+        }
+        var copy = new Metadata();
+        copy.merge(direct);
+        return copy;
+    }
+
+    private Metadata encodeDirect(long clusterId) {
+        Metadata headers = groupHeaders(clusterId);
+        RedirectHeader.addTo(headers);
+        return headers;
     }
 
     private Metadata withEpoch(Metadata ofCall) {

@@ -3,12 +3,15 @@ package io.quorate.client;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
 import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -30,13 +33,36 @@ final class GuardedCall<Q, R> extends ClientCall<Q, R> {
     private Listener<R> listener;
 
     /**
-     * @param loop runs a task on the event loop, after the current one
      * @param intercept makes the call on a channel, through the interceptors
      */
-    GuardedCall(Executor loop, Channel channel, Function<Channel, ClientCall<Q, R>> intercept) {
+    private GuardedCall(
+            Executor loop, Channel channel, Function<Channel, ClientCall<Q, R>> intercept) {
         this.loop = loop;
         this.channel = channel;
         this.intercept = intercept;
+    }
+
+    /**
+     * Combines a user's interceptors into one that never throws, or none if there are none. The
+     * last runs first, as in gRPC.
+     *
+     * @param loop runs a task on the event loop, after the current one
+     */
+    static List<ClientInterceptor> around(List<ClientInterceptor> interceptors, Executor loop) {
+        if (interceptors.isEmpty()) return List.of();
+        return List.of(
+                new ClientInterceptor() {
+                    @Override
+                    public <A, B> ClientCall<A, B> interceptCall(
+                            MethodDescriptor<A, B> method, CallOptions options, Channel next) {
+                        return new GuardedCall<>(
+                                loop,
+                                next,
+                                wire ->
+                                        ClientInterceptors.intercept(wire, interceptors)
+                                                .newCall(method, options));
+                    }
+                });
     }
 
     @Override

@@ -61,7 +61,7 @@ public final class Leadership implements AutoCloseable {
                         .setValue(value.byteString())
                         .build();
         var method = ElectionsGrpc.getProclaimMethod();
-        return client.request(CallKind.WRITE, method, request, LockWire::proclaimed);
+        return client.request(CallKind.WRITE, method, request, Wire::proclaimed);
     }
 
     /** Resigns. If that fails, the leadership ends with its lease. */

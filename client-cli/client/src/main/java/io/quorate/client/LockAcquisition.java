@@ -195,8 +195,7 @@ final class LockAcquisition {
                             .setWaitMs(waitMs)
                             .setCreateRevision(createRevision)
                             .build();
-            return timed.request(
-                    CallKind.WAIT, LocksGrpc.getLockMethod(), request, LockWire::place);
+            return timed.request(CallKind.WAIT, LocksGrpc.getLockMethod(), request, Wire::place);
         }
         var request =
                 CampaignRequest.newBuilder()
@@ -208,7 +207,7 @@ final class LockAcquisition {
                         .setCreateRevision(createRevision)
                         .build();
         return timed.request(
-                CallKind.WAIT, ElectionsGrpc.getCampaignMethod(), request, LockWire::place);
+                CallKind.WAIT, ElectionsGrpc.getCampaignMethod(), request, Wire::place);
     }
 
     private void placed(LockQueueResult place) {

@@ -14,6 +14,8 @@ import io.quorate.v1.RangeSort;
 import io.quorate.v1.RequestContext;
 import io.quorate.v1.TxnRequest;
 import io.quorate.v1.UpdateRequest;
+import io.quorate.v1.WatchFilter;
+import io.quorate.v1.WatchRequest;
 
 import java.util.concurrent.TimeUnit;
 
@@ -99,6 +101,21 @@ final class Requests {
                 .setMaxModRevision(query.revisions().maxMod())
                 .setMinCreateRevision(query.revisions().minCreate())
                 .setMaxCreateRevision(query.revisions().maxCreate());
+    }
+
+    static WatchRequest watch(RequestContext context, WatchQuery query) {
+        var request =
+                WatchRequest.newBuilder()
+                        .setContext(context)
+                        .setPrevious(query.previous() == WatchQuery.Previous.SHOWN)
+                        .setProgressMs(query.progress().toMillis());
+        TxnWire.select(query.keys(), request::setKey, request::setRange);
+        switch (query.kinds()) {
+            case ALL -> {}
+            case PUTS -> request.addFilters(WatchFilter.NO_DELETE);
+            case DELETES -> request.addFilters(WatchFilter.NO_PUT);
+        }
+        return request.build();
     }
 
     static RangeSort sort(RangeQuery.SortBy by) {

@@ -83,7 +83,7 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
             WatchQuery query,
             Sink sink,
             long existedAt) {
-        WatchRequest request = WatchWire.request(query, options.context());
+        WatchRequest request = Requests.watch(options.context(), query);
         return new RoutedCall<>(
                 core,
                 options,
@@ -286,7 +286,7 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
             node = message.getHeader().getNode();
             core.routing().met(message.getHeader().getClusterId(), message.getHeader().getEpoch());
             if (sink.hasCapacity()) requestNext();
-            step(WatchWire.arrived(message));
+            step(Wire.arrived(message));
         }
 
         /**

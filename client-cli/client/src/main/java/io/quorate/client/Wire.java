@@ -1,12 +1,18 @@
 package io.quorate.client;
 
 import io.quorate.client.core.Guarantee;
+import io.quorate.client.core.WatchInput;
+import io.quorate.v1.CampaignResponse;
 import io.quorate.v1.ChangeResponse;
 import io.quorate.v1.ClockOffset;
 import io.quorate.v1.DeleteResponse;
+import io.quorate.v1.Event;
 import io.quorate.v1.GetResponse;
+import io.quorate.v1.LeaderResponse;
 import io.quorate.v1.LeaseResponse;
 import io.quorate.v1.ListLeasesResponse;
+import io.quorate.v1.LockResponse;
+import io.quorate.v1.ProclaimResponse;
 import io.quorate.v1.PutResponse;
 import io.quorate.v1.RangeResponse;
 import io.quorate.v1.RegisterClientResponse;
@@ -15,6 +21,7 @@ import io.quorate.v1.RevokeLeaseResponse;
 import io.quorate.v1.SessionGuarantee;
 import io.quorate.v1.StatusResponse;
 import io.quorate.v1.TransferLeadershipResponse;
+import io.quorate.v1.WatchResponse;
 
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -111,6 +118,33 @@ final class Wire {
         return new LeaseList(header(response.getHeader()), List.copyOf(response.getLeasesList()));
     }
 
+    static LockQueueResult place(LockResponse response) {
+        return new LockQueueResult(
+                header(response.getHeader()), Fence.of(response.getFence()), response.getHeld());
+    }
+
+    static LockQueueResult place(CampaignResponse response) {
+        return new LockQueueResult(
+                header(response.getHeader()), Fence.of(response.getFence()), response.getElected());
+    }
+
+    static PutResult proclaimed(ProclaimResponse response) {
+        return new PutResult(header(response.getHeader()));
+    }
+
+    static LeaderResult leader(LeaderResponse response, String keyspace) {
+        Optional<Leader> leader =
+                response.hasLeader()
+                        ? Optional.of(leader(keyValue(response.getLeader()), keyspace))
+                        : Optional.empty();
+        return new LeaderResult(header(response.getHeader()), leader);
+    }
+
+    private static Leader leader(KeyValue kv, String keyspace) {
+        return new Leader(
+                kv.value(), new Fence(keyspace, kv.key(), kv.createRevision()), kv.modRevision());
+    }
+
     static Reply<RegisterClientResponse> registered(RegisterClientResponse response) {
         return Reply.of(response.getHeader(), response);
     }
@@ -142,6 +176,22 @@ final class Wire {
                 response.getLast(),
                 response.getMore(),
                 response.getCount());
+    }
+
+    static WatchInput.Arrived<KeyChange> arrived(WatchResponse response) {
+        var events = new ArrayList<WatchInput.Dated<KeyChange>>(response.getEventsCount());
+        for (Event event : response.getEventsList()) {
+            events.add(new WatchInput.Dated<>(event.getKv().getModRevision(), keyChange(event)));
+        }
+        return new WatchInput.Arrived<>(events, response.getThrough());
+    }
+
+    private static KeyChange keyChange(Event event) {
+        Optional<KeyValue> previous =
+                event.hasPrevious() ? Optional.of(keyValue(event.getPrevious())) : Optional.empty();
+        return event.getType() == Event.Type.DELETE
+                ? new KeyChange.Delete(Bytes.of(event.getKv().getKey()), previous)
+                : new KeyChange.Put(keyValue(event.getKv()), previous);
     }
 
     static List<KeyValue> keyValues(List<io.quorate.v1.KeyValue> kvs) {

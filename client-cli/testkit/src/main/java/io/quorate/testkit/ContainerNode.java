@@ -43,8 +43,7 @@ final class ContainerNode extends Node {
         super(id);
         this.leaveNetwork = leaveNetwork;
         List<String> flags =
-                Settings.of(
-                        id,
+                kvdFlags(
                         cluster,
                         tls.map(its -> its.flags(ImageCertificates.INSIDE)).orElse(List.of()),
                         "--advertise-client=" + clientAddress());

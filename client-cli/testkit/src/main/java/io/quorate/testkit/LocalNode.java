@@ -60,8 +60,7 @@ final class LocalNode extends Node {
     }
 
     private List<String> flags(String cluster, Optional<Certificates> tls) {
-        return Settings.of(
-                id(),
+        return kvdFlags(
                 cluster,
                 tls.map(its -> its.flags(its.of(id()).toString())).orElse(List.of()),
                 "--data-dir=" + directory.path().resolve("data"),

@@ -4,6 +4,7 @@ import io.quorate.testkit.process.FreePorts;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** One member of a test cluster. Its data and its addresses survive kills and restarts. */
 abstract class Node implements AutoCloseable {
@@ -37,6 +38,24 @@ abstract class Node implements AutoCloseable {
     /** The host:port of the member's HTTP listener. */
     final String httpAddress() {
         return httpAddress;
+    }
+
+    /**
+     * The member's flags for {@code kvd}. The long timeouts suit a machine that is busy with tests.
+     *
+     * @param cluster id=host:port of each member, with commas between them
+     * @param tls its flags for TLS, if it has any
+     * @param more the flags that depend on where the member runs
+     */
+    final List<String> kvdFlags(String cluster, List<String> tls, String... more) {
+        var shared =
+                Stream.of(
+                        "--id=" + id,
+                        "--initial-cluster=" + cluster,
+                        "--journal-segment-size=8MiB",
+                        "--election-timeout=1s",
+                        "--heartbeat=100ms");
+        return Stream.of(shared, tls.stream(), Stream.of(more)).flatMap(all -> all).toList();
     }
 
     /** Starts the member with its existing data. It must not be running. */
