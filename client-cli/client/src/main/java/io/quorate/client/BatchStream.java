@@ -383,9 +383,7 @@ final class BatchStream implements TimerWheel.Task, GroupContext.LeaderWaiter {
 
     private PipelineInput<BatchedCall<?, ?, ?>> ending(Status status, Metadata trailers) {
         if (status.isOk()) return new PipelineInput.Broken<>(CUT_SHORT);
-        Input why =
-                ErrorDecoder.read(
-                        status, trailers, Sent.MAYBE, core.security(), routeCheck::learns);
+        Input why = ErrorDecoder.read(status, trailers, Sent.MAYBE, core.tls(), routeCheck::learns);
         if (why instanceof Input.Refused refused) return new PipelineInput.Ended<>(refused);
         if (why instanceof Input.Broken broken) return new PipelineInput.Broken<>(broken.message());
         throw new IllegalStateException("no failure: " + why);

@@ -262,8 +262,7 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
         Input input =
                 status.isOk()
                         ? ended()
-                        : ErrorDecoder.read(
-                                status, trailers, sent(), core.security(), this::follows);
+                        : ErrorDecoder.read(status, trailers, sent(), core.tls(), this::follows);
         if (needsCredential && input instanceof Input.Refused why)
             core.authenticator().refused(bearer, why.reason());
         step(System.nanoTime(), input);

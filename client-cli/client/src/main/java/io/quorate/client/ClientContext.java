@@ -37,7 +37,7 @@ final class ClientContext {
     private final EventLoop loop;
     private final Transport transport;
     private final HostNames hostNames;
-    private final ChannelSecurity security;
+    private final Optional<Tls> tls;
     private final Optional<Credentials> credentials;
     private final Authenticator authenticator;
     private final Optional<String> exposedEndpoint;
@@ -89,13 +89,13 @@ final class ClientContext {
             Batching batching,
             Optional<Executor> executor,
             HostNames hostNames,
-            ChannelSecurity security,
+            Optional<Tls> tls,
             Optional<Credentials> credentials,
             Optional<Authenticator.Bearer> token,
             ClientMetrics metrics,
             List<ClientInterceptor> interceptors) {
         this.exposedEndpoint =
-                security.isEncrypted()
+                tls.isPresent()
                         ? Optional.empty()
                         : addresses.stream().filter(PlainTextGuard::isExposed).findFirst();
         if (credentials.isPresent() && exposedEndpoint.isPresent()) {
@@ -107,7 +107,7 @@ final class ClientContext {
         this.metrics = metrics;
         this.batching = batching;
         this.hostNames = hostNames;
-        this.security = security;
+        this.tls = tls;
         this.outstandingMax = outstandingMax;
         this.transport = transport;
         this.routing =
@@ -132,8 +132,8 @@ final class ClientContext {
         Log.info("The cluster has a new leader: {} at {}", leader.node(), leader.address());
     }
 
-    ChannelSecurity security() {
-        return security;
+    Optional<Tls> tls() {
+        return tls;
     }
 
     Optional<Credentials> credentials() {
@@ -279,7 +279,7 @@ final class ClientContext {
             routing.alsoGiven(address);
             boolean isConfigured =
                     routing.configured().stream().anyMatch(its -> its.address().equals(address));
-            if (security.isEncrypted() && !isConfigured) {
+            if (tls.isPresent() && !isConfigured) {
                 namedAddresses.add(address, name.toString());
             }
         }
@@ -293,7 +293,7 @@ final class ClientContext {
                         loop,
                         transport,
                         name,
-                        security,
+                        tls,
                         authority,
                         interceptors,
                         guardOf(endpoint),
@@ -304,7 +304,7 @@ final class ClientContext {
     }
 
     private Optional<PlainTextGuard> guardOf(Endpoint endpoint) {
-        if (security.isEncrypted() || !PlainTextGuard.isExposed(endpoint.address()))
+        if (tls.isPresent() || !PlainTextGuard.isExposed(endpoint.address()))
             return Optional.empty();
         return Optional.of(new PlainTextGuard(credentials.isPresent(), this::executeLater));
     }

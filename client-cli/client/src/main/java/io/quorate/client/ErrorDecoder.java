@@ -60,7 +60,7 @@ final class ErrorDecoder {
             Status status,
             Metadata trailers,
             Sent sent,
-            ChannelSecurity security,
+            Optional<Tls> tls,
             Predicate<KeyspaceRoute> routes) {
         String message = Optional.ofNullable(status.getDescription()).orElse("");
         Optional<ErrorDetail> detail = detail(status, trailers);
@@ -73,7 +73,7 @@ final class ErrorDecoder {
                 Optional.ofNullable(status.getCause()).flatMap(HandshakeErrors::describe);
         if (ofTls.isPresent()) return new Input.Broken(sent, ofTls.get());
         if (sent == Sent.NEVER && wasClosed(status, message)) {
-            return new Input.Broken(sent, security.isEncrypted() ? CLOSED_ON_TLS : CLOSED_ON_PLAIN);
+            return new Input.Broken(sent, tls.isPresent() ? CLOSED_ON_TLS : CLOSED_ON_PLAIN);
         }
         return new Input.Broken(sent, transportWords(status, message));
     }

@@ -668,7 +668,7 @@ public final class KvClient implements Kv, AutoCloseable {
         private List<ClientInterceptor> interceptors = List.of();
         private Optional<Credentials> credentials = Optional.empty();
         private Optional<Authenticator> tokenSource = Optional.empty();
-        private ChannelSecurity security = ChannelSecurity.NONE;
+        private Optional<Tls> tls = Optional.empty();
         private ClientContext.HostNames hostNames = new CacheBypassingResolver(System::nanoTime);
 
         private Builder() {}
@@ -687,7 +687,7 @@ public final class KvClient implements Kv, AutoCloseable {
 
         /** Encrypts all connections; plain text if not set. */
         public Builder tls(Tls tls) {
-            security = new ChannelSecurity(Optional.of(tls));
+            this.tls = Optional.of(tls);
             return this;
         }
 
@@ -706,7 +706,7 @@ public final class KvClient implements Kv, AutoCloseable {
          * time of {@link #build}, the new one begins with its token, and waits for no sign-in.
          */
         public Builder securityOf(KvClient other) {
-            security = other.core.security();
+            tls = other.core.tls();
             credentials = other.core.credentials();
             tokenSource = Optional.of(other.core.authenticator());
             return this;
@@ -788,7 +788,7 @@ public final class KvClient implements Kv, AutoCloseable {
                             batching,
                             executor,
                             hostNames,
-                            security,
+                            tls,
                             credentials,
                             tokenSource.flatMap(Authenticator::token),
                             metrics,

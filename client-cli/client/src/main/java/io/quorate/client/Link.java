@@ -8,6 +8,7 @@ import io.grpc.ClientStreamTracer;
 import io.grpc.Codec;
 import io.grpc.ConnectivityState;
 import io.grpc.DecompressorRegistry;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -81,7 +82,7 @@ final class Link {
             EventLoop loop,
             Transport transport,
             GrpcNameResolver.Names names,
-            ChannelSecurity security,
+            Optional<Tls> tls,
             Optional<String> authority,
             List<ClientInterceptor> interceptors,
             Optional<PlainTextGuard> guard,
@@ -93,8 +94,10 @@ final class Link {
         this.hasName = !address.isLiteral();
         this.lastResolveNanos = nowNanos - RESOLVE_INTERVAL_NANOS;
         this.reconnectIntervalNanos =
-                security.isEncrypted() ? HANDSHAKE_INTERVAL_NANOS : RECONNECT_INTERVAL_NANOS;
-        NettyChannelBuilder builder = builder(address, names, security.channelCredentials());
+                tls.isPresent() ? HANDSHAKE_INTERVAL_NANOS : RECONNECT_INTERVAL_NANOS;
+        ChannelCredentials credentials =
+                tls.map(Tls::channelCredentials).orElseGet(InsecureChannelCredentials::create);
+        NettyChannelBuilder builder = builder(address, names, credentials);
         authority.ifPresent(builder::overrideAuthority);
         builder.intercept(interceptors);
         guard.ifPresent(builder::intercept);

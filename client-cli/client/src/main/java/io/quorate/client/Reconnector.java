@@ -39,7 +39,7 @@ final class Reconnector {
         this.core = core;
         this.endpoint = endpoint;
         this.channel = channel;
-        this.handshakeNanos = core.security().isEncrypted() ? TLS_HANDSHAKE_NANOS : HANDSHAKE_NANOS;
+        this.handshakeNanos = core.tls().isPresent() ? TLS_HANDSHAKE_NANOS : HANDSHAKE_NANOS;
         this.reconnectedNanos = nowNanos;
         this.paidUntilNanos = nowNanos;
     }

@@ -311,7 +311,7 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
                                             status,
                                             trailers,
                                             sent(),
-                                            core.security(),
+                                            core.tls(),
                                             routeCheck::learns));
             boolean needsToken =
                     end instanceof WatchInput.Refused<KeyChange> why

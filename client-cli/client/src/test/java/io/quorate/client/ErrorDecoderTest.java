@@ -18,6 +18,8 @@ import io.quorate.v1.OperationOutcome;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.Optional;
+
 class ErrorDecoderTest {
 
     @Test
@@ -37,8 +39,7 @@ class ErrorDecoderTest {
         Status changed = Status.INTERNAL.withDescription("bad gateway");
         assertEquals(
                 new Input.Broken(Sent.MAYBE, "bad gateway"),
-                ErrorDecoder.read(
-                        changed, trailers, Sent.MAYBE, ChannelSecurity.NONE, route -> true));
+                ErrorDecoder.read(changed, trailers, Sent.MAYBE, Optional.empty(), route -> true));
     }
 
     @Test

@@ -64,7 +64,7 @@ final class WaitingCallsTest extends ClientCases {
                 Batching.NEVER,
                 Optional.empty(),
                 new CacheBypassingResolver(System::nanoTime),
-                ChannelSecurity.NONE,
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 new NoMetrics(),
