@@ -27,7 +27,7 @@ public final class RequestOptions {
                     Optional.empty(),
                     MemberLinks.ANY);
 
-    private final long timeoutNanos;
+    private final Duration timeout;
     private final Optional<Consistency> consistency;
     private final String keyspace;
     private final Optional<Fence> fence;
@@ -48,7 +48,7 @@ public final class RequestOptions {
             throw new IllegalArgumentException(
                     "a timeout is from 1 ms to 24 h, not " + timeout.toNanos() + " ns");
         }
-        this.timeoutNanos = timeout.toNanos();
+        this.timeout = timeout;
         this.consistency = consistency;
         this.keyspace = keyspace;
         this.fence = fence;
@@ -96,19 +96,12 @@ public final class RequestOptions {
     /** A copy with a consistency level for reads; writes are always linearizable. */
     public RequestOptions withConsistency(Consistency level) {
         return new RequestOptions(
-                Duration.ofNanos(timeoutNanos),
-                Optional.of(level),
-                keyspace,
-                fence,
-                group,
-                quorum,
-                member);
+                timeout, Optional.of(level), keyspace, fence, group, quorum, member);
     }
 
     /** A copy for another keyspace; an empty name means the default one. */
     public RequestOptions withKeyspace(String name) {
-        return new RequestOptions(
-                Duration.ofNanos(timeoutNanos), consistency, name, fence, group, quorum, member);
+        return new RequestOptions(timeout, consistency, name, fence, group, quorum, member);
     }
 
     /**
@@ -117,13 +110,7 @@ public final class RequestOptions {
      */
     public RequestOptions withFence(Fence behind) {
         return new RequestOptions(
-                Duration.ofNanos(timeoutNanos),
-                consistency,
-                keyspace,
-                Optional.of(behind),
-                group,
-                quorum,
-                member);
+                timeout, consistency, keyspace, Optional.of(behind), group, quorum, member);
     }
 
     /** A copy with R and W for a quorum keyspace. Other keyspaces reject writes with them. */
@@ -152,18 +139,12 @@ public final class RequestOptions {
 
     private RequestOptions with(io.quorate.v1.QuorumOptions other) {
         return new RequestOptions(
-                Duration.ofNanos(timeoutNanos),
-                consistency,
-                keyspace,
-                fence,
-                group,
-                Optional.of(other),
-                member);
+                timeout, consistency, keyspace, fence, group, Optional.of(other), member);
     }
 
     /** The time limit of the whole call, in nanoseconds. */
     public long timeoutNanos() {
-        return timeoutNanos;
+        return timeout.toNanos();
     }
 
     /** The level of reads. If none was set, a quorum keyspace reads R replicas instead. */
@@ -176,19 +157,12 @@ public final class RequestOptions {
         if (number < Groups.FIRST)
             throw new IllegalArgumentException("groups are numbered from 1, not " + number);
         return new RequestOptions(
-                Duration.ofNanos(timeoutNanos),
-                consistency,
-                keyspace,
-                fence,
-                OptionalInt.of(number),
-                quorum,
-                member);
+                timeout, consistency, keyspace, fence, OptionalInt.of(number), quorum, member);
     }
 
     /** A copy in which calls to an address must be answered by the given member. */
     RequestOptions withMember(String id) {
-        return new RequestOptions(
-                Duration.ofNanos(timeoutNanos), consistency, keyspace, fence, group, quorum, id);
+        return new RequestOptions(timeout, consistency, keyspace, fence, group, quorum, id);
     }
 
     /** The member that has to answer calls to an address, or {@link MemberLinks#ANY}. */
