@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Waits for results of an event loop. */
@@ -60,6 +61,27 @@ final class CallFutures {
     static <T> void then(
             CompletableFuture<T> future, BiConsumer<? super T, ? super Throwable> next) {
         var unused = future.whenComplete(next);
+    }
+
+    /**
+     * Converts the result of a future into something that must be released if nobody takes it.
+     *
+     * @param unwanted gets the converted result if the returned future has ended before it came
+     */
+    static <S, T> CompletableFuture<T> converted(
+            CompletableFuture<S> source, Function<S, T> convert, Consumer<T> unwanted) {
+        var future = new CompletableFuture<T>();
+        then(
+                source,
+                (result, failure) -> {
+                    if (failure != null) {
+                        future.completeExceptionally(failure);
+                        return;
+                    }
+                    T value = convert.apply(result);
+                    if (!future.complete(value)) unwanted.accept(value);
+                });
+        return future;
     }
 
     /**

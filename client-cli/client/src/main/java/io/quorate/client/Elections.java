@@ -50,19 +50,13 @@ public final class Elections {
 
     /** Turns a lock acquisition into a leadership, and resigns if it was cancelled first. */
     CompletableFuture<Leadership> led(CompletableFuture<Optional<HeldLock>> taking) {
-        var won = new CompletableFuture<Leadership>();
+        CompletableFuture<Leadership> won =
+                CallFutures.converted(
+                        taking,
+                        held -> new Leadership(client, held.orElseThrow()),
+                        Elections::resignUnused);
         CallFutures.then(won, (leadership, failure) -> taking.cancel(false));
-        CallFutures.then(
-                taking,
-                (held, failure) -> {
-                    if (failure != null) won.completeExceptionally(failure);
-                    else give(won, new Leadership(client, held.orElseThrow()));
-                });
         return client.userFuture(won, Elections::resignUnused);
-    }
-
-    private static void give(CompletableFuture<Leadership> won, Leadership leadership) {
-        if (!won.complete(leadership)) resignUnused(leadership);
     }
 
     private static void resignUnused(Leadership leadership) {

@@ -64,18 +64,12 @@ public final class Leases {
      * lease.
      */
     public CompletableFuture<HeldLease> holdAsync(Duration ttl) {
-        var held = new CompletableFuture<HeldLease>();
-        CallFutures.then(
-                LeaseKeepAlive.granted(client, ttl),
-                (kept, failure) -> {
-                    if (failure != null) held.completeExceptionally(failure);
-                    else give(held, new HeldLease(client, kept));
-                });
+        CompletableFuture<HeldLease> held =
+                CallFutures.converted(
+                        LeaseKeepAlive.granted(client, ttl),
+                        kept -> new HeldLease(client, kept),
+                        Leases::releaseUnused);
         return client.userFuture(held, Leases::releaseUnused);
-    }
-
-    private static void give(CompletableFuture<HeldLease> held, HeldLease lease) {
-        if (!held.complete(lease)) releaseUnused(lease);
     }
 
     private static void releaseUnused(HeldLease lease) {
