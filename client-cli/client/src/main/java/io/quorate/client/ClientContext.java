@@ -175,15 +175,8 @@ final class ClientContext {
      * has stopped, when no other task can race with it.
      */
     void execute(Runnable task) {
-        if (loop.inEventLoop()) {
-            task.run();
-            return;
-        }
-        try {
-            loop.execute(task);
-        } catch (RejectedExecutionException stopped) {
-            task.run();
-        }
+        if (loop.inEventLoop()) task.run();
+        else executeLater(task);
     }
 
     /** Runs a task on the event loop, later; never if that has ended by then. */
@@ -195,7 +188,7 @@ final class ClientContext {
         }
     }
 
-    /** Runs a task on the event loop after the current one. Called on the loop. */
+    /** Runs a task on the event loop after the current one, or inline if the loop has stopped. */
     void executeLater(Runnable task) {
         try {
             loop.execute(task);

@@ -3,6 +3,7 @@ package io.quorate.client;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 
+import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.zip.CRC32C;
 
@@ -77,11 +78,8 @@ public record Fence(String keyspace, Bytes key, long createRevision) {
     private static ByteString checksum(ByteString message) {
         var crc = new CRC32C();
         crc.update(message.asReadOnlyByteBuffer());
-        int value = (int) crc.getValue();
         return ByteString.copyFrom(
-                new byte[] {
-                    (byte) (value >>> 24), (byte) (value >>> 16), (byte) (value >>> 8), (byte) value
-                });
+                ByteBuffer.allocate(Integer.BYTES).putInt((int) crc.getValue()).array());
     }
 
     /** The text form. */

@@ -117,11 +117,9 @@ final class WatchCall implements LoopTask, TimerWheel.Task {
     @Override
     public void run() {
         if (core.isClosed()) {
-            sink.ended(KvException.notDone(Reason.CANCELLED, "the client is closed"));
+            sink.ended(KvException.of(Call.CLIENT_IS_CLOSED));
         } else if (!core.tryAdmit()) {
-            sink.ended(
-                    KvException.overloaded(
-                            "this client already has its maximum of outstanding calls"));
+            sink.ended(KvException.of(Call.TOO_MANY_CALLS));
         } else {
             core.watches().add(this);
             step(new WatchInput.Started<>());

@@ -3,7 +3,9 @@ package io.quorate.client.core;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** The last error of each endpoint that a call has tried, for the message of its failure. */
+/**
+ * The last error of each endpoint that a call or watch has tried, for the message of its failure.
+ */
 final class EndpointErrors {
 
     private Map<String, String> last = Map.of();
@@ -28,7 +30,8 @@ final class EndpointErrors {
         ofSignIn = problems;
     }
 
-    private void note(Endpoint endpoint, String problem) {
+    /** Records an endpoint's latest error. */
+    void note(Endpoint endpoint, String problem) {
         ofSignIn = "";
         if (last.isEmpty()) last = new LinkedHashMap<>();
         last.put(endpoint.address(), problem);

@@ -1,9 +1,7 @@
 package io.quorate.client.core;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -53,7 +51,7 @@ public final class WatchMachine<E> {
     private final Routing routing;
     private final long silenceNanos;
     private final long beginByNanos;
-    private final Map<String, String> errors = new LinkedHashMap<>();
+    private final EndpointErrors errors = new EndpointErrors();
     private final List<WatchInput.Dated<E>> held = new ArrayList<>();
     private State state = State.NEW;
     private Endpoint target;
@@ -137,7 +135,7 @@ public final class WatchMachine<E> {
     }
 
     private List<WatchEffect<E>> pause(long now, long atMostNanos) {
-        if (!hasBegun && now >= beginByNanos) return failUnbegun();
+        if (!hasBegun && now >= beginByNanos) return fail(lastReason, errors.toString());
         tried = 0;
         state = State.PAUSING;
         long pause = PAUSE_FIRST_NANOS << Math.min(rounds, DOUBLINGS_MAX);
@@ -221,7 +219,7 @@ public final class WatchMachine<E> {
         routing.refused(now, target, Outcome.NOT_DONE, reason);
         if (reason == Reason.WRONG_CLUSTER) routing.noteOtherCluster(target, refusal.clusterId());
         lastReason = reason;
-        note(message);
+        errors.note(target, message);
         boolean isClusterReplaced =
                 reason == Reason.WRONG_CLUSTER && hasBegun && routing.clusterId() != clusterId;
         boolean isRefusedAgain =
@@ -248,7 +246,7 @@ public final class WatchMachine<E> {
         if (lastReason == Reason.UNREACHABLE && state == State.WATCHING) {
             lastReason = Reason.CONNECTION_LOST;
         }
-        note(message);
+        errors.note(target, message);
         return openNext(now);
     }
 
@@ -287,20 +285,6 @@ public final class WatchMachine<E> {
             case NEW, PAUSING -> fail(Reason.CANCELLED, "");
             case OPENING, WATCHING -> abandon();
         };
-    }
-
-    private void note(String problem) {
-        errors.put(target.address(), problem);
-    }
-
-    private List<WatchEffect<E>> failUnbegun() {
-        var facts = new StringBuilder();
-        errors.forEach(
-                (address, problem) -> {
-                    if (!facts.isEmpty()) facts.append("; ");
-                    facts.append(address).append(": ").append(problem);
-                });
-        return fail(lastReason, facts.toString());
     }
 
     private List<WatchEffect<E>> fail(long now, Reason reason, String message) {
