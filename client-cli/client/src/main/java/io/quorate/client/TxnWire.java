@@ -71,11 +71,12 @@ final class TxnWire {
     }
 
     private static TxnPut put(Txn.Put put) {
+        KeyExpiry expiry = put.ttl().isZero() ? KeyExpiry.NEVER : KeyExpiry.of(put.ttl());
         return TxnPut.newBuilder()
                 .setKey(put.key().byteString())
                 .setValue(put.value().byteString())
                 .setLease(put.lease())
-                .setTtlMs(TimeUnit.MILLISECONDS.convert(put.ttl()))
+                .setTtlMs(TimeUnit.MILLISECONDS.convert(expiry.ttl()))
                 .setReturnPrevious(put.previous() == Txn.Previous.WANTED)
                 .build();
     }
