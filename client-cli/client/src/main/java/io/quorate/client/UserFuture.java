@@ -174,7 +174,7 @@ final class UserFuture<T> extends CompletableFuture<T> {
     /** Overrides the method that {@code CompletableFuture} has since Java 19. */
     public Throwable exceptionNow() {
         try {
-            if (isCompletedExceptionally()) join();
+            if (isCompletedExceptionally() && !isCancelled()) join();
         } catch (CompletionException failed) {
             return failed.getCause();
         }

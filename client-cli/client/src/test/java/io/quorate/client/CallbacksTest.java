@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertThrowsExactly;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quorate.fake.Behaviour;
@@ -42,6 +43,15 @@ final class CallbacksTest extends ClientCases {
     /** Completes with the name of the thread on which a stage after the future runs. */
     private static CompletableFuture<String> threadAfter(CompletableFuture<?> future) {
         return future.handle((result, why) -> Thread.currentThread().getName());
+    }
+
+    @Test
+    void aCancelledFutureHasNoExceptionNow() {
+        UserFuture<PutResult> future =
+                UserFuture.of(client().core, new CompletableFuture<PutResult>());
+        assertTrue(future.cancel(false));
+
+        assertThrowsExactly(IllegalStateException.class, future::exceptionNow);
     }
 
     @Test
