@@ -79,7 +79,7 @@ public record Txn(List<Compare> compares, List<Operation> success, List<Operatio
         }
     }
 
-    /** Runs a transaction inside another. At most four levels may nest. */
+    /** Runs a transaction inside another. At most 32 levels may nest, the outermost included. */
     public record Nested(Txn txn) implements Operation {}
 
     /** Whether the result of a change includes the version that it replaced. */
