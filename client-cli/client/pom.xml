@@ -150,6 +150,9 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-javadoc-plugin</artifactId>
+        <configuration>
+          <excludePackageNames>io.quorate.client.internal,io.quorate.client.internal.*</excludePackageNames>
+        </configuration>
       </plugin>
     </plugins>
   </build>

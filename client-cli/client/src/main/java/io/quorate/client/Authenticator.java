@@ -5,6 +5,7 @@ import io.quorate.client.core.CallMachine;
 import io.quorate.client.core.Failure;
 import io.quorate.client.core.Outcome;
 import io.quorate.client.core.Reason;
+import io.quorate.client.internal.Log;
 import io.quorate.v1.AuthGrpc;
 import io.quorate.v1.SignInRequest;
 import io.quorate.v1.SignInResponse;

@@ -15,6 +15,7 @@ import io.quorate.client.core.PipelineInput;
 import io.quorate.client.core.PipelineMachine;
 import io.quorate.client.core.Reason;
 import io.quorate.client.core.Sent;
+import io.quorate.client.internal.call.TimerWheel;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.PipelineFailure;
 import io.quorate.v1.PipelineRequest;

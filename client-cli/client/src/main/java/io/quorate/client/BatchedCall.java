@@ -7,6 +7,8 @@ import io.quorate.client.core.Outcome;
 import io.quorate.client.core.Piped;
 import io.quorate.client.core.PipelineMachine;
 import io.quorate.client.core.Reason;
+import io.quorate.client.internal.call.LoopTask;
+import io.quorate.client.internal.call.TimerWheel;
 import io.quorate.v1.ConsistencyLevel;
 import io.quorate.v1.PipelineOperation;
 import io.quorate.v1.PipelineResult;

@@ -1,6 +1,8 @@
 package io.quorate.client;
 
 import io.quorate.client.core.CacheLease;
+import io.quorate.client.internal.Log;
+import io.quorate.client.internal.call.LoopTask;
 
 import java.time.Duration;
 import java.util.Optional;

@@ -17,6 +17,8 @@ import io.quorate.client.core.LeaderHint;
 import io.quorate.client.core.Outcome;
 import io.quorate.client.core.Reason;
 import io.quorate.client.core.Sent;
+import io.quorate.client.internal.call.LoopTask;
+import io.quorate.client.internal.call.TimerWheel;
 import io.quorate.v1.KeyspaceRoute;
 
 import java.util.List;

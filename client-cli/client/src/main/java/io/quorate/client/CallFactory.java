@@ -7,6 +7,7 @@ import io.quorate.client.core.CallKind;
 import io.quorate.client.core.Endpoint;
 import io.quorate.client.core.Reason;
 import io.quorate.client.core.Routing;
+import io.quorate.client.internal.call.LoopTask;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.MultiTxnRequest;
 import io.quorate.v1.RangeRequest;

@@ -1,5 +1,7 @@
 package io.quorate.client;
 
+import io.quorate.client.internal.call.LoopTask;
+
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

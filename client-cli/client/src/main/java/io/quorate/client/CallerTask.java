@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import io.grpc.Context;
+import io.quorate.client.internal.call.LoopTask;
 
 /**
  * A task that is made on the caller's thread and runs on the event loop. It keeps the caller's gRPC

@@ -8,10 +8,15 @@ import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorate.client.core.Endpoint;
 import io.quorate.client.core.LeaderHint;
 import io.quorate.client.core.Routing;
+import io.quorate.client.internal.Log;
+import io.quorate.client.internal.call.CallbackThreads;
+import io.quorate.client.internal.call.GuardedExecutor;
+import io.quorate.client.internal.call.TimerWheel;
+import io.quorate.client.internal.net.EndpointName;
+import io.quorate.client.internal.net.HostNames;
+import io.quorate.client.internal.net.NamedAddresses;
 import io.quorate.wire.Address;
 
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -64,18 +69,6 @@ final class ClientContext {
     private final Batching batching;
     private int outstanding;
     private volatile boolean closed;
-
-    /** Looks host names up. */
-    interface HostNames {
-
-        /** All addresses of a name, the best first. */
-        List<InetAddress> find(String host) throws UnknownHostException;
-
-        /** Looks a name up bypassing caches, after its known addresses have failed. */
-        default List<InetAddress> findAnew(String host) throws UnknownHostException {
-            return find(host);
-        }
-    }
 
     /**
      * @param executor runs users' callbacks; if empty, the client's own threads do

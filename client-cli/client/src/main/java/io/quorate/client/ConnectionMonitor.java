@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import io.grpc.ConnectivityState;
+import io.quorate.client.internal.Log;
 
 import java.util.Set;
 

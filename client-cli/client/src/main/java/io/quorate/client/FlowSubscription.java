@@ -1,5 +1,8 @@
 package io.quorate.client;
 
+import io.quorate.client.internal.Log;
+import io.quorate.client.internal.call.SerialExecutor;
+
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;

@@ -1,5 +1,7 @@
 package io.quorate.client;
 
+import io.quorate.client.internal.Log;
+
 /** Catches the exceptions of a user's completion, so that they do not stop the event loop. */
 record GuardedCompletion<T>(Completion<? super T> completion) implements Completion<T> {
 

@@ -6,6 +6,7 @@ import io.quorate.client.core.CallKind;
 import io.quorate.client.core.CallMachine;
 import io.quorate.client.core.Outcome;
 import io.quorate.client.core.Reason;
+import io.quorate.client.internal.call.LoopTask;
 
 import java.util.Optional;
 

@@ -7,6 +7,9 @@ import io.grpc.MethodDescriptor;
 import io.quorate.client.core.CallKind;
 import io.quorate.client.core.Guarantee;
 import io.quorate.client.core.Reason;
+import io.quorate.client.internal.call.LoopTask;
+import io.quorate.client.internal.net.CacheBypassingResolver;
+import io.quorate.client.internal.net.HostNames;
 import io.quorate.v1.ClusterGrpc;
 import io.quorate.v1.StatusRequest;
 
@@ -669,7 +672,7 @@ public final class KvClient implements Kv, AutoCloseable {
         private Optional<Credentials> credentials = Optional.empty();
         private Optional<Authenticator> tokenSource = Optional.empty();
         private Optional<Tls> tls = Optional.empty();
-        private ClientContext.HostNames hostNames = new CacheBypassingResolver(System::nanoTime);
+        private HostNames hostNames = new CacheBypassingResolver(System::nanoTime);
 
         private Builder() {}
 
@@ -768,7 +771,7 @@ public final class KvClient implements Kv, AutoCloseable {
         }
 
         /** How names are looked up, for tests. */
-        Builder hostNames(ClientContext.HostNames lookup) {
+        Builder hostNames(HostNames lookup) {
             hostNames = lookup;
             return this;
         }

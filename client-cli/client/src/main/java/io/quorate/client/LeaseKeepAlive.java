@@ -2,6 +2,8 @@ package io.quorate.client;
 
 import io.quorate.client.core.CallKind;
 import io.quorate.client.core.Reason;
+import io.quorate.client.internal.Log;
+import io.quorate.client.internal.call.SuspendAwareClock;
 import io.quorate.v1.GrantLeaseRequest;
 import io.quorate.v1.KeepLeaseRequest;
 import io.quorate.v1.LeasesGrpc;

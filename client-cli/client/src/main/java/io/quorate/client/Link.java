@@ -17,6 +17,8 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.quorate.client.core.Endpoint;
 import io.quorate.client.core.Routing;
+import io.quorate.client.internal.net.BufferAllocator;
+import io.quorate.client.internal.net.GrpcNameResolver;
 import io.quorate.wire.Address;
 import io.quorate.wire.IpLiteral;
 

@@ -1,6 +1,8 @@
 package io.quorate.client;
 
 import io.quorate.client.core.Reason;
+import io.quorate.client.internal.Log;
+import io.quorate.client.internal.call.SerialExecutor;
 
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;

@@ -4,6 +4,7 @@ import io.grpc.MethodDescriptor;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
+import io.quorate.client.internal.Log;
 
 import java.util.Locale;
 import java.util.Map;

@@ -2,6 +2,7 @@ package io.quorate.client;
 
 import io.quorate.client.core.Numbering;
 import io.quorate.client.core.Reason;
+import io.quorate.client.internal.call.LoopTask;
 
 import java.time.Duration;
 import java.util.Optional;

@@ -6,6 +6,7 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.quorate.client.core.CallKind;
+import io.quorate.client.internal.call.LoopTask;
 import io.quorate.v1.ErrorDetail;
 import io.quorate.v1.PipelineResult;
 import io.quorate.v1.RequestContext;

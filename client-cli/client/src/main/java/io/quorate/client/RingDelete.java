@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import io.quorate.client.core.CallKind;
+import io.quorate.client.internal.call.LoopTask;
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.DeleteResponse;
 import io.quorate.v1.RequestContext;

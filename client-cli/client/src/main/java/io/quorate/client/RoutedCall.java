@@ -2,6 +2,7 @@ package io.quorate.client;
 
 import io.quorate.client.core.Outcome;
 import io.quorate.client.core.Reason;
+import io.quorate.client.internal.call.LoopTask;
 
 import java.util.HashMap;
 import java.util.Map;

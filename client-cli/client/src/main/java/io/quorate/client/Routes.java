@@ -2,6 +2,7 @@ package io.quorate.client;
 
 import io.quorate.client.core.LeaderHint;
 import io.quorate.client.core.Routing;
+import io.quorate.client.internal.Log;
 import io.quorate.v1.ConsistencyLevel;
 import io.quorate.v1.KeyspaceRoute;
 

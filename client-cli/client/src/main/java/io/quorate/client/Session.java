@@ -2,6 +2,7 @@ package io.quorate.client;
 
 import io.quorate.client.core.Floors;
 import io.quorate.client.core.Guarantee;
+import io.quorate.client.internal.call.LoopTask;
 
 import java.time.Duration;
 import java.util.EnumSet;

@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import io.quorate.client.core.Reason;
+import io.quorate.client.internal.call.TimerWheel;
 
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -3,6 +3,9 @@ package io.quorate.client;
 import io.grpc.ChannelCredentials;
 import io.grpc.netty.shaded.io.grpc.netty.NettySslContextChannelCredentials;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.quorate.client.internal.net.ReloadingSslContext;
+import io.quorate.client.internal.net.SslContexts;
+import io.quorate.client.internal.net.TlsFiles;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -11,6 +11,8 @@ import io.quorate.client.core.Sent;
 import io.quorate.client.core.WatchEffect;
 import io.quorate.client.core.WatchInput;
 import io.quorate.client.core.WatchMachine;
+import io.quorate.client.internal.call.LoopTask;
+import io.quorate.client.internal.call.TimerWheel;
 import io.quorate.v1.WatchGrpc;
 import io.quorate.v1.WatchRequest;
 import io.quorate.v1.WatchResponse;

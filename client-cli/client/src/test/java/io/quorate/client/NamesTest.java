@@ -3,6 +3,7 @@ package io.quorate.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.quorate.client.internal.net.HostNames;
 import io.quorate.fake.FakeMember;
 
 import org.junit.jupiter.api.Test;
@@ -25,7 +26,7 @@ final class NamesTest extends ClientCases {
 
     private static final String NAME = "members.test";
 
-    private KvClient client(String port, ClientContext.HostNames names) {
+    private KvClient client(String port, HostNames names) {
         var client =
                 KvClient.builder()
                         .endpoints(List.of(NAME + ":" + port))
@@ -126,7 +127,7 @@ final class NamesTest extends ClientCases {
     }
 
     /** A cache that keeps the old address of a member that has moved. */
-    private static final class Cached implements ClientContext.HostNames {
+    private static final class Cached implements HostNames {
 
         private final InetAddress old;
         private final InetAddress moved;

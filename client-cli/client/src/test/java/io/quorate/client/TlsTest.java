@@ -8,6 +8,8 @@ import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 
 import io.grpc.netty.shaded.io.netty.handler.ssl.OpenSsl;
 import io.quorate.client.core.Reason;
+import io.quorate.client.internal.net.SslContexts;
+import io.quorate.client.internal.net.TlsFiles;
 import io.quorate.fake.FakeMember;
 import io.quorate.fake.OpensslCa;
 import io.quorate.wire.PemFile;

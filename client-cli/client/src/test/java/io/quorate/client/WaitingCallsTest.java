@@ -3,6 +3,7 @@ package io.quorate.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.quorate.client.core.Outcome;
+import io.quorate.client.internal.net.CacheBypassingResolver;
 import io.quorate.fake.Behaviour;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.OperationOutcome;

@@ -1,4 +1,4 @@
-package io.quorate.client;
+package io.quorate.client.internal.net;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

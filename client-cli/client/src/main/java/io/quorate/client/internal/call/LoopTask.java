@@ -1,7 +1,7 @@
-package io.quorate.client;
+package io.quorate.client.internal.call;
 
 /** Work for the event loop, which begins when the loop runs this task. */
-interface LoopTask extends Runnable {
+public interface LoopTask extends Runnable {
 
     /** Begins the work. May be called from any thread. */
     void begin();

@@ -1,4 +1,4 @@
-package io.quorate.client;
+package io.quorate.client.internal.call;
 
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 
@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  * writes, where the event loop's own queue would cost a heap insertion and an object. A timer fires
  * up to one tick late. Owned by the event loop, which it wakes only while a timer is armed.
  */
-final class TimerWheel {
+public final class TimerWheel {
 
     /** The resolution of the timers. */
     static final long TICK_NANOS = 2_000_000L;
@@ -19,19 +19,19 @@ final class TimerWheel {
     private static final int BUCKETS = 1024;
 
     /** One timer; it is in the wheel while it is armed. */
-    static final class Timer {
+    public static final class Timer {
         private final Task task;
         private long dueTick;
         private Timer previous;
         private Timer next;
 
-        Timer(Task task) {
+        public Timer(Task task) {
             this.task = task;
         }
     }
 
     /** Something that a timer wakes. */
-    interface Task {
+    public interface Task {
 
         /** Called when the timer fires. It is already disarmed then. */
         void elapsed(long nowNanos);
@@ -44,7 +44,7 @@ final class TimerWheel {
     private int armed;
     private boolean ticking;
 
-    TimerWheel(EventLoop loop, long nowNanos) {
+    public TimerWheel(EventLoop loop, long nowNanos) {
         this.loop = loop;
         this.originNanos = nowNanos;
         for (int i = 0; i < BUCKETS; i++) {
@@ -56,7 +56,7 @@ final class TimerWheel {
     }
 
     /** Arms a timer, or moves one that is armed. */
-    void arm(Timer timer, long nowNanos, long dueNanos) {
+    public void arm(Timer timer, long nowNanos, long dueNanos) {
         if (armed == 0) tick = tickOf(nowNanos);
         disarm(timer);
         timer.dueTick = Math.max(tick + 1, tickOf(dueNanos + TICK_NANOS - 1));
@@ -70,7 +70,7 @@ final class TimerWheel {
     }
 
     /** Disarms a timer if it is armed. */
-    void disarm(Timer timer) {
+    public void disarm(Timer timer) {
         if (timer.next == null) return;
         timer.previous.next = timer.next;
         timer.next.previous = timer.previous;
@@ -80,7 +80,7 @@ final class TimerWheel {
     }
 
     /** All tasks with an armed timer. */
-    List<Task> tasks() {
+    public List<Task> tasks() {
         var all = new ArrayList<Task>();
         for (Timer head : heads) {
             for (Timer timer = head.next; timer != head; timer = timer.next) all.add(timer.task);

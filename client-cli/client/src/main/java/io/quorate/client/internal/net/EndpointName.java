@@ -1,4 +1,4 @@
-package io.quorate.client;
+package io.quorate.client.internal.net;
 
 import io.quorate.wire.Address;
 
@@ -12,9 +12,9 @@ import java.util.stream.Collectors;
  * Looks up the name of one endpoint for all its links. Once an address has failed, it always
  * bypasses the JVM's cache, which may still hold that address. Safe to share between threads.
  */
-final class EndpointName implements GrpcNameResolver.Names {
+public final class EndpointName implements GrpcNameResolver.Names {
 
-    private final ClientContext.HostNames hostNames;
+    private final HostNames hostNames;
     private final BiConsumer<Address, List<String>> severalMembers;
     private volatile boolean bypassesCache;
 
@@ -22,8 +22,7 @@ final class EndpointName implements GrpcNameResolver.Names {
      * @param severalMembers called with a name that resolves to several members, and their
      *     addresses
      */
-    EndpointName(
-            ClientContext.HostNames hostNames, BiConsumer<Address, List<String>> severalMembers) {
+    public EndpointName(HostNames hostNames, BiConsumer<Address, List<String>> severalMembers) {
         this.hostNames = hostNames;
         this.severalMembers = severalMembers;
     }

@@ -1,4 +1,4 @@
-package io.quorate.client;
+package io.quorate.client.internal.net;
 
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
@@ -17,7 +17,7 @@ import java.util.List;
  *
  * <p>The promise of a write completes when the buffer with its copy was written.
  */
-final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
+public final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
 
     /** The largest buffer that is coalesced. Larger ones are passed on unchanged. */
     private static final int SMALL_BYTES_MAX = 4 << 10;

@@ -1,4 +1,4 @@
-package io.quorate.client;
+package io.quorate.client.internal.net;
 
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
@@ -19,15 +19,15 @@ import java.util.stream.Collectors;
  * Finds the addresses of a host name for gRPC, which asks whenever it has no connection. gRPC's own
  * lookup would return addresses that are up to 30 seconds old.
  */
-final class GrpcNameResolver extends NameResolver {
+public final class GrpcNameResolver extends NameResolver {
 
     private static final String SCHEME = "quorate";
 
     /** The resolver argument that carries a channel's name lookup. */
-    static final Args.Key<Names> NAMES = Args.Key.create("quorate-names");
+    public static final Args.Key<Names> NAMES = Args.Key.create("quorate-names");
 
     /** Looks a name up. */
-    interface Names {
+    public interface Names {
 
         /** The addresses of a name, the best first. May block. */
         List<InetAddress> find(Address name) throws UnknownHostException;
@@ -42,12 +42,12 @@ final class GrpcNameResolver extends NameResolver {
      * Falls back on the addresses that a channel's name had last. A failed lookup would close a
      * healthy connection, or leave the channel without one when it connects again. Thread-safe.
      */
-    static final class LastKnown implements Names {
+    public static final class LastKnown implements Names {
 
         private final Names names;
         private volatile List<InetAddress> last = List.of();
 
-        LastKnown(Names names) {
+        public LastKnown(Names names) {
             this.names = names;
         }
 
@@ -82,7 +82,7 @@ final class GrpcNameResolver extends NameResolver {
     }
 
     /** The gRPC target URI that selects this resolver for a name. */
-    static String target(Address name) {
+    public static String target(Address name) {
         return SCHEME + ":///" + name;
     }
 

@@ -1,4 +1,4 @@
-package io.quorate.client;
+package io.quorate.client.internal.net;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  * case each second. For a name with too few letters, it asks the {@linkplain SystemLookup system}
  * instead, at most once a second. Thread-safe.
  */
-final class CacheBypassingResolver implements ClientContext.HostNames {
+public final class CacheBypassingResolver implements HostNames {
 
     /**
      * How many letters vary in case. Five give 31 other spellings, so each has expired from the
@@ -43,7 +43,7 @@ final class CacheBypassingResolver implements ClientContext.HostNames {
      * @param clock monotonic, in nanoseconds; the same for all clients of a process, because they
      *     share the cache
      */
-    CacheBypassingResolver(LongSupplier clock) {
+    public CacheBypassingResolver(LongSupplier clock) {
         this(clock, SystemLookup.GETENT::find);
     }
 

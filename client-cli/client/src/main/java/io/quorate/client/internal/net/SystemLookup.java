@@ -1,4 +1,4 @@
-package io.quorate.client;
+package io.quorate.client.internal.net;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,4 +1,4 @@
-package io.quorate.client;
+package io.quorate.client.internal.call;
 
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 
@@ -8,7 +8,7 @@ import java.util.concurrent.Executor;
  * Wraps a user's executor. A task goes to a fallback executor if the user's rejects it, or would
  * run it inline on the event loop.
  */
-record GuardedExecutor(EventLoop loop, Executor chosen, Executor other) implements Executor {
+public record GuardedExecutor(EventLoop loop, Executor chosen, Executor other) implements Executor {
 
     @Override
     public void execute(Runnable task) {

@@ -1,4 +1,4 @@
-package io.quorate.client;
+package io.quorate.client.internal.net;
 
 import io.quorate.client.core.Routing;
 
@@ -11,7 +11,7 @@ import java.util.Optional;
  * verifies certificates against that name, because the user never gave the addresses. Owned by the
  * event loop.
  */
-final class NamedAddresses {
+public final class NamedAddresses {
 
     /** The most addresses kept. The routing table has forgotten older ones by then. */
     private static final int ADDRESSES_MAX = 4 * Routing.ADDRESSES_MAX;
@@ -19,13 +19,13 @@ final class NamedAddresses {
     private final Map<String, String> names = new LinkedHashMap<>();
 
     /** Records the name that an address came from. Both are host:port. */
-    void add(String address, String name) {
+    public void add(String address, String name) {
         names.remove(address);
         names.put(address, name);
         if (names.size() > ADDRESSES_MAX) names.remove(names.keySet().iterator().next());
     }
 
-    Optional<String> nameOf(String address) {
+    public Optional<String> nameOf(String address) {
         return Optional.ofNullable(names.get(address));
     }
 }

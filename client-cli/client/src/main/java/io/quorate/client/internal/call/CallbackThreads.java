@@ -1,4 +1,4 @@
-package io.quorate.client;
+package io.quorate.client.internal.call;
 
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 
@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * are queued and none has finished for a while. So a callback that waits for another callback does
  * not deadlock. Thread-safe.
  */
-final class CallbackThreads implements Executor {
+public final class CallbackThreads implements Executor {
 
     /** A thread is added when tasks are queued and none has finished for this long. */
     private static final long STALL_MS = 10;
@@ -31,7 +31,7 @@ final class CallbackThreads implements Executor {
     private volatile long endedBefore;
 
     /** Checks for stalls on the JDK's timer: the event loop may stop before the callbacks. */
-    CallbackThreads() {
+    public CallbackThreads() {
         this(CompletableFuture.delayedExecutor(STALL_MS, TimeUnit.MILLISECONDS, Runnable::run));
     }
 
@@ -79,7 +79,7 @@ final class CallbackThreads implements Executor {
     }
 
     /** The threads end once they have nothing to do. */
-    void close() {
+    public void close() {
         pool.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
     }
 }

@@ -1,4 +1,4 @@
-package io.quorate.client;
+package io.quorate.client.internal.net;
 
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.PooledByteBufAllocator;
@@ -9,7 +9,7 @@ import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
  * heap, which is cheaper than a pool, and {@link WriteCoalescer} copies them anyway. Other buffers
  * come from a pool like gRPC's own. Thread-safe.
  */
-final class BufferAllocator extends PooledByteBufAllocator {
+public final class BufferAllocator extends PooledByteBufAllocator {
 
     private static final int SMALL_BYTES_MAX = 1 << 10;
 
@@ -19,7 +19,7 @@ final class BufferAllocator extends PooledByteBufAllocator {
     /** The pool's chunk size as a power of two, in pages: it grows by 2 MiB at a time. */
     private static final int PIECE_ORDER = 8;
 
-    static final BufferAllocator BUFFERS = new BufferAllocator();
+    public static final BufferAllocator BUFFERS = new BufferAllocator();
 
     private BufferAllocator() {
         super(

@@ -1,4 +1,4 @@
-package io.quorate.client;
+package io.quorate.client.internal.net;
 
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.netty.handler.ssl.OpenSsl;
@@ -19,10 +19,10 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManager;
 
 /** Builds Netty's contexts for TLS. gRPC turns the check of host names on for each connection. */
-final class SslContexts {
+public final class SslContexts {
 
     /** Which TLS implementation to use. */
-    enum Provider {
+    public enum Provider {
         /** gRPC's BoringSSL where its native library loads, else the JDK's. */
         FASTEST,
         JDK
@@ -59,7 +59,7 @@ final class SslContexts {
     }
 
     /** Builds a context on the JDK's TLS, because a manager's key may be locked in hardware. */
-    static SslContext ofManagers(Optional<TrustManager> trust, Optional<KeyManager> keys) {
+    public static SslContext ofManagers(Optional<TrustManager> trust, Optional<KeyManager> keys) {
         var builder = SslContextBuilder.forClient();
         trust.ifPresent(builder::trustManager);
         keys.ifPresent(builder::keyManager);

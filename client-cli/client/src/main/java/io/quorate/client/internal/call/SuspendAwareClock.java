@@ -1,4 +1,4 @@
-package io.quorate.client;
+package io.quorate.client.internal.call;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -13,10 +13,11 @@ import java.util.function.LongSupplier;
  *
  * <p>Compare its times only with each other.
  */
-final class SuspendAwareClock {
+public final class SuspendAwareClock {
 
     /** The clock of this process. */
-    static final SuspendAwareClock TIME = new SuspendAwareClock(System::nanoTime, sinceBoot());
+    public static final SuspendAwareClock TIME =
+            new SuspendAwareClock(System::nanoTime, sinceBoot());
 
     private final LongSupplier monotonic;
     private final LongSupplier sinceBoot;
@@ -32,7 +33,7 @@ final class SuspendAwareClock {
     }
 
     /** Nanoseconds; never goes back. */
-    synchronized long nanos() {
+    public synchronized long nanos() {
         // Read in this order, so that a thread pause in between does not look like a suspension.
         long passed = sinceBoot.getAsLong();
         long ran = monotonic.getAsLong();

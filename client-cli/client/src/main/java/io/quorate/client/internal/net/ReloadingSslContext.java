@@ -1,7 +1,8 @@
-package io.quorate.client;
+package io.quorate.client.internal.net;
 
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.quorate.client.internal.Log;
 
 import java.io.IOException;
 import java.util.List;
@@ -13,7 +14,7 @@ import javax.net.ssl.SSLSessionContext;
  * A TLS context that rereads its files for each new connection. Changed files get a whole new
  * context, so no session of the old certificate is resumed. Thread-safe.
  */
-final class ReloadingSslContext extends SslContext {
+public final class ReloadingSslContext extends SslContext {
 
     private final TlsFiles files;
     private final SslContexts.Provider provider;
@@ -21,7 +22,7 @@ final class ReloadingSslContext extends SslContext {
     private volatile SslContext current;
     private String lastProblem = "";
 
-    ReloadingSslContext(TlsFiles files, SslContexts.Provider provider) throws IOException {
+    public ReloadingSslContext(TlsFiles files, SslContexts.Provider provider) throws IOException {
         this.files = files;
         this.provider = provider;
         loaded = files.read();

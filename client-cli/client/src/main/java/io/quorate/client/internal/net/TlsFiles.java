@@ -1,4 +1,4 @@
-package io.quorate.client;
+package io.quorate.client.internal.net;
 
 import io.quorate.wire.PemFile;
 
@@ -7,9 +7,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /** Where a client's CAs are, and its certificate if it has one. */
-record TlsFiles(Path ca, Optional<Identity> identity) {
+public record TlsFiles(Path ca, Optional<Identity> identity) {
 
-    record Identity(Path certificate, Path key) {}
+    public record Identity(Path certificate, Path key) {}
 
     /** The contents of the files when they were read. */
     record Content(PemFile ca, Optional<IdentityContent> identity) {}
