@@ -58,6 +58,18 @@ public sealed interface Invocation {
         }
     }
 
+    /** The steps of a transaction. Any other invocation is its own only step. */
+    default List<Invocation> steps() {
+        return List.of(this);
+    }
+
+    /** The value that a put or a conditional put asks to store; empty for other invocations. */
+    default Optional<String> writtenValue() {
+        if (this instanceof Put put) return Optional.of(put.value());
+        if (this instanceof PutIf putIf) return Optional.of(putIf.value());
+        return Optional.empty();
+    }
+
     /** The key of the operation; empty if it may have several. */
     default Optional<String> onlyKey() {
         return switch (this) {

@@ -60,4 +60,9 @@ public sealed interface Response {
      * @param modRevision the revision of its last change; 0 if the store did not say
      */
     record Pair(String key, String value, long modRevision) {}
+
+    /** The response to each of {@link Invocation#steps}. */
+    default List<Response> steps() {
+        return List.of(this);
+    }
 }

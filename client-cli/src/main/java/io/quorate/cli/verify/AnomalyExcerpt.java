@@ -2,7 +2,6 @@ package io.quorate.cli.verify;
 
 import io.quorate.verify.Anomaly;
 import io.quorate.verify.History;
-import io.quorate.verify.Invocation;
 import io.quorate.verify.Operation;
 import io.quorate.verify.Response;
 
@@ -43,11 +42,8 @@ public final class AnomalyExcerpt {
 
     private static boolean writes(Operation operation, String key, String value) {
         return operation.mayHaveWritten()
-                && switch (operation.invocation()) {
-                    case Invocation.Put put -> put.equals(new Invocation.Put(key, value));
-                    case Invocation.PutIf put -> put.key().equals(key) && put.value().equals(value);
-                    default -> false;
-                };
+                && operation.invocation().onlyKey().equals(Optional.of(key))
+                && operation.invocation().writtenValue().equals(Optional.of(value));
     }
 
     private static Optional<Operation> lastBefore(History history, String key, Operation read) {

@@ -31,16 +31,8 @@ record Transaction(Operation operation, List<Step> steps) {
 
     /** The operation as a transaction; empty if it uses no lists. */
     static Optional<Transaction> of(Operation operation) {
-        List<Invocation> invocations =
-                operation.invocation() instanceof Invocation.Transaction(List<Invocation> several)
-                        ? several
-                        : List.of(operation.invocation());
-        List<Response> responses =
-                operation.response().isEmpty()
-                        ? List.of()
-                        : operation.response().get() instanceof Response.Each(List<Response> each)
-                                ? each
-                                : List.of(operation.response().get());
+        List<Invocation> invocations = operation.invocation().steps();
+        List<Response> responses = operation.response().map(Response::steps).orElse(List.of());
         List<Step> steps = new ArrayList<>();
         for (int i = 0; i < invocations.size(); i++) {
             switch (invocations.get(i)) {

@@ -1,7 +1,6 @@
 package io.quorate.verify.durability;
 
 import io.quorate.verify.Anomaly;
-import io.quorate.verify.Condition;
 import io.quorate.verify.History;
 import io.quorate.verify.Invocation;
 import io.quorate.verify.Operation;
@@ -59,12 +58,7 @@ public final class Durability {
     }
 
     private static Optional<String> value(Operation operation) {
-        return switch (operation.invocation()) {
-            case Invocation.Put(String key, String value) -> Optional.of(value);
-            case Invocation.PutIf(String key, Condition condition, String value) ->
-                    Optional.of(value);
-            default -> Optional.empty();
-        };
+        return operation.invocation().writtenValue();
     }
 
     private void compare(String replica, List<Response.Pair> scan) {

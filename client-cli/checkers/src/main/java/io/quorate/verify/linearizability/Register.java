@@ -67,19 +67,11 @@ public final class Register implements Model<Cell> {
         Set<String> once = new HashSet<>();
         Set<String> twice = new HashSet<>();
         for (Operation operation : operations) {
-            value(operation.invocation()).filter(value -> !once.add(value)).ifPresent(twice::add);
+            Optional<String> written = operation.invocation().writtenValue();
+            if (written.isPresent() && !once.add(written.get())) twice.add(written.get());
         }
         once.removeAll(twice);
         return once;
-    }
-
-    private static Optional<String> value(Invocation invocation) {
-        return switch (invocation) {
-            case Invocation.Put(String key, String value) -> Optional.of(value);
-            case Invocation.PutIf(String key, Condition condition, String value) ->
-                    Optional.of(value);
-            default -> Optional.empty();
-        };
     }
 
     @Override
@@ -177,7 +169,7 @@ public final class Register implements Model<Cell> {
 
     @Override
     public Optional<String> mark(Operation operation) {
-        return value(operation.invocation());
+        return operation.invocation().writtenValue();
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.quorate.verify.revision;
 
 import io.quorate.verify.Anomaly;
-import io.quorate.verify.Condition;
 import io.quorate.verify.History;
 import io.quorate.verify.Invocation;
 import io.quorate.verify.Operation;
@@ -55,15 +54,9 @@ final class Placement {
         Set<Stored> once = new HashSet<>();
         Set<Stored> twice = new HashSet<>();
         for (Operation operation : history.operations()) {
-            for (Invocation step : Steps.of(operation.invocation())) {
-                Stored stored =
-                        switch (step) {
-                            case Invocation.Put(String key, String value) -> new Stored(key, value);
-                            case Invocation.PutIf(String key, Condition condition, String value) ->
-                                    new Stored(key, value);
-                            default -> null;
-                        };
-                if (stored == null) continue;
+            for (Invocation step : operation.invocation().steps()) {
+                if (step.writtenValue().isEmpty()) continue;
+                var stored = new Stored(step.onlyKey().orElseThrow(), step.writtenValue().get());
                 if (!once.add(stored)) twice.add(stored);
                 if (operation.isUnknown()) unknown.put(stored, operation);
             }
@@ -95,8 +88,8 @@ final class Placement {
     /** Infers the revisions of puts with an unknown outcome from a response that shows them. */
     private void learn(Operation reader, Map<Stored, Operation> unknown) {
         if (!(reader.outcome() instanceof Outcome.Ok(Response response, long revision))) return;
-        List<Invocation> steps = Steps.of(reader.invocation());
-        List<Response> responses = Steps.of(response);
+        List<Invocation> steps = reader.invocation().steps();
+        List<Response> responses = response.steps();
         for (int i = 0; i < steps.size(); i++) {
             Invocation step = steps.get(i);
             switch (responses.get(i)) {

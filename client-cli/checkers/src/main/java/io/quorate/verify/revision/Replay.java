@@ -41,7 +41,7 @@ final class Replay {
         this.placement = placement;
         this.anomalies = anomalies;
         for (Operation operation : placement.unplaced()) {
-            for (Invocation step : Steps.of(operation.invocation())) {
+            for (Invocation step : operation.invocation().steps()) {
                 step.onlyKey()
                         .ifPresent(
                                 key ->
@@ -83,8 +83,8 @@ final class Replay {
             floors.put(operation.id(), floor);
         }
         for (Operation operation : completed) {
-            List<Invocation> steps = Steps.of(operation.invocation());
-            List<Response> responses = Steps.of(operation.response().orElseThrow());
+            List<Invocation> steps = operation.invocation().steps();
+            List<Response> responses = operation.response().orElseThrow().steps();
             for (int i = 0; i < steps.size(); i++) {
                 if (!(responses.get(i) instanceof Response.Elements(List<String> elements)))
                     continue;
@@ -97,12 +97,12 @@ final class Replay {
 
     private void play(Operation operation) {
         long revision = placement.revisionOf(operation);
-        List<Invocation> steps = Steps.of(operation.invocation());
+        List<Invocation> steps = operation.invocation().steps();
         if (!(operation.outcome() instanceof Outcome.Ok(Response response, long reported))) {
             for (Invocation step : steps) apply(step, revision);
             return;
         }
-        List<Response> responses = Steps.of(response);
+        List<Response> responses = response.steps();
         for (int i = 0; i < steps.size(); i++) {
             play(operation, steps.get(i), responses.get(i), revision);
         }
@@ -154,7 +154,7 @@ final class Replay {
     private boolean mayShow(Operation operation, Invocation.Get get, Response response, long upTo) {
         if (certain.explains(get, response, 0, 0)) return true;
         for (Operation unknown : placement.unplaced()) {
-            for (Invocation write : Steps.of(unknown.invocation())) {
+            for (Invocation write : unknown.invocation().steps()) {
                 if (leaves(write, get, response)
                         && canPrecede(unknown, operation, get.key(), upTo)) {
                     return true;
@@ -198,7 +198,7 @@ final class Replay {
         long low = 0;
         long high = 0;
         for (Operation unknown : candidates(step)) {
-            for (Invocation add : Steps.of(unknown.invocation())) {
+            for (Invocation add : unknown.invocation().steps()) {
                 if (!(add instanceof Invocation.Add(String key, long delta))) continue;
                 if (unknown.invoked() > operation.completed()) continue;
                 if (!step.onlyKey().orElse("").equals(key)) continue;
@@ -256,7 +256,7 @@ final class Replay {
     }
 
     private static boolean appends(Operation operation, String key, String element) {
-        return Steps.of(operation.invocation()).contains(new Invocation.Append(key, element));
+        return operation.invocation().steps().contains(new Invocation.Append(key, element));
     }
 
     /** A key's row, and the writes with an unknown outcome that lead to it. */
@@ -282,7 +282,7 @@ final class Replay {
                 if (from.used().contains(unknown)) continue;
                 if (!canPrecede(unknown, operation, key, upTo)) continue;
                 rows.setValue(key, from.row());
-                for (Invocation write : Steps.of(unknown.invocation())) applyValue(write, key);
+                for (Invocation write : unknown.invocation().steps()) applyValue(write, key);
                 if (!seen.add(rows.value(key))) continue;
                 List<Operation> used = new ArrayList<>(from.used());
                 used.add(unknown);
