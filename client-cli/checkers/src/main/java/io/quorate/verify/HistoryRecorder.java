@@ -12,18 +12,7 @@ import java.util.TreeMap;
  */
 public final class HistoryRecorder {
 
-    private record Invoked(
-            int client,
-            long session,
-            long sequence,
-            Invocation invocation,
-            long event,
-            long nanos) {}
-
-    private record Ended(long event, long nanos, Outcome outcome) {}
-
-    private final List<Invoked> invoked = new ArrayList<>();
-    private final Map<Integer, Ended> ended = new TreeMap<>();
+    private final List<Operation> operations = new ArrayList<>();
     private final Map<Integer, Integer> outstanding = new TreeMap<>();
     private long events;
 
@@ -42,13 +31,14 @@ public final class HistoryRecorder {
      */
     public synchronized int invoked(
             long nowNanos, int client, long session, long sequence, Invocation invocation) {
-        int id = invoked.size();
+        int id = operations.size();
         Integer other = outstanding.put(client, id);
         if (other != null) {
             throw new IllegalStateException(
                     "client " + client + " asks for " + invocation + " while #" + other + " lasts");
         }
-        invoked.add(new Invoked(client, session, sequence, invocation, events++, nowNanos));
+        operations.add(
+                Operation.begun(id, client, session, sequence, invocation, events++, nowNanos));
         return id;
     }
 
@@ -58,11 +48,11 @@ public final class HistoryRecorder {
      * @throws IllegalStateException if it has ended already
      */
     public synchronized void completed(long nowNanos, int id, Outcome outcome) {
-        int client = invoked.get(id).client();
+        int client = operations.get(id).client();
         if (!outstanding.remove(client, id)) {
             throw new IllegalStateException("#" + id + " of client " + client + " ended before");
         }
-        ended.put(id, new Ended(events++, nowNanos, outcome));
+        operations.set(id, operations.get(id).ended(events++, nowNanos, outcome));
     }
 
     /** Reserves a position in the order of all events, for an event that is no operation. */
@@ -72,27 +62,6 @@ public final class HistoryRecorder {
 
     /** The history so far. */
     public synchronized History history() {
-        List<Operation> operations = new ArrayList<>(invoked.size());
-        for (int id = 0; id < invoked.size(); id++) operations.add(operation(id));
         return new History(operations);
-    }
-
-    private Operation operation(int id) {
-        Invoked begun = invoked.get(id);
-        Ended end =
-                ended.getOrDefault(
-                        id, new Ended(Operation.NEVER, Operation.NEVER, new Outcome.Unknown()));
-        boolean isKnown = !(end.outcome() instanceof Outcome.Unknown);
-        return new Operation(
-                id,
-                begun.client(),
-                begun.session(),
-                begun.sequence(),
-                begun.invocation(),
-                begun.event(),
-                isKnown ? end.event() : Operation.NEVER,
-                begun.nanos(),
-                end.nanos(),
-                end.outcome());
     }
 }

@@ -134,18 +134,9 @@ public final class HistoryText {
             long session = line.number();
             long sequence = line.number();
             long nanos = line.number();
+            Invocation invocation = OperationText.invocation(line);
             operations.add(
-                    new Operation(
-                            id,
-                            client,
-                            session,
-                            sequence,
-                            OperationText.invocation(line),
-                            event++,
-                            Operation.NEVER,
-                            nanos,
-                            Operation.NEVER,
-                            new Outcome.Unknown()));
+                    Operation.begun(id, client, session, sequence, invocation, event++, nanos));
         }
 
         private void end(Tokens.Reader line) {
@@ -154,23 +145,7 @@ public final class HistoryText {
             if (place == null)
                 throw new IllegalArgumentException("operation " + id + " is not open");
             long nanos = line.number();
-            Outcome outcome = outcome(line);
-            long completed = outcome instanceof Outcome.Unknown ? Operation.NEVER : event;
-            event++;
-            Operation begun = operations.get(place);
-            operations.set(
-                    place,
-                    new Operation(
-                            id,
-                            begun.client(),
-                            begun.session(),
-                            begun.sequence(),
-                            begun.invocation(),
-                            begun.invoked(),
-                            completed,
-                            begun.invokedNanos(),
-                            nanos,
-                            outcome));
+            operations.set(place, operations.get(place).ended(event++, nanos, outcome(line)));
         }
 
         private static Outcome outcome(Tokens.Reader line) {

@@ -44,6 +44,35 @@ public record Operation(
         }
     }
 
+    /** An operation that began at an event of the history, and has not ended. */
+    static Operation begun(
+            int id,
+            int client,
+            long session,
+            long sequence,
+            Invocation invocation,
+            long event,
+            long nanos) {
+        return new Operation(
+                id,
+                client,
+                session,
+                sequence,
+                invocation,
+                event,
+                NEVER,
+                nanos,
+                NEVER,
+                new Outcome.Unknown());
+    }
+
+    /** This operation with the outcome that its client saw at an event of the history. */
+    Operation ended(long event, long nanos, Outcome seen) {
+        long end = seen instanceof Outcome.Unknown ? NEVER : event;
+        return new Operation(
+                id, client, session, sequence, invocation, invoked, end, invokedNanos, nanos, seen);
+    }
+
     /** Whether this operation ended before the other began, so that it must take effect first. */
     public boolean precedes(Operation other) {
         return completed < other.invoked;
@@ -103,18 +132,7 @@ public record Operation(
 
     /** The operation as it was known at an earlier event of the history. */
     public Operation asOf(long event) {
-        if (completed <= event) return this;
-        return new Operation(
-                id,
-                client,
-                session,
-                sequence,
-                invocation,
-                invoked,
-                NEVER,
-                invokedNanos,
-                endedNanos,
-                new Outcome.Unknown());
+        return completed <= event ? this : ended(event, endedNanos, new Outcome.Unknown());
     }
 
     /** One line for people: the client, the time, the request and its outcome. */
