@@ -27,8 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SplittableRandom;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
@@ -46,7 +44,7 @@ public final class QuorumWorkloadRun extends OneRoundRun {
     /** How long the replicas may take to agree when the clients have ended. */
     private static final Duration CONVERGENCE_TIMEOUT = Duration.ofSeconds(30);
 
-    /** The pause after a failure, and between two comparisons of the replicas. */
+    /** The pause between two comparisons of the replicas. */
     private static final long PAUSE_NANOS = 100_000_000;
 
     /** One in this many calls goes to a counter or a set. */
@@ -56,18 +54,15 @@ public final class QuorumWorkloadRun extends OneRoundRun {
     private record DataType(String keyspace, String promise, DataTypeWorkload workload) {}
 
     private final List<DataType> dataTypes = new CopyOnWriteArrayList<>();
-    private final KvClient client;
     private final String keyspace;
-    private final WorkloadRun.Settings settings;
     private final List<Access> history = Collections.synchronizedList(new ArrayList<>());
 
     /**
      * @param keyspace an unused name for the keyspace to create
      */
     public QuorumWorkloadRun(KvClient client, String keyspace, WorkloadRun.Settings settings) {
-        this.client = client.keyspace(keyspace);
+        super(client.keyspace(keyspace), settings);
         this.keyspace = keyspace;
-        this.settings = settings;
     }
 
     @Override
@@ -115,14 +110,6 @@ public final class QuorumWorkloadRun extends OneRoundRun {
         }
     }
 
-    private void delete(String name) {
-        try {
-            client.keyspaces().delete(name);
-        } catch (KvException why) {
-            if (why.reason() != Reason.KEYSPACE_NOT_FOUND) leftBehind.put(name, why);
-        }
-    }
-
     private Finding check(DataType type, int copies) {
         int answered = copies;
         while (answered > 0 && !readsAll(type, answered)) answered--;
@@ -143,35 +130,21 @@ public final class QuorumWorkloadRun extends OneRoundRun {
     }
 
     private void load(MemberClients members, int copies) {
-        long end = System.nanoTime() + settings.time().toNanos();
-        var seeds = new SplittableRandom(settings.seed());
-        List<CompletableFuture<Void>> clients = new ArrayList<>();
-        for (int number = 1; number <= settings.clients(); number++) {
-            RandomGenerator random = seeds.split();
-            var caller = new QuorumWorkloadClient(number, copies, members, random, history::add);
-            clients.add(
-                    CompletableFuture.runAsync(
-                            () -> work(caller, random, end), Thread::startVirtualThread));
-        }
-        clients.forEach(CompletableFuture::join);
+        runClients(
+                (number, random) -> {
+                    var caller =
+                            new QuorumWorkloadClient(number, copies, members, random, history::add);
+                    return () -> work(caller, random);
+                });
     }
 
-    private void work(QuorumWorkloadClient caller, RandomGenerator random, long end) {
-        while (!isStopped && System.nanoTime() - end < 0 && soFar() < settings.operationsMax()) {
-            try {
-                if (!dataTypes.isEmpty() && random.nextInt(CALLS_PER_DATA_TYPE_CALL) == 0) {
-                    DataType type = dataTypes.get(random.nextInt(dataTypes.size()));
-                    caller.work(type.keyspace, type.workload);
-                } else {
-                    caller.work(
-                            "k"
-                                    + (history.size() / OPERATIONS_PER_KEY
-                                            + random.nextInt(settings.keys())));
-                }
-            } catch (KvException failed) {
-                failures.incrementAndGet();
-                LockSupport.parkNanos(PAUSE_NANOS);
-            }
+    private void work(QuorumWorkloadClient caller, RandomGenerator random) {
+        if (!dataTypes.isEmpty() && random.nextInt(CALLS_PER_DATA_TYPE_CALL) == 0) {
+            DataType type = dataTypes.get(random.nextInt(dataTypes.size()));
+            caller.work(type.keyspace, type.workload);
+        } else {
+            int oldest = history.size() / OPERATIONS_PER_KEY;
+            caller.work("k" + (oldest + random.nextInt(settings.keys())));
         }
     }
 
