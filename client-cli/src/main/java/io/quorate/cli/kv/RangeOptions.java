@@ -8,9 +8,10 @@ import io.quorate.client.RangeQuery.SortBy;
 import picocli.CommandLine.Option;
 
 /** Which keys of a range are printed, and in which order. */
-final class RangeOptions {
+public final class RangeOptions {
 
-    enum By {
+    /** The values of {@code --sort-by}. */
+    public enum By {
         key(SortBy.KEY),
         version(SortBy.VERSION),
         create(SortBy.CREATE_REVISION),
@@ -24,7 +25,8 @@ final class RangeOptions {
         }
     }
 
-    enum Order {
+    /** The values of {@code --order}. */
+    public enum Order {
         asc(Direction.ASCENDING),
         desc(Direction.DESCENDING);
 
@@ -89,7 +91,12 @@ final class RangeOptions {
      * @throws IllegalArgumentException if a revision is negative
      */
     RangeQuery of(RangeQuery whole) {
-        return whole.sortedBy(sortBy.onWire, order.onWire)
+        return sorted(whole, sortBy, order)
                 .within(new Revisions(minMod, maxMod, minCreate, maxCreate));
+    }
+
+    /** The range, sorted as {@code --sort-by} and {@code --order} say. */
+    public static RangeQuery sorted(RangeQuery range, By by, Order order) {
+        return range.sortedBy(by.onWire, order.onWire);
     }
 }

@@ -1,9 +1,11 @@
 package io.quorate.cli.txn;
 
+import io.quorate.cli.kv.RangeOptions;
 import io.quorate.client.Bytes;
 import io.quorate.client.RangeQuery;
-import io.quorate.client.RangeQuery.Direction;
-import io.quorate.client.RangeQuery.SortBy;
+
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Parses a range in a transaction's text: {@code range}, the options of {@code kvctl range}, and
@@ -14,8 +16,8 @@ final class TxnRangeParser {
     private final TxnTokenizer.Statement statement;
     private int at;
     private long limit;
-    private SortBy by = SortBy.KEY;
-    private Direction direction = Direction.ASCENDING;
+    private RangeOptions.By by = RangeOptions.By.key;
+    private RangeOptions.Order order = RangeOptions.Order.asc;
 
     private TxnRangeParser(TxnTokenizer.Statement statement, int at) {
         this.statement = statement;
@@ -41,7 +43,7 @@ final class TxnRangeParser {
         boolean ofPrefix = statement.word(at).equals("--prefix");
         RangeQuery whole =
                 ofPrefix ? RangeQuery.prefix(last) : RangeQuery.between(statement.bytes(at), last);
-        return whole.limitedTo(limit).sortedBy(by, direction);
+        return RangeOptions.sorted(whole.limitedTo(limit), by, order);
     }
 
     /** Reads an option and its value. The two words of the bounds must still follow. */
@@ -49,8 +51,8 @@ final class TxnRangeParser {
         if (statement.size() - at < 4) return false;
         switch (statement.word(at)) {
             case "--limit" -> limit = TxnParser.number(statement, at + 1);
-            case "--sort-by" -> by = by(statement.word(at + 1));
-            case "--order" -> direction = direction(statement.word(at + 1));
+            case "--sort-by" -> by = oneOf(RangeOptions.By.values());
+            case "--order" -> order = oneOf(RangeOptions.Order.values());
             default -> {
                 return false;
             }
@@ -59,27 +61,12 @@ final class TxnRangeParser {
         return true;
     }
 
-    private SortBy by(String word) throws TxnParser.SyntaxException {
-        return switch (word) {
-            case "key" -> SortBy.KEY;
-            case "version" -> SortBy.VERSION;
-            case "create" -> SortBy.CREATE_REVISION;
-            case "mod" -> SortBy.MOD_REVISION;
-            case "value" -> SortBy.VALUE;
-            default ->
-                    throw TxnParser.syntaxError(
-                            statement,
-                            "'" + word + "' is not one of key, version, create, mod, value");
-        };
-    }
-
-    private Direction direction(String word) throws TxnParser.SyntaxException {
-        return switch (word) {
-            case "asc" -> Direction.ASCENDING;
-            case "desc" -> Direction.DESCENDING;
-            default ->
-                    throw TxnParser.syntaxError(
-                            statement, "'" + word + "' is not one of asc, desc");
-        };
+    /** The choice that the value of the current option names. */
+    private <E extends Enum<E>> E oneOf(E[] choices) throws TxnParser.SyntaxException {
+        String word = statement.word(at + 1);
+        List<String> names = Stream.of(choices).map(Enum::name).toList();
+        if (names.contains(word)) return choices[names.indexOf(word)];
+        throw TxnParser.syntaxError(
+                statement, "'" + word + "' is not one of " + String.join(", ", names));
     }
 }
