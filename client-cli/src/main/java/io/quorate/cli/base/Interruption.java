@@ -21,9 +21,9 @@ public final class Interruption {
 
     private final BooleanSupplier readerGone;
     private final CountDownLatch processEnds = new CountDownLatch(1);
+    private final CountDownLatch requested = new CountDownLatch(1);
     private Runnable canceller = () -> {};
     private Duration grace = GRACE_DEFAULT;
-    private boolean isRequested;
     private boolean isUnread;
 
     /** Creates a handler that does not watch for a closed pipe, for output read in this process. */
@@ -66,16 +66,26 @@ public final class Interruption {
     public synchronized void onInterrupt(Runnable end, Duration needs) {
         canceller = end;
         grace = needs;
-        if (isRequested) end.run();
+        if (isInterrupted()) end.run();
     }
 
     /** Whether Ctrl-C was pressed. */
     public synchronized boolean isInterrupted() {
-        return isRequested;
+        return requested.getCount() == 0;
+    }
+
+    /** Waits for Ctrl-C, at most for the given time. Returns whether the command should end. */
+    public boolean await(Duration time) {
+        try {
+            return requested.await(time.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            return true;
+        }
     }
 
     private synchronized Runnable begin() {
-        isRequested = true;
+        requested.countDown();
         return canceller;
     }
 

@@ -18,9 +18,15 @@ import picocli.CommandLine.Spec;
 import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 /** A subcommand that speaks to the cluster. */
 public abstract class Subcommand implements Callable<Integer>, SharedOption.User {
+
+    /** How often {@link #pollUntil} checks its condition. */
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     @Spec private CommandSpec spec;
 
@@ -136,6 +142,20 @@ public abstract class Subcommand implements Callable<Integer>, SharedOption.User
 
     public final boolean wasInterrupted() {
         return context().interruption().isInterrupted();
+    }
+
+    /**
+     * Waits for a condition. Returns false after Ctrl-C, or if the deadline comes first.
+     *
+     * @param deadlineNanos a value of {@link System#nanoTime}
+     */
+    protected final boolean pollUntil(BooleanSupplier condition, long deadlineNanos) {
+        while (!wasInterrupted()) {
+            if (condition.getAsBoolean()) return true;
+            if (System.nanoTime() + POLL_NANOS - deadlineNanos > 0) return false;
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+        return false;
     }
 
     /** The exact bytes of a command-line argument, such as a key. */

@@ -16,8 +16,6 @@ import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 
 @Command(
         name = "keep-alive",
@@ -47,8 +45,8 @@ final class LeaseKeepAliveCommand extends KeyspaceScopedCommand {
 
     @Override
     protected int run(KvClient client, Streams streams) throws IOException {
-        var ended = new CountDownLatch(1);
-        interruption().onInterrupt(ended::countDown);
+        // Ctrl-C does not cancel a renewal that is under way.
+        interruption().onInterrupt(() -> {});
         long validUntil = System.nanoTime();
         Leases leases = inGroup(client).leases();
         while (true) {
@@ -73,16 +71,7 @@ final class LeaseKeepAliveCommand extends KeyspaceScopedCommand {
                                 || why.reason() == Reason.KEYSPACE_NOT_FOUND;
                 if (!lasts || isGone) throw why;
             }
-            if (once || isEnded(ended, pause)) return ExitCode.DONE;
-        }
-    }
-
-    private static boolean isEnded(CountDownLatch ended, Duration pause) {
-        try {
-            return ended.await(pause.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            return true;
+            if (once || interruption().await(pause)) return ExitCode.DONE;
         }
     }
 }

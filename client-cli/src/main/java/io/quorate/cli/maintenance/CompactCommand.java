@@ -16,8 +16,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 @Command(
         name = "compact",
@@ -37,9 +35,6 @@ import java.util.concurrent.locks.LockSupport;
         })
 public final class CompactCommand extends KeyspaceScopedCommand {
 
-    /** How often to check whether the members have deleted the old versions. */
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
     @Parameters(index = "0", paramLabel = "REVISION", description = "The first revision to keep.")
     private long revision;
 
@@ -58,7 +53,7 @@ public final class CompactCommand extends KeyspaceScopedCommand {
         CompactResult done = there.history().compact(revision);
         long compacted = done.compactedRevision();
 
-        boolean isRemoved = waits && waitUntilRemoved(there, compacted, deadline);
+        boolean isRemoved = waits && pollUntil(() -> isRemoved(there, compacted), deadline);
         if (wantsJson()) {
             var json = new Json().object().field("compacted_revision", compacted);
             if (waits) json.field("removed", isRemoved);
@@ -95,15 +90,6 @@ public final class CompactCommand extends KeyspaceScopedCommand {
             if (why.reason().mayPass()) throw why;
         }
         return client.inGroup(Groups.FIRST);
-    }
-
-    private boolean waitUntilRemoved(KvClient client, long compacted, long deadline) {
-        while (!wasInterrupted()) {
-            if (isRemoved(client, compacted)) return true;
-            if (System.nanoTime() + POLL_NANOS - deadline > 0) return false;
-            LockSupport.parkNanos(POLL_NANOS);
-        }
-        return false;
     }
 
     /** Whether all members that are up have deleted the compacted versions. */

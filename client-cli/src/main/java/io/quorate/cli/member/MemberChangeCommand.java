@@ -21,17 +21,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
 /** What the commands that change the members have in common. */
 abstract class MemberChangeCommand extends Subcommand {
 
     private static final int VERSION_WITH_SITES = 8;
-
-    /** How often to check whether the change is complete. */
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     @Option(
             names = "--wait",
@@ -55,7 +50,7 @@ abstract class MemberChangeCommand extends Subcommand {
     protected int run(KvClient client, Streams streams) throws IOException {
         long deadline = System.nanoTime() + globals().timeout().toNanos();
         ChangeResult result = Futures.await(request(client));
-        boolean isComplete = waits && awaitCompletion(client, deadline);
+        boolean isComplete = waits && pollUntil(() -> isComplete(client), deadline);
         if (wantsJson()) {
             streams.line(
                     new Json()
@@ -82,15 +77,6 @@ abstract class MemberChangeCommand extends Subcommand {
                                     + " on it. See 'kvctl member list'.");
         }
         return ExitCode.UNREACHABLE;
-    }
-
-    private boolean awaitCompletion(KvClient client, long deadline) {
-        while (!wasInterrupted()) {
-            if (isComplete(client)) return true;
-            if (System.nanoTime() + POLL_NANOS - deadline > 0) return false;
-            LockSupport.parkNanos(POLL_NANOS);
-        }
-        return false;
     }
 
     /** Whether the change is complete. Also false while no member answers or leads. */

@@ -13,8 +13,6 @@ import picocli.CommandLine.Option;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 
 @Command(
         name = "top",
@@ -65,12 +63,12 @@ public final class TopCommand extends Subcommand {
         if (interval.compareTo(INTERVAL_MIN) < 0)
             throw usageError("--interval must be at least 100ms");
         if (count < 0) throw usageError("--count must be 0 or more, not " + count);
-        var ended = new CountDownLatch(1);
-        interruption().onInterrupt(ended::countDown);
+        // Ctrl-C does not cancel a refresh that is under way.
+        interruption().onInterrupt(() -> {});
         long left = refreshes(streams);
         MemberStatuses cluster = MemberStatuses.fetch(client, globals().endpoints());
         TopView view = TopView.first(cluster, GroupView.fetch(client, cluster), System.nanoTime());
-        while (!isEnded(ended)) {
+        while (!interruption().await(interval)) {
             cluster = MemberStatuses.fetch(client, globals().endpoints());
             view = view.next(cluster, GroupView.fetch(client, cluster), System.nanoTime());
             show(view, streams);
@@ -92,14 +90,5 @@ public final class TopCommand extends Subcommand {
             view.print(streams);
         }
         streams.flush();
-    }
-
-    private boolean isEnded(CountDownLatch ended) {
-        try {
-            return ended.await(interval.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            return true;
-        }
     }
 }
