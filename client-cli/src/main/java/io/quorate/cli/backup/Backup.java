@@ -1,5 +1,6 @@
 package io.quorate.cli.backup;
 
+import io.quorate.cli.base.Futures;
 import io.quorate.cli.status.ClusterHealth;
 import io.quorate.cli.status.MemberStatuses;
 import io.quorate.client.BackupPart;
@@ -128,7 +129,7 @@ final class Backup {
         Optional<HeldSnapshot> earlier = snapshots.remove(group);
         if (earlier.isEmpty()) return earlier;
         try {
-            HeldSnapshot.await(earlier.get().touch());
+            Futures.await(earlier.get().touch());
             return earlier;
         } catch (KvException lost) {
             take(group, keyspace, 1, snapshots);
@@ -305,7 +306,7 @@ final class Backup {
         List<KvException> failures = new ArrayList<>();
         for (MemberStatuses.Row member : members) {
             try {
-                return HeldSnapshot.await(member.through(group).statusAsync(member.address()));
+                return Futures.await(member.through(group).statusAsync(member.address()));
             } catch (KvException down) {
                 if (isFinal(down)) throw down;
                 failures.add(down);

@@ -1,5 +1,6 @@
 package io.quorate.cli.backup;
 
+import io.quorate.cli.base.Futures;
 import io.quorate.client.BackupPart;
 import io.quorate.client.GroupSnapshot;
 import io.quorate.client.KvClient;
@@ -63,7 +64,7 @@ final class GroupBackup {
                 group.with(group.options().withTimeout(Duration.ofNanos(nanos)))
                         .atMember(source.header().node())
                         .snapshotsOf(source.address());
-        GroupSnapshot taken = HeldSnapshot.await(member.takeWithChecksums());
+        GroupSnapshot taken = Futures.await(member.takeWithChecksums());
         return new HeldSnapshot(member, taken, doubt(taken.part(), acknowledged));
     }
 
@@ -103,7 +104,7 @@ final class GroupBackup {
         boolean isElsewhere = !isAsked(peer) && !peer.clientAddress().isEmpty();
         String address = isElsewhere ? peer.clientAddress() : asked.address();
         try {
-            return Optional.of(HeldSnapshot.await(group.atMember(peer.id()).statusAsync(address)));
+            return Optional.of(Futures.await(group.atMember(peer.id()).statusAsync(address)));
         } catch (KvException down) {
             if (Backup.isFinal(down)) throw down;
             return Optional.empty();

@@ -1,5 +1,7 @@
 package io.quorate.cli.backup;
 
+import static io.quorate.cli.base.Futures.await;
+
 import io.quorate.cli.backup.SavedSnapshot.SavedFile;
 import io.quorate.client.BackupPart;
 import io.quorate.client.Bytes;
@@ -16,7 +18,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 
 /**
  * A snapshot of one group that a member holds for kvctl.
@@ -85,15 +86,6 @@ record HeldSnapshot(MemberSnapshots member, GroupSnapshot taken, Optional<String
                     "the file "
                             + from.name()
                             + " arrived damaged from the member, so try again later");
-        }
-    }
-
-    static <T> T await(CompletableFuture<T> future) {
-        try {
-            return future.join();
-        } catch (CompletionException failed) {
-            if (failed.getCause() instanceof KvException why) throw why;
-            throw failed;
         }
     }
 

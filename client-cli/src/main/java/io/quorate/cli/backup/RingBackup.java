@@ -1,5 +1,6 @@
 package io.quorate.cli.backup;
 
+import io.quorate.cli.base.Futures;
 import io.quorate.cli.status.MemberStatuses;
 import io.quorate.client.Bytes;
 import io.quorate.client.KvClient;
@@ -79,7 +80,7 @@ final class RingBackup {
                                                         + keyspace
                                                         + "' answers; it is on "
                                                         + String.join(", ", ring.replicas())));
-        return new HeldSnapshot(member, HeldSnapshot.await(member.takeWithChecksums()), doubt);
+        return new HeldSnapshot(member, Futures.await(member.takeWithChecksums()), doubt);
     }
 
     private String doubt(Optional<Token> acknowledged) {
@@ -146,7 +147,7 @@ final class RingBackup {
 
     private boolean holds(MemberSnapshots member, Token seen) {
         try {
-            return HeldSnapshot.await(member.holds(keyspace, seen));
+            return Futures.await(member.holds(keyspace, seen));
         } catch (KvException refused) {
             if (Backup.isFinal(refused)) throw refused;
             failures.add(refused.getMessage());

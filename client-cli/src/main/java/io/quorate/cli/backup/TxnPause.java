@@ -1,5 +1,6 @@
 package io.quorate.cli.backup;
 
+import io.quorate.cli.base.Futures;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
 import io.quorate.client.Transactions;
@@ -71,7 +72,7 @@ final class TxnPause implements AutoCloseable {
         int open = 0;
         for (var response : responses.entrySet()) {
             try {
-                open += HeldSnapshot.await(response.getValue()).open();
+                open += Futures.await(response.getValue()).open();
             } catch (KvException failed) {
                 paused.remove(response.getKey());
                 isDrained &= failed.reason() == Reason.KEYSPACE_NOT_FOUND;
