@@ -105,6 +105,12 @@ public abstract class Subcommand implements Callable<Integer>, SharedOption.User
         return new ParameterException(spec.commandLine(), message);
     }
 
+    /** Refuses the value of an option unless it is from {@code min} to {@code max}. */
+    protected final void checkRange(String option, long value, long min, long max) {
+        if (value >= min && value <= max) return;
+        throw usageError(option + " must be " + min + " to " + max + ", not " + value);
+    }
+
     /** Refuses options that have no effect on what the command is asked to do. */
     public final void rejectOptions(String task, String... options) {
         for (String option : options) {

@@ -152,11 +152,11 @@ public final class BenchCommand extends Subcommand {
         if (verb != Verb.get) rejectOptions("on 'bench " + verb + "'", "--no-load");
         if (verb == Verb.load)
             rejectOptions("on 'bench load'", "--clients", "--seconds", "--warmup");
-        check("--clients", clients, 1, CLIENTS_MAX);
-        check("--value-size", valueSize, 0, Limits.VALUE_BYTES_MAX);
-        check("--keys", keys, 1, KEYS_MAX);
-        check("--seconds", seconds, 1, SECONDS_MAX);
-        check("--warmup", warmup, 0, SECONDS_MAX);
+        checkRange("--clients", clients, 1, CLIENTS_MAX);
+        checkRange("--value-size", valueSize, 0, Limits.VALUE_BYTES_MAX);
+        checkRange("--keys", keys, 1, KEYS_MAX);
+        checkRange("--seconds", seconds, 1, SECONDS_MAX);
+        checkRange("--warmup", warmup, 0, SECONDS_MAX);
         List<String> names = keyspaces.of(this);
         List<KvClient> each = names.stream().map(client::keyspace).toList();
         var target = new KvTarget(each, valueSize);
@@ -183,11 +183,6 @@ public final class BenchCommand extends Subcommand {
         if (there.siblings(bytes(KvTarget.key(0))).header().quorum().isEmpty()) return false;
         Optional<Ring> ring = there.keyspaces().describe(name).keyspace().ring();
         return ring.filter(its -> its.conflict() == QuorumSettings.Conflict.SIBLINGS).isPresent();
-    }
-
-    private void check(String option, long value, long min, long max) {
-        if (value >= min && value <= max) return;
-        throw usageError(option + " must be " + min + " to " + max + ", not " + value);
     }
 
     /** Puts every key once. Returns the exit code, and says on standard error what failed. */

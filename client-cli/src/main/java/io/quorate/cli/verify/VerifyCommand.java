@@ -162,9 +162,9 @@ public final class VerifyCommand extends KeyspaceScopedCommand {
 
     @Override
     protected int run(KvClient client, Streams streams) throws IOException {
-        checkRange("--seconds", seconds, SECONDS_MAX);
-        checkRange("--clients", clients, CLIENTS_MAX);
-        checkRange("--keys", keys, KEYS_MAX);
+        checkRange("--seconds", seconds, 1, SECONDS_MAX);
+        checkRange("--clients", clients, 1, CLIENTS_MAX);
+        checkRange("--keys", keys, 1, KEYS_MAX);
         if (model.makesKeyspaces()) {
             rejectOptions(
                     "with '--model " + model + "'",
@@ -199,11 +199,6 @@ public final class VerifyCommand extends KeyspaceScopedCommand {
     private Path historyOf(String keyspace) {
         Path file = history.orElseThrow();
         return keyspaces.areNamed() ? Path.of(file + "." + keyspace) : file;
-    }
-
-    private void checkRange(String option, int value, int max) {
-        if (value >= 1 && value <= max) return;
-        throw usageError(option + " must be 1 to " + max + ", not " + value);
     }
 
     private int runWorkload(KvClient client, List<String> names, Streams streams)
