@@ -1,5 +1,6 @@
 package io.quorate.cli.backup;
 
+import io.quorate.cli.base.Directories;
 import io.quorate.cli.base.SharedOption;
 import io.quorate.cli.base.Subcommand;
 import io.quorate.cli.base.TempFileName;
@@ -179,6 +180,7 @@ public final class SnapshotCommand extends Subcommand {
             String result = isStream() ? "; the output is no backup" : "; nothing was saved";
             throw new IOException(FileErrors.message(failed) + result, failed);
         }
+        if (temp.isPresent()) fsyncDirectory();
         String report = report(backup.saved(), "saved", Optional.of(backup.isUpToDate()));
         if (isStream()) streams.err().println(report);
         else streams.line(report);
@@ -210,6 +212,15 @@ public final class SnapshotCommand extends Subcommand {
             channel.force(true);
         }
         Files.move(temp, file);
+    }
+
+    private void fsyncDirectory() throws IOException {
+        try {
+            Directories.fsyncParentOf(file);
+        } catch (IOException failed) {
+            String result = "; " + file + " is complete, but may not survive a power cut";
+            throw new IOException(FileErrors.message(failed) + result, failed);
+        }
     }
 
     private int status(Streams streams) throws IOException {

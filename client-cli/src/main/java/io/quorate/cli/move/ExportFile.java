@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.quorate.cli.base.Directories;
 import io.quorate.cli.move.source.MoveException;
 
 import java.io.Closeable;
@@ -84,9 +85,7 @@ public final class ExportFile implements Closeable {
         channel.force(true);
         checkNameIsFree();
         Files.move(part, file);
-        try (var directory = FileChannel.open(file.toAbsolutePath().getParent())) {
-            directory.force(true);
-        }
+        Directories.fsyncParentOf(file);
     }
 
     private void checkNameIsFree() {

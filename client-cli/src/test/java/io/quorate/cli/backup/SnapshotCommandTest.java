@@ -11,6 +11,9 @@ import io.quorate.fake.Behaviour;
 import io.quorate.fake.FakeCluster;
 import io.quorate.v1.ErrorReason;
 
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -74,6 +77,25 @@ final class SnapshotCommandTest {
         assertEquals(0, save().code());
         var readers = Files.getPosixFilePermissions(file());
         assertEquals("rw-------", PosixFilePermissions.toString(readers));
+    }
+
+    /** Otherwise a power cut could undo the rename of a backup that was reported as saved. */
+    @Test
+    void theDirectoryOfABackupIsFsynced() throws IOException {
+        Path events = directory.resolve("events.jfr");
+        try (var recording = new Recording()) {
+            recording.enable("jdk.FileForce").withoutThreshold();
+            recording.start();
+            assertEquals(0, save().code());
+            recording.stop();
+            recording.dump(events);
+        }
+        List<String> fsynced =
+                RecordingFile.readAllEvents(events).stream()
+                        .filter(event -> event.hasField("path"))
+                        .map(event -> event.getString("path"))
+                        .toList();
+        assertTrue(fsynced.contains(directory.toString()), fsynced.toString());
     }
 
     /** The member deletes its snapshot anyway, and the backup is complete. */
