@@ -1,5 +1,6 @@
 package io.quorate.cli;
 
+import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST;
 import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_OPTION_LIST;
 import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_OPTION_LIST_HEADING;
 
@@ -78,7 +79,7 @@ import java.util.stream.Stream;
         synopsisSubcommandLabel = "COMMAND",
         abbreviateSynopsis = true,
         optionListHeading = "%n",
-        commandListHeading = "%nCommands:%n",
+        commandListHeading = "",
         description = "Reads and writes a Quorate cluster, and manages its members.",
         footer = {
             "",
@@ -198,7 +199,7 @@ public final class Kvctl implements Callable<Integer>, CommandContext {
         return Stream.concat(Stream.of(args).skip(1), Stream.of("--help")).toArray(String[]::new);
     }
 
-    /** All subcommands by name, in the order in which the help lists them. */
+    /** All subcommands by name. Each also needs a heading in {@link CommandList}. */
     private static Map<String, Supplier<Callable<Integer>>> subcommands() {
         var all = new LinkedHashMap<String, Supplier<Callable<Integer>>>();
         all.put("put", PutCommand::new);
@@ -297,6 +298,7 @@ public final class Kvctl implements Callable<Integer>, CommandContext {
         Streams streams = kvctl.streams();
         var line = new CommandLine(kvctl);
         addSubcommands(line, args);
+        line.getHelpSectionMap().put(SECTION_KEY_COMMAND_LIST, CommandList::render);
         return line.setOut(new PrintWriter(help, true))
                 .setErr(streams.err())
                 .setExpandAtFiles(false)

@@ -105,6 +105,19 @@ final class CommandLineTest {
     }
 
     @Test
+    void theHelpListsEachCommandOnceUnderAHeading() {
+        String help = KvctlRun.kvctl("--help").out();
+        String list = help.substring(help.indexOf("\nKeys:\n"), help.indexOf("\nExamples:\n"));
+        List<String> listed =
+                list.lines()
+                        .filter(line -> line.matches(" {2}\\S.*"))
+                        .map(line -> line.strip().split(" ", 2)[0])
+                        .sorted()
+                        .toList();
+        assertEquals(Kvctl.commands().stream().sorted().toList(), listed, "see CommandList");
+    }
+
+    @Test
     void helpIsACommandToo() {
         assertEquals(KvctlRun.kvctl("--help").out(), KvctlRun.kvctl("help").out());
         assertEquals(KvctlRun.kvctl("put", "--help").out(), KvctlRun.kvctl("help", "put").out());
