@@ -23,7 +23,7 @@ import picocli.CommandLine.Command;
             "The leader accepts a change, and the cluster then completes it, even if another",
             "member becomes the leader. New voters first receive the log, and vote once they have",
             "caught up. The leader refuses a change that would stop a keyspace; --dry-run shows",
-            "how it judges each. The id of a removed member cannot be used again: replace a node",
+            "how it checks each. The id of a removed member cannot be used again: replace a node",
             "that lost its disk by one with a new id.",
             "",
             "Examples:",

@@ -57,7 +57,7 @@ public final class ImportCommand extends MoveCommand {
 
     @Mixin private ImportOptions from;
 
-    @Option(names = "--dry-run", description = "Read and judge all keys, but store none.")
+    @Option(names = "--dry-run", description = "Read and check all keys, but store none.")
     private boolean isDry;
 
     @Option(
