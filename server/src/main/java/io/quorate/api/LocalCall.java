@@ -86,7 +86,7 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
     /** Starts the call with all its requests. The caller may learn the end before this returns. */
     public void start(ServerCallHandler<Q, A> handler, Metadata headers, List<Q> all) {
         requests.addAll(all);
-        context.run(() -> service = Optional.of(handler.startCall(this, headers)));
+        inContext(() -> service = Optional.of(handler.startCall(this, headers)));
         deliver();
     }
 
@@ -122,7 +122,18 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
     }
 
     private void toService(Consumer<Listener<Q>> event) {
-        context.run(() -> event.accept(service.orElseThrow()));
+        inContext(() -> event.accept(service.orElseThrow()));
+    }
+
+    /** If the service throws, the call ends as it would in gRPC, and so frees what it holds. */
+    private void inContext(Runnable step) {
+        boolean hasReturned = false;
+        try {
+            context.run(step);
+            hasReturned = true;
+        } finally {
+            if (!hasReturned) close(Status.UNKNOWN, new Metadata());
+        }
     }
 
     /** The caller takes responses again. */
@@ -137,8 +148,8 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
         end(Status.CANCELLED, Listener::onCancel);
     }
 
-    /** Ends the call at its deadline. A write may still be done. */
-    void timeOut() {
+    /** Ends the call, because the node waits no longer for it. A write may still be done. */
+    public void timeOut() {
         if (isEnded) return;
         isCancelled = true;
         end(Status.DEADLINE_EXCEEDED, Listener::onCancel);

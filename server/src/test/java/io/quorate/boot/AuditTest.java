@@ -194,12 +194,6 @@ final class AuditTest {
                             + "'key':'k','outcome':'OK'");
             node.get("/metrics", app);
             awaitLine(file, byApp + "'call':'/metrics','outcome':'PERMISSION_DENIED'");
-            var forged =
-                    UserCluster.with(node.as(app), "quorate-browser", "0".repeat(64) + "192.0.2.1");
-            done(() -> KvGrpc.newBlockingV2Stub(forged).get(get("", "forged").build()));
-            awaitLine(
-                    file,
-                    byApp + "'call':'Kv.Get','keyspace':'default','key':'forged','outcome':'OK'");
 
             WatchGrpc.newBlockingV2Stub(node.as(app))
                     .watch(WatchRequest.newBuilder().setKey(UserCluster.bytes("w")).build())

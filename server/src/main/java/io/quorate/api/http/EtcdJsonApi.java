@@ -169,8 +169,15 @@ final class EtcdJsonApi implements HttpApi {
         if (!timeout.matches("[0-9]{1,8}[numSMH]"))
             throw HttpRefusal.invalid("Grpc-Timeout is a number and a unit, such as 500m or 2S");
         int last = timeout.length() - 1;
-        // The letters are in the order of the units, from nanoseconds to hours.
-        TimeUnit unit = TimeUnit.values()["numSMH".indexOf(timeout.charAt(last))];
+        TimeUnit unit =
+                switch (timeout.charAt(last)) {
+                    case 'n' -> TimeUnit.NANOSECONDS;
+                    case 'u' -> TimeUnit.MICROSECONDS;
+                    case 'm' -> TimeUnit.MILLISECONDS;
+                    case 'S' -> TimeUnit.SECONDS;
+                    case 'M' -> TimeUnit.MINUTES;
+                    default -> TimeUnit.HOURS;
+                };
         return unit.toNanos(Long.parseLong(timeout.substring(0, last)));
     }
 
@@ -238,7 +245,7 @@ final class EtcdJsonApi implements HttpApi {
             }
             if (!out.isStreaming()) out.begin(HttpResponseStatus.OK, ResponseWriter.JSON);
             if (method.getType().serverSendsOneMessage()) {
-                out.json(response);
+                out.json(RangeWriter.decoded(response));
                 return;
             }
             out.text("{\"result\":").json(response).text("}\n").stream();

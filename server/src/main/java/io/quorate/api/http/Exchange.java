@@ -130,6 +130,11 @@ final class Exchange {
         bodyBytes = 0;
     }
 
+    /** Ends an open call, and tells its client so. */
+    void timeOut() {
+        openCall.flatMap(open -> open.call).ifPresent(LocalCall::timeOut);
+    }
+
     void refuse(HttpRefusal why) {
         write(0, () -> api.refuse(why, out), true);
     }

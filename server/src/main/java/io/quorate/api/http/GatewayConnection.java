@@ -223,10 +223,14 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext unused, Object event) {
-        if (!(event instanceof HttpGateway.Stopping)) {
-            context.fireUserEventTriggered(event);
-            return;
+        switch (event) {
+            case HttpGateway.Stopping _ -> stop();
+            case HttpGateway.Stopped _ -> exchange.ifPresent(Exchange::timeOut);
+            default -> context.fireUserEventTriggered(event);
         }
+    }
+
+    private void stop() {
         isClosing = true;
         setTimer(REQUEST_SECONDS);
         if (exchange.isPresent()) return;

@@ -67,6 +67,9 @@ public final class HttpGateway {
     /** The event that tells a connection to close once its current request is answered. */
     record Stopping() {}
 
+    /** The event that tells a connection to answer its current request with an error. */
+    record Stopped() {}
+
     private final LocalClient client;
     private final CallMemory memory;
     private final Executor pool;
@@ -109,10 +112,10 @@ public final class HttpGateway {
         connections.forEach(its -> its.pipeline().fireUserEventTriggered(new Stopping()));
     }
 
-    /** Waits for connections to close, and then closes the rest. Not on the loop. */
+    /** Waits for connections to close, and then ends their open calls. Not on the loop. */
     public void stopNow(long waitMillis) {
         var _ = connections.newCloseFuture().awaitUninterruptibly(waitMillis);
-        var _ = connections.close();
+        connections.forEach(its -> its.pipeline().fireUserEventTriggered(new Stopped()));
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.quorate.api.http;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.quorate.etcd.Etcd;
@@ -24,7 +25,7 @@ final class RangeWriter {
     void write(Etcd.RangeResponse range, ResponseWriter out) throws IOException {
         if (!hasMoreParts) out.begin(HttpResponseStatus.OK, ResponseWriter.JSON);
         if (range.getSerializedSize() <= HttpApi.Responder.WHOLE_BYTES_MAX) {
-            out.json(Etcd.RangeResponse.parseFrom(range.toByteString()));
+            out.json(decoded(range));
             return;
         }
         if (!hasMoreParts) out.text("{\"kvs\":[").stream();
@@ -41,6 +42,11 @@ final class RangeWriter {
         out.text("],\"header\":").json(range.getHeader());
         if (range.getMore()) out.text(",\"more\":true");
         out.text(",\"count\":\"" + range.getCount() + "\"}");
+    }
+
+    /** A response with the keys of its ranges decoded, also of those inside a transaction. */
+    static Message decoded(Message response) throws IOException {
+        return response.getParserForType().parseFrom(response.toByteString());
     }
 
     boolean hasMoreParts() {

@@ -243,6 +243,27 @@ class HttpApiIT {
     }
 
     @Test
+    void aRangeOfSeveralPagesInATransactionArrivesWhole() {
+        String value = "x".repeat(300_000);
+        String revision = "";
+        for (int i = 0; i < 6; i++)
+            revision = header(call(200, "PUT /v1/kv/default/past" + i, value), "Quorate-Revision");
+        call(200, "PUT /v1/kv/default/later", "");
+
+        String txn =
+                ("{'success':[{'request_range':"
+                                + "{'key':'cGFzdA==','range_end':'cGFzdQ==','revision':%s}}]}")
+                        .replace('\'', '"')
+                        .formatted(revision);
+        JsonObject response =
+                json(call(200, "POST /v3/kv/txn", txn).body())
+                        .getAsJsonArray("responses")
+                        .get(0)
+                        .getAsJsonObject();
+        assertEquals(6, response.getAsJsonObject("response_range").getAsJsonArray("kvs").size());
+    }
+
+    @Test
     void aWatchGoesOnAfterItsLastEvent() throws Exception {
         String revision = header(call(200, "PUT /v1/kv/orders/w/1", "a"), "Quorate-Revision");
         HttpRequest watch =
