@@ -49,7 +49,10 @@ final class CommandList {
         return new Section(heading, List.of(commands));
     }
 
-    /** Renders the commands that picocli knows: only some, if the command line names any. */
+    /**
+     * Renders the subcommands that were added to picocli. If the command line names any, only those
+     * were added.
+     */
     static String render(Help help) {
         var text = new StringBuilder();
         for (Section section : SECTIONS) {

@@ -66,7 +66,7 @@ final class PlaygroundRelay {
             Thread.startVirtualThread(() -> forward(node, caller));
             forward(caller, node);
         } catch (IOException nodeIsDown) {
-            // The caller sees its connection close.
+            // Nothing to report: the node that connected sees its connection close.
         }
     }
 

@@ -48,7 +48,10 @@ public final class BackupFrame {
         }
     }
 
-    /** Writes the header. Its random name tells apart backups with the same state of group 1. */
+    /**
+     * Writes the header. If there are several groups, it includes a random name, which
+     * distinguishes backups that have the same state of group 1.
+     */
     public static void writeHead(OutputStream out, Collection<Integer> otherGroups)
             throws IOException {
         out.write(MAGIC);

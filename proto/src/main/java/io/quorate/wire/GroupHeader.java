@@ -9,7 +9,10 @@ public final class GroupHeader {
     public static final Metadata.Key<String> KEY =
             Metadata.Key.of("quorate-group", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** The header value that lets the member find the group by keyspace, even in a session. */
+    /**
+     * The header value that asks the member to route the call by its keyspace, even if the call is
+     * part of a session.
+     */
     public static final String AUTO = "auto";
 
     private GroupHeader() {}

@@ -50,7 +50,10 @@ public record PemFile(Path path, String text) {
         return read(path, path);
     }
 
-    /** Reads the file that the operator knows as {@code path} from {@code source}. */
+    /**
+     * Reads the file at {@code source}. Messages call it {@code path}, the name that the operator
+     * knows.
+     */
     public static PemFile read(Path path, Path source) throws CertificateFileException {
         String problem;
         try {

@@ -24,7 +24,10 @@ final class PrivateKeys {
 
     private PrivateKeys() {}
 
-    /** The key in a file, which must belong to the public key of the file {@code certificate}. */
+    /**
+     * Reads the private key in a file. It must match {@code pair}, the public key in the file
+     * {@code certificate}.
+     */
     static PrivateKey read(PemFile file, PublicKey pair, Path certificate)
             throws CertificateFileException {
         PemFile.Block block =

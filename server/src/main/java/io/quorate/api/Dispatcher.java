@@ -89,10 +89,16 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
         private final CallMeter meter = CallMeter.ofCall();
         private final Deque<Runnable> steps = new ArrayDeque<>(4);
 
-        /** The first request until it is served. A stream of responses keeps it, to recheck it. */
+        /**
+         * The call's first request, kept until it is served. A call that streams responses keeps it
+         * longer, to authorize it again.
+         */
         private Optional<Q> first = Optional.empty();
 
-        /** The step that waits for a catch-up. A cancelled call drops it, and so its request. */
+        /**
+         * The step that waits for this node to catch up on users and rights. Cancelling the call
+         * clears it, which frees the request that it holds.
+         */
         private RightsSync.Listener afterCatchUp = _ -> {};
 
         private boolean isWaiting;
@@ -114,7 +120,10 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
             this.headers = headers;
         }
 
-        /** Authenticates the caller. One who may not call the method is refused unread. */
+        /**
+         * Authenticates the caller. A caller who may not use the method is refused before its
+         * request is read.
+         */
         Dispatch<Q, A> start() {
             isWaiting = true;
             authorizer.authenticate(
@@ -125,10 +134,12 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
         }
 
         private void read() {
-            // A call of etcd's API has counted as unauthenticated until now if this node lagged.
+            // Stop counting the call as unauthenticated. An etcd call may have counted so because
+            // this node lagged and did not know its credential yet.
             if (authorizer.isIdentified()) meter.setUnauthenticated(false);
             if (type != MethodType.UNARY) access.opened(this);
-            // A second request of a unary call is an error, which the service reports.
+            // Ask for two requests, so that the service can report an error if a unary call sends a
+            // second.
             if (type.clientSendsOneMessage()) call.request(2);
             else if (mayGoToLeader()) call.prefetch();
             else serve();
@@ -163,7 +174,10 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
             else locate.caughtUp(true);
         }
 
-        /** This node's rights may be out of date, so it catches up before it refuses. */
+        /**
+         * Authorizes the call. This node's copy of the rights may be out of date, so it catches up
+         * with the leader before it refuses.
+         */
         private void authorize(Optional<Q> request, Runnable then) {
             Verdict verdict = verdict(request);
             if (verdict instanceof Verdict.Allowed || verdict instanceof Verdict.Rejected)
@@ -204,7 +218,10 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
                     .ifPresentOrElse(this::refuse, () -> accept(request));
         }
 
-        /** The only request of a call is held until its client has ended its side. */
+        /**
+         * Takes an authorized request. If the method has a single request, holds it until the
+         * client half-closes the call.
+         */
         private void accept(Q request) {
             authorizer.admitted();
             if (first.isEmpty() && !call.isStarted()) {
@@ -216,7 +233,10 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
             }
         }
 
-        /** A client may delay the end of its side, so a held request may need a second check. */
+        /**
+         * Authorizes a held request again if needed, since a client may delay its half-close while
+         * rights change.
+         */
         @Override
         public void onHalfClose() {
             enqueue(
@@ -249,7 +269,10 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
             request.ifPresent(its -> call.toService(service -> service.onMessage(its)));
         }
 
-        /** The replica ends a watch that has lost its right, at the exact revision. */
+        /**
+         * Authorizes an open stream again. For a watch it checks only the credential: the replica
+         * itself ends a watch at the exact revision at which it loses its right.
+         */
         @Override
         public void reauthorize() {
             if (isWaiting || isOver) return;
@@ -327,7 +350,10 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
             runSteps();
         }
 
-        /** A loop, not recursion: a step that asks for a request may get it before it returns. */
+        /**
+         * Runs the queued steps in a loop rather than recursively: gRPC may deliver a request,
+         * which queues a step, while the step that asked for it is still running.
+         */
         private void runSteps() {
             if (isRunning) return;
             isRunning = true;

@@ -36,12 +36,14 @@ public record HeaderChecks(
 
     /** Throws the call's status if the call is refused. */
     void check(MethodSpec<?> spec, Metadata headers) {
-        // A member's address may lead a client to another cluster. Older clients name no cluster.
+        // Refuse a call meant for another cluster, as an address may have been reused. Older
+        // clients name no cluster.
         String cluster = headers.get(ClusterHeader.KEY);
         if (cluster != null && !cluster.equals(ClusterHeader.text(clusterId)))
             throw lostDisk.get().orElseGet(() -> wrongCluster(cluster));
 
-        // A promotion that this node has not heard of may have replaced its site.
+        // Refuse a client that has seen a later epoch: another site may have been promoted without
+        // this node knowing.
         long epoch = EpochHeader.of(headers);
         if (epoch > 0 && isBeforeEpoch.test(epoch)) throw GrpcErrors.epochNotReached(epoch);
 

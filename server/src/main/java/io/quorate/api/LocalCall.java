@@ -31,7 +31,7 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
     /** Receives the responses. On the loop. */
     public interface Caller<A> {
 
-        /** The last request was handed over. */
+        /** Called when the last request has been passed to the service. */
         default void sent() {}
 
         void received(A response);
@@ -156,7 +156,10 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
         caller.ended(Optional.of(Status.DEADLINE_EXCEEDED.asRuntimeException()));
     }
 
-    /** The service is told in a later task, because it may be in the middle of a response. */
+    /**
+     * Ends the call. The service is told in a later task, because it may be in the middle of a
+     * response.
+     */
     private void end(Status status, Consumer<Listener<Q>> event) {
         isEnded = true;
         requests.clear();

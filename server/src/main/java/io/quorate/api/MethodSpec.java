@@ -22,7 +22,7 @@ import java.util.function.Function;
  * @param target finds the keyspaces of a request; empty if only a header can name its group
  * @param needsLeader whether only the leader serves the method, so that followers forward it
  * @param isRepeatable whether a call may be sent again after an unknown outcome
- * @param cost the limit of its user toward which a request counts
+ * @param cost which per-user limit a request counts toward
  */
 public record MethodSpec<Q>(
         MethodDescriptor<Q, ?> method,
@@ -34,9 +34,10 @@ public record MethodSpec<Q>(
         RequestCost.Kind cost) {
 
     /**
-     * The keyspaces that a request names. The request goes to the lowest of their groups.
+     * The keyspaces that a request names, by which it is routed. It goes to the lowest-numbered of
+     * their groups.
      *
-     * @param mayBeRing false if group 1 serves the request for a quorum keyspace
+     * @param mayBeRing false if the request goes to group 1 even when it names a quorum keyspace
      */
     public record Target(List<String> keyspaces, RequestContext context, boolean mayBeRing) {
 
@@ -74,7 +75,8 @@ public record MethodSpec<Q>(
     }
 
     private static AccessPolicy policyOf(MethodDescriptor<?, ?> method) {
-        // The proto files of the health and reflection services are gRPC's, and lack the option.
+        // The health and reflection services use gRPC's own proto files, which lack our access
+        // option, so their policies are set here.
         if (HealthGrpc.SERVICE_NAME.equals(method.getServiceName()))
             return AccessPolicy.ACCESS_OPEN;
         if (method.getFullMethodName().startsWith("grpc.reflection."))

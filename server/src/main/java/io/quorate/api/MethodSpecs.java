@@ -35,7 +35,10 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The table of Quorate's API, with one row for each method. A node does not start if one lacks. */
+/**
+ * The table of Quorate's API, with one row for each method. A node does not start if a method has
+ * no row.
+ */
 public final class MethodSpecs {
 
     /** The services of the API. Both ports have all of them. */

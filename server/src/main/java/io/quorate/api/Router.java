@@ -114,23 +114,31 @@ public final class Router {
         boolean isInSession =
                 context.getLevel() == ConsistencyLevel.SESSION
                         || !context.getSessionToken().isEmpty();
-        // A registration belongs to one group, and the Java client of 0.1.0 counts every revision
-        // of a session as one of group 1. Group 1 refuses such a request, and names the header.
+        // Do not route these by keyspace: a client id for exactly-once writes is valid in only one
+        // group, and the Java client 0.1.0 assumes that all revisions in a session are group 1's.
+        // They go to group 1, which refuses another group's keyspace and names the header to set.
         if (context.getClientId() != 0 || (isInSession && !isAuto(headers))) return Target.NONE;
-        // A Java client names its cluster. It sends its quorums and contexts only after a refusal
-        // by group 1 has told it that the keyspace is a ring.
+        // Never route a Java client (recognized by its cluster header) to a ring. It sends quorum
+        // options and causal contexts only after a refusal by group 1 has told it that the keyspace
+        // is a ring.
         boolean mayBeJavaClient = headers.containsKey(ClusterHeader.KEY) && !isAuto(headers);
         return mayBeJavaClient ? target.neverRing() : target;
     }
 
-    /** Whether the target's keyspace may have just been created through another member. */
+    /**
+     * Whether this node does not know the keyspace by which the request is routed. It may have just
+     * been created through another member.
+     */
     boolean isUnknown(Target target) {
         return lowest(target)
                 .filter(name -> directory.get().named(name).isEmpty() && !known.hasKeyspace(name))
                 .isPresent();
     }
 
-    /** The group of a target; empty if the directory does not have it, as for all of group 1. */
+    /**
+     * The group or ring for the request's keyspaces; empty if the routing table has no entry, as
+     * for all keyspaces in group 1.
+     */
     Optional<GroupId> locate(Target target) {
         return lowest(target)
                 .flatMap(directory.get()::named)
@@ -138,7 +146,10 @@ public final class Router {
                 .map(KeyspaceLocation::group);
     }
 
-    /** The keyspace in the lowest group. An unknown one counts as group 1's. */
+    /**
+     * Of the request's keyspaces, the one in the lowest-numbered group. An unknown keyspace counts
+     * as in group 1.
+     */
     private Optional<String> lowest(Target target) {
         List<String> names = target.keyspaces();
         if (names.size() == 1) return Optional.of(names.getFirst());
@@ -196,7 +207,7 @@ public final class Router {
         Group group = groups.get(id);
         if (group != null) return group;
         if (directory.get().hasEnded(id)) throw KeyspaceErrors.deleted();
-        // A group that this node does not know may be newer than its directory.
+        // The group may be too new for this node to know, so send a retryable error.
         throw errors(id).of(new Failure.NotLeader(Optional.empty()));
     }
 

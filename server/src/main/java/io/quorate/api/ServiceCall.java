@@ -44,7 +44,10 @@ final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         this.context = context;
     }
 
-    /** Reads the first request of a stream, in place of the first that the service asks for. */
+    /**
+     * Reads a stream's first request early. The service's first demand for requests is then reduced
+     * by one.
+     */
     void prefetch() {
         super.request(1);
         isPrefetched = true;
@@ -88,7 +91,10 @@ final class ServiceCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         toService(Listener::onReady);
     }
 
-    /** The call's share of its user's limits. The first that the supplier gives is kept. */
+    /**
+     * What the call counts toward its user's limits. Taken from the supplier if not yet set, and
+     * then kept.
+     */
     Optional<CallUsage> usage(Supplier<Optional<CallUsage>> first) {
         if (usage.isEmpty()) usage = first.get();
         return usage;

@@ -125,9 +125,9 @@ public final class AccessControl {
     }
 
     /**
-     * Begins the authorization of one call. Calls are checked while users are off too, because one
-     * may still be open when they are turned on. Throws the call's status if a client claims to
-     * forward the call of another.
+     * Begins the authorization of one call. Calls are checked even while authentication is off,
+     * because one may still be open when it is turned on. Throws the call's status if a client
+     * claims to forward another caller's call.
      */
     public CallAuthorizer authorizer(
             Port port, AccessPolicy policy, GroupId group, RemoteEnd remote, Metadata headers) {
@@ -144,7 +144,7 @@ public final class AccessControl {
     }
 
     /**
-     * Whether users are on, and this node cannot tell at once that the caller is signed in.
+     * Whether authentication is on, and this node cannot tell at once that the caller is signed in.
      *
      * @param authorization the value of the authorization header
      */
@@ -165,8 +165,8 @@ public final class AccessControl {
     }
 
     /**
-     * An interceptor that refuses plain-text peer links from other machines while users are on,
-     * because anyone who opens a link acts as a member.
+     * An interceptor that refuses plain-text peer links from other machines while authentication is
+     * on, because anyone who opens a link acts as a member.
      */
     public ServerInterceptor linkGuard() {
         return new ServerInterceptor() {
@@ -234,7 +234,7 @@ public final class AccessControl {
         isOpen = rights.first().isOpen();
     }
 
-    /** Whether users were on at the last tick. Any thread may call this. */
+    /** Whether authentication was on at the last tick. Any thread may call this. */
     public boolean areUsersOn() {
         return areUsersOn;
     }

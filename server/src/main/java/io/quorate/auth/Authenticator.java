@@ -108,8 +108,8 @@ final class Authenticator {
     }
 
     /**
-     * The caller that a credential authenticates now, if any. The caller's generation, which
-     * reveals revocation, is checked later.
+     * The caller that a credential authenticates now, if any. Whether the credential was revoked is
+     * checked later, by the caller's generation number.
      */
     Optional<Caller> caller(Credential credential) {
         return switch (credential) {

@@ -44,7 +44,8 @@ public final class CallAuthorizer {
         record Refused(StatusRuntimeException why) implements Verdict {}
 
         /**
-         * A right is missing, but a later check does the refusing. A catch-up may bring the right.
+         * The caller lacks a right, but the call goes on and a later check refuses it. Catching up
+         * with the leader first may show that the right was granted.
          */
         record Doubtful() implements Verdict {}
 
@@ -66,7 +67,7 @@ public final class CallAuthorizer {
 
     private long authorizedVersion;
 
-    /** Whether the credential has authenticated the permit's caller. */
+    /** Whether the credential has been accepted, and its user stored in the permit. */
     private boolean isIdentified;
 
     CallAuthorizer(
@@ -130,7 +131,8 @@ public final class CallAuthorizer {
                                 .read(headers, remote, permit.address(), refused, accept);
                     else accept.accept(Authenticator.certificate(remote));
                 };
-        // A new member does not know yet that users are on, and must not ignore a secret.
+        // A new member may not know yet that authentication is on, so it catches up rather than
+        // ignore a credential.
         boolean mayBeOn =
                 !areUsersOn()
                         && !node.sync().hasCaughtUp()
@@ -236,7 +238,8 @@ public final class CallAuthorizer {
         boolean isAlwaysChecked =
                 policy == AccessPolicy.ACCESS_MEMBER || policy == AccessPolicy.ACCESS_FIRST_USER;
         if (!isAlwaysChecked && !areUsersOn()) return whileUsersAreOff();
-        // Open mode would leave only anonymous access, which this node is set to refuse.
+        // Refuse to enable authentication in open mode: that allows only anonymous access, which
+        // this node is configured to refuse.
         if (node.requiresUsers()
                 && request.orElse(null) instanceof EnableAuthRequest enable
                 && enable.getOpen()) return new Verdict.Rejected(AccessErrors.usersRequired());
@@ -275,8 +278,8 @@ public final class CallAuthorizer {
     }
 
     /**
-     * The decision while users are off. Even if this node requires users, the status call is
-     * allowed, because joining nodes and kvctl need it.
+     * The decision while authentication is off. Even if this node is configured to refuse anonymous
+     * callers, the status call is allowed, because joining nodes and kvctl need it.
      */
     private Verdict whileUsersAreOff() {
         boolean isOpen =

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** What a call presents to authenticate. It is rechecked for as long as the call lasts. */
 sealed interface Credential {
 
-    /** No credential, or one that is ignored because users are off. */
+    /** No credential, or one that is ignored because authentication is off. */
     record None() implements Credential {}
 
     /** A malformed, forged or unknown credential. */
@@ -36,7 +36,8 @@ sealed interface Credential {
      * The claims of a token whose signature was verified.
      *
      * @param expiresMillis by the wall clock of the member that signed it
-     * @param renewedUntilMillis for a sliding token, its current expiry at this member
+     * @param renewedUntilMillis for a sliding token (one that each use renews), its current expiry
+     *     at this member
      */
     record Token(
             long epoch, Caller caller, long expiresMillis, Optional<AtomicLong> renewedUntilMillis)

@@ -21,7 +21,8 @@ import java.util.concurrent.Executor;
 
 /**
  * Authorizes a request at the HTTP port like a gRPC call with the same secret. Thread-safe. Its
- * stages complete on the event loop with the user's name, or fail with {@link CallFailedException}.
+ * futures complete on the event loop with the user's name, or fail with {@link
+ * CallFailedException}.
  */
 public final class PageAuthorizer {
 

@@ -37,7 +37,7 @@ public final class Permit {
 
     private static final KnownRights NO_RIGHTS = new KnownRights(() -> Directory.EMPTY);
 
-    /** The permit for work outside any call. While users are on, it counts as anonymous. */
+    /** The permit for work outside any call. While authentication is on, it counts as anonymous. */
     public static final Permit ANONYMOUS =
             new Permit(
                     NO_RIGHTS,
@@ -110,7 +110,9 @@ public final class Permit {
         return address;
     }
 
-    /** Wraps a command with its caller while users are on, so that the log carries the user. */
+    /**
+     * Wraps a command with its caller while authentication is on, so that the log carries the user.
+     */
     public Command bind(Command command) {
         return caller.isPresent() && known.newest(group).isEnabled()
                 ? new Command.By(caller.get(), purpose, command)
@@ -189,7 +191,7 @@ public final class Permit {
                 });
     }
 
-    /** The owner whose leases the caller may see in this state. */
+    /** The caller as a lease owner, which determines the leases that it may see in this state. */
     public Owner owner(KeyValueMachine state) {
         return caller.map(state.accounts().orNewer(known.first())::owner).orElse(Owner.ANYONE);
     }

@@ -13,7 +13,10 @@ public interface ReadGuard {
 
     Access authorize(KeyValueMachine state, int keyspace);
 
-    /** The keys that a linearizable read must find unlocked. */
+    /**
+     * The keys of the read. A linearizable read waits while a cross-group transaction locks any of
+     * them.
+     */
     default Optional<KeySpan> keys(int keyspace) {
         return Optional.empty();
     }

@@ -61,8 +61,8 @@ public final class RightsSync {
     }
 
     /**
-     * Catches up by a linearizable read of group 1. All who ask while one is in flight share the
-     * next, so refused calls cannot flood the mailbox.
+     * Catches up by a linearizable read of group 1. All callers that ask while a read is in flight
+     * share the next read, so refused calls cannot flood the replica's queue.
      */
     public void catchUp(Listener listener) {
         catchUp(0, listener);

@@ -70,7 +70,10 @@ final class GroupHost {
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
-    /** Opens all replicas of the stored roster, before the journal's thread and the loop start. */
+    /**
+     * Opens all replicas in the stored roster (the list of this node's groups and rings), before
+     * the journal's thread and the loop start.
+     */
     void start(GroupStorage.LogSource log) throws IOException, JournalCorruptException {
         replicas.onRosterChange(() -> thread.execute(this::reconcile));
         node.loop().run(replicas.first()::register);
@@ -146,7 +149,8 @@ final class GroupHost {
     }
 
     /**
-     * Deletes the files of removed groups. On failure it returns false, so others can still open.
+     * Deletes the files of removed groups. On failure it returns false instead of throwing, so that
+     * the remaining groups can still open.
      */
     private boolean deleteEnded() throws IOException {
         boolean areAllGone = true;

@@ -77,8 +77,8 @@ final class HostedRing implements HostedReplica {
                         replica::ring,
                         replica::status,
                         node.peers()::up,
-                        // A fenced node counts as removed, but keeps serving: it may have the only
-                        // copy.
+                        // A fenced node (another site was or may be promoted) is marked as removed,
+                        // but keeps serving the ring: it may have the only copy.
                         () -> node.peers().isRemoved() && node.loop().scheduler().fence().isEmpty(),
                         () ->
                                 node.reconciler()

@@ -80,8 +80,8 @@ public final class Main {
     }
 
     /**
-     * Logs if class data sharing (CDS) is off. The bundled runtime has no default archive, so
-     * sharing means that the launcher's archive is in use.
+     * Logs a hint if class data sharing (CDS) is off. The bundled JVM has no default CDS archive,
+     * so if sharing is on, the launcher's archive is in use.
      */
     private static void reportUnusedClassArchive(Logger log) {
         if (System.getProperty("java.vm.info", "").contains("sharing")) return;

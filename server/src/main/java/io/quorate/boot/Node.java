@@ -247,7 +247,10 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /** The console needs no certificate, because it calls inside this process. */
+    /**
+     * Warns if clients need a certificate but the console is open to anybody. The console needs no
+     * certificate, because its calls stay inside this process.
+     */
     private static void warnOfOpenConsole(KvdConfig config, NodeStorage storage) {
         if (config.tls().clientCerts() != TlsSettings.ClientCerts.DEMAND
                 || config.users().areRequired()

@@ -77,7 +77,10 @@ final class NodeHealth {
         }
     }
 
-    /** Marks group 1 as caught up after a linearizable read, so the keyspace list is current. */
+    /**
+     * Marks group 1 as caught up. Called after a linearizable read, which proves that this node's
+     * list of keyspaces is current.
+     */
     void confirmFirstGroup() {
         if (gate.isOpen()) return;
         var known = new TreeMap<GroupId, Progress>();

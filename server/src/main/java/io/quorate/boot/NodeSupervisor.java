@@ -38,7 +38,10 @@ public final class NodeSupervisor implements AutoCloseable {
     /** How long a stop waits for snapshot work, which keeps the data directory locked. */
     private static final Duration SNAPSHOT_WORK_MAX = Duration.ofHours(1);
 
-    /** The drain timeout before a promotion. It is short, as the node is already frozen. */
+    /**
+     * How long clients may take to get their responses before the restart for a promotion. It is
+     * short, as the node is already frozen for the promotion.
+     */
     private static final Duration FROZEN_DRAIN_MAX = Duration.ofMillis(200);
 
     private final KvdConfig config;
@@ -97,7 +100,8 @@ public final class NodeSupervisor implements AutoCloseable {
      * @throws StartupException if it cannot start; nothing is then open
      */
     public static NodeSupervisor start(KvdConfig config, HostProcess host) throws StartupException {
-        // Check the files first, because a restore cannot be rerun with corrected flags.
+        // Check the certificate and password files before restoring: a restore needs an empty data
+        // directory, so it cannot be rerun with corrected flags.
         if (config.cluster().restoreFrom().isPresent()) Node.checkFiles(config);
         var supervisor = new NodeSupervisor(ClusterIdResolver.resolve(config), host);
         supervisor.inBackground("restarting", supervisor::run);

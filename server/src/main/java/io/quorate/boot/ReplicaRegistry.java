@@ -21,9 +21,9 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.Stream;
 
 /**
- * The replicas that this node holds, and the roster of those that it should hold. {@link GroupHost}
- * adds and removes them. Parts that are built before the replicas find them here. Any thread may
- * call this.
+ * The replicas that this node holds, and the roster: the list of those that it should hold. {@link
+ * GroupHost} adds and removes them. Components that are built before the replicas find them here.
+ * Any thread may call this.
  */
 final class ReplicaRegistry {
 
@@ -38,12 +38,12 @@ final class ReplicaRegistry {
         this.stored = stored;
     }
 
-    /** The newest roster. It may not be on the disk yet. */
+    /** The newest roster (the list of groups and rings to hold). It may not be on the disk yet. */
     RosterFile roster() {
         return roster;
     }
 
-    /** The roster that is on the disk. */
+    /** The roster (the list of groups and rings to hold) that is on the disk. */
     RosterFile stored() {
         return stored;
     }

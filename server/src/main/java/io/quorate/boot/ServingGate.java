@@ -58,7 +58,7 @@ final class ServingGate implements LostDiskGuard.Owner {
         this.current = storage.binding().status();
     }
 
-    /** Creates the guard with the status that is on the disk. */
+    /** Creates the guard against lost disks, starting from the data directory's stored status. */
     LostDiskGuard lostDiskGuard() {
         var lostDiskGuard =
                 new LostDiskGuard(
@@ -82,7 +82,10 @@ final class ServingGate implements LostDiskGuard.Owner {
         if (current instanceof DataDirStatus.Refused refused) refuseClients(refused.by());
     }
 
-    /** Lets a new cluster hold its first election as soon as its members have met. */
+    /**
+     * Tells group 1 if the other members have accepted this node's data directory, so that a new
+     * cluster can hold its first election at once.
+     */
     void announceAcceptance() {
         if (current instanceof DataDirStatus.Confirmed)
             scheduler.post(GroupId.FIRST, new ReplicaInput.Accepted());
@@ -141,7 +144,8 @@ final class ServingGate implements LostDiskGuard.Owner {
                                     + " not answer",
                             Quantities.format(config.cluster().newClusterWait()));
             case DataDirStatus.Unconfirmed _ -> {
-                // No warning when joining: the members that accept a joiner have their disks.
+                // A joining node needs no warning about lost disks: the members that accepted it
+                // still have their data.
                 if (config.isJoining()) return;
                 LOG.warn(
                         "this node now takes part, although not every member has answered. If the"

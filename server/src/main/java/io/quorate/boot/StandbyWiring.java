@@ -33,7 +33,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Connects the {@link StandbyDriver} to the node, and logs when the node is fenced or unfenced. */
+/**
+ * Connects the {@link StandbyDriver} to the node, and logs when the node is fenced (limited to
+ * eventual reads, as another site may be promoted) or unfenced.
+ */
 final class StandbyWiring implements StandbyHost {
 
     private static final Logger LOG = LoggerFactory.getLogger(StandbyWiring.class);
@@ -86,7 +89,7 @@ final class StandbyWiring implements StandbyHost {
         return restart;
     }
 
-    /** The outbox of a consensus group. */
+    /** The outbox through which a consensus group sends messages to its peers. */
     Outbox outbox(GroupId id) {
         Outbox direct = peers.of(id);
         return new Outbox() {

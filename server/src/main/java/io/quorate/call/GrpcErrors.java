@@ -284,7 +284,10 @@ public final class GrpcErrors {
                 .build();
     }
 
-    /** The error of a lagging member. A hint to a member that has caught up replaces the delay. */
+    /**
+     * The error of a lagging member. If it can name a member that has caught up, it carries that
+     * hint instead of a retry delay.
+     */
     private StatusRuntimeException behind(Failure.Behind behind) {
         var detail = ApiError.BEHIND.detail();
         behind.better().ifPresent(node -> detail.clearRetryAfterMs().setLeader(hint(node)));
@@ -301,7 +304,10 @@ public final class GrpcErrors {
         return ErrorDetail.newBuilder().setReason(reason).setOutcome(OperationOutcome.NOT_DONE);
     }
 
-    /** An error that differs from its row in {@link ApiError}, which makes all others. */
+    /**
+     * Builds an error from an explicit code and detail. Only for errors that differ from their row
+     * in the {@link ApiError} table, which builds all other errors.
+     */
     public static StatusRuntimeException status(
             Code code, String message, ErrorDetail.Builder detail) {
         var status =

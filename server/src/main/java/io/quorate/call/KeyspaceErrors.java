@@ -101,7 +101,7 @@ public final class KeyspaceErrors {
                                         .setQuorum(home.ring().isPresent())));
     }
 
-    /** The error for a write whose fence is a lock in another group. */
+    /** The error for a write whose fencing token belongs to a lock in another group. */
     public static StatusRuntimeException fenceInOtherGroup() {
         return GrpcErrors.unsupported(
                 "the lock of the fence is not in the group of the write: take the lock in the"

@@ -157,8 +157,8 @@ public final class ResponseHeaders {
     }
 
     /**
-     * The header for one group's part of a cross-group transaction. It has no term, which only that
-     * group's leader is sure to know.
+     * The header for one group's part of a cross-group transaction. It has no term, because only
+     * that group's leader is sure to know the term.
      */
     public ResponseHeader ofPart(GroupId its, Floor met) {
         return ofEpoch(met.epoch())

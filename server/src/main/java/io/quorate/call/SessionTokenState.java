@@ -31,7 +31,10 @@ import java.util.zip.CRC32C;
  */
 public final class SessionTokenState {
 
-    /** The largest token, in bytes. The floors of all groups and 16 rings take much less. */
+    /**
+     * The largest token, in bytes. The floors (minimum states that a session must see) of all
+     * groups and 16 rings take much less.
+     */
     static final int BYTES_MAX = 64 << 10;
 
     /** The greatest number of quorum keyspaces in one token. */
@@ -43,7 +46,10 @@ public final class SessionTokenState {
      */
     private static final int UNKNOWN_FIELDS_MAX = 1_024;
 
-    /** The floors, kept serialized because parsed they can take a hundred times the memory. */
+    /**
+     * The session's floors (the minimum state that it must see in each group and ring), kept
+     * serialized because parsed they can take a hundred times the memory.
+     */
     private final ByteString content;
 
     private final GroupId groupId;
@@ -80,7 +86,8 @@ public final class SessionTokenState {
      * Decodes a token from its binary or text form. An empty one begins a new session.
      *
      * @param clusterId the cluster to which the token must belong
-     * @param groupId the group whose floors count
+     * @param groupId the group whose floors (the session's last read and written revisions) are
+     *     used
      */
     public static SessionTokenState read(ByteString token, long clusterId, GroupId groupId) {
         ByteString bytes = binary(token);
@@ -148,8 +155,9 @@ public final class SessionTokenState {
     }
 
     /**
-     * If the token is full, drops the floors of deleted groups. The highest-numbered group's floor
-     * stays, because it shows a member that its directory is out of date.
+     * If the token is full, drops the floors (read and write positions) of deleted groups. The
+     * highest-numbered group's floor stays, because an unknown group number shows a member that its
+     * keyspace directory is out of date.
      */
     SessionTokenState without(Predicate<GroupId> hasEnded) {
         SessionFloors floors = floors();
@@ -180,7 +188,10 @@ public final class SessionTokenState {
         return GrpcErrors.invalid("the session token is damaged: " + why);
     }
 
-    /** The floor that a read with these guarantees needs. An empty list means all guarantees. */
+    /**
+     * The floor (minimum epoch and revision) that a read with these guarantees needs. An empty list
+     * means all guarantees.
+     */
     public Floor requiredFloor(Collection<SessionGuarantee> guarantees) {
 
         long revision = 0;
@@ -198,8 +209,8 @@ public final class SessionTokenState {
     }
 
     /**
-     * The session's floor in this call's ring. Throws a gRPC error if the token has no room for
-     * another ring.
+     * The session's floor (the writes that it must see) in this call's ring. Throws a gRPC error if
+     * the token has no room for another ring.
      */
     public RingFloor inRing() {
         SessionFloors floors = floors();
@@ -213,7 +224,7 @@ public final class SessionTokenState {
                         + " quorum keyspaces: begin another one; not done");
     }
 
-    /** The session's token, with a new floor for this call's ring. */
+    /** The session's token, with a new floor (the writes that it must see) for this call's ring. */
     public ByteString withRing(long ringEpoch, RingFloor.Builder floor) {
         return sealed(
                 floors().toBuilder()
@@ -239,7 +250,10 @@ public final class SessionTokenState {
         if (epoch < here && !isNew()) throw GrpcErrors.otherEpoch(epoch, here);
     }
 
-    /** Throws a gRPC error if the guarantees order a write after an access to another ring. */
+    /**
+     * Throws a gRPC error if the session guarantees require this write to follow the session's
+     * reads or writes in another ring.
+     */
     public void refuseOrderAfterRings(Collection<SessionGuarantee> guarantees) {
         List<RingFloor> others = otherRings();
         refuseOrder(
@@ -249,8 +263,8 @@ public final class SessionTokenState {
     }
 
     /**
-     * Throws a gRPC error if the guarantees order a ring's write after an access to a consensus
-     * group.
+     * Throws a gRPC error if the session guarantees require a ring's write to follow the session's
+     * reads or writes in a consensus group.
      */
     public void refuseOrderAfterGroups(Collection<SessionGuarantee> guarantees) {
         SessionFloors floors = floors();
@@ -314,7 +328,10 @@ public final class SessionTokenState {
         return with(met, read, Math.max(writeFloor, met.revision()));
     }
 
-    /** The floors with this group's replaced. A result from an earlier epoch changes nothing. */
+    /**
+     * The token's floors (read and write revisions per group), with this group's replaced.
+     * Unchanged if {@code now} is from an earlier epoch than the token.
+     */
     private SessionFloors with(Floor now, long read, long write) {
         SessionFloors floors = floors();
         if (now.epoch() < epoch) return floors;

@@ -70,7 +70,10 @@ public final class BudgetShare {
         return Math.min(held, level);
     }
 
-    /** The equal share of each holder above a level, if the others keep what they hold. */
+    /**
+     * What each share that holds more than {@code level} gets if the smaller shares keep what they
+     * hold, and the remaining budget is split equally.
+     */
     private long fairShareAbove(long level) {
         long left = budget.max;
         int above = 0;

@@ -100,7 +100,8 @@ final class AddressChanges {
         }
         boolean areFree = false;
         while (!areFree) {
-            // Repeat: each dropped move keeps an old address in use, which may block another move.
+            // Repeat until nothing changes: a member whose move is dropped keeps its old address,
+            // which may be the address that another member moves to.
             areFree = !missing.entrySet().removeIf(move -> isTaken(move, missing, members));
         }
         return Collections.unmodifiableSortedMap(missing);

@@ -160,8 +160,8 @@ public final class GrpcPeers implements Outbox {
     }
 
     /**
-     * Keeps links to a group's members. The group needs the vote of a node that group 1 has
-     * removed, until it has removed that node too.
+     * Keeps links to a group's members. A node that group 1 has already removed still votes in this
+     * group, until this group removes it too.
      */
     private void connect(GroupId group, Members now) {
         otherGroups.put(group, now);
@@ -212,7 +212,10 @@ public final class GrpcPeers implements Outbox {
         }
     }
 
-    /** Called when this node first appears in the log. Records a move if its address differs. */
+    /**
+     * Called when this node first appears in the log. Records an address change if the logged
+     * address is not its current one.
+     */
     private void onSelfInLog(Member here) {
         if (!movedTo.containsKey(self.node()) || here.address().equals(self.peerAddress())) return;
         moves.onMoved(self.node(), here.address(), self.peerAddress());
@@ -289,8 +292,8 @@ public final class GrpcPeers implements Outbox {
     }
 
     /**
-     * Handles a member's report that this node was removed. Links to the listed members, which this
-     * node's rings may need although its log lacks them.
+     * Handles a member's report that this node was removed. Connects to the members listed in the
+     * report: this node's ring replicas may still need them, although its log may not name them.
      */
     private void onRemoved(NodeId by, Map<String, String> addresses) {
         if (members.isRemoved(by)) return; // A sole survivor has left that cluster behind.
@@ -329,8 +332,8 @@ public final class GrpcPeers implements Outbox {
     }
 
     /**
-     * A group's leader, if it is known and is another node. Empty while the lost-disk guard keeps
-     * this node out of the cluster.
+     * A group's leader, if it is known and is another node. Empty while this node is isolated
+     * because it may have lost its disk.
      */
     public Optional<Member> otherLeader(EngineView now) {
         if (!lostDiskGuard.participates()) return Optional.empty();

@@ -158,9 +158,9 @@ final class Handshake {
     }
 
     /**
-     * The lost-disk message for a peer with another cluster id, if its name and address are a
-     * member's. A restored cluster's id depends on its backup, so a member that restarts on an
-     * empty disk computes a different one.
+     * The "lost its disk" refusal for a peer that has a member's name and address but another
+     * cluster id. A restored cluster's id depends on its backup, so a member that restarts on an
+     * empty disk computes a different id.
      */
     private Optional<String> lostDiskOfNonMember(Hello hello) {
         if (!hello.getTo().equals(self.node().name()) || !NodeId.isValid(hello.getFrom()))

@@ -139,9 +139,10 @@ final class PeerLink {
     }
 
     /**
-     * Opens a replacement stream when the connection stops taking new calls, and may soon be cut
-     * for an untrusted certificate. The link must not break: a peer takes that for a dead leader,
-     * and nobody retries a ring's forwarded write.
+     * Opens a replacement stream when the connection stops taking new calls, because it may soon be
+     * closed over a certificate that is no longer trusted. The link must stay up meanwhile: the
+     * peer would take a break for a dead leader, and writes forwarded to a ring replica are not
+     * retried.
      */
     private void renew(Stream old) {
         if (isClosed || !isCurrent(old)) return;
@@ -174,9 +175,9 @@ final class PeerLink {
     }
 
     /**
-     * Switches to the peer's new address. The peer repeats it in each hello, but only the first
-     * ends a connection. Otherwise two peers that answer only at their old addresses would end each
-     * other's connections forever.
+     * Switches to the peer's new address. The peer repeats that address in each hello, but only the
+     * first such hello closes the current connection. Otherwise two peers that answer only at their
+     * old addresses would close each other's connections forever.
      */
     void moveTo(Address address) {
         addresses.movedTo(address);

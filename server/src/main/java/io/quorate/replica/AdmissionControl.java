@@ -74,9 +74,9 @@ final class AdmissionControl {
     }
 
     /**
-     * Why the leader must refuse a write; empty if it need not. A write that changes the sites
-     * passes even a fenced leader, because it may turn off the standby timeout that caused the
-     * fencing.
+     * Why the leader must refuse a write; empty if it need not. A leader that lost contact with a
+     * standby site for the standby timeout is fenced (refuses writes). It still accepts a change to
+     * the site settings, which may turn that timeout off.
      */
     Optional<Failure> whyNot(ReplicaInput.Write write) {
         return CommandCodec.setsSites(write.command()) ? whyNotLead() : whyNotWrite();

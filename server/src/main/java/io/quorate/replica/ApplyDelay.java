@@ -20,7 +20,10 @@ final class ApplyDelay {
     /** The delay ends once this many bytes of entries are queued: enough for a batch. */
     static final int BYTES_MAX = 32 << 10;
 
-    /** The least size charged per entry, which keeps the backlog far below the lag alert. */
+    /**
+     * Each entry counts as at least this many bytes, so the number of delayed entries stays far
+     * below the threshold of the apply-lag alert.
+     */
     private static final int ENTRY_BYTES_MIN = 256;
 
     private final BooleanSupplier isStateNeeded;
@@ -41,8 +44,8 @@ final class ApplyDelay {
     }
 
     /**
-     * Counts newly committed entries. Anything but a plain command ends the delay, because other
-     * members wait for its result.
+     * Counts newly committed entries. A digest comparison, a cross-group transaction or an entry
+     * that is no command ends the delay, because other members wait for its result.
      */
     void committed(List<Entry> entries) {
         for (int i = 0; i < entries.size() && bytesLeft > 0; i++) {

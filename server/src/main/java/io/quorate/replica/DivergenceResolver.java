@@ -22,14 +22,18 @@ import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
- * Lets the operator resolve a divergence: the replicas' states differ, and no majority agrees.
- * Copying a state would add a vote for it, so no member sends a snapshot until the operator chooses
- * a state, by making its member the leader. The choice is recorded in the log and survives
- * elections and restarts: any other leader transfers leadership back to the chosen member.
+ * Lets the operator resolve a divergence: the replicas' states differ, and no majority agrees. A
+ * copy of one state could give that state a majority by accident, so no member sends a snapshot
+ * until the operator chooses a state, by making its member the leader. That choice is recorded in
+ * the log and survives elections and restarts: any other leader transfers leadership back to the
+ * chosen member.
  */
 final class DivergenceResolver implements Timed {
 
-    /** The pause between attempts to transfer leadership back to the chosen member. */
+    /**
+     * The pause between attempts to transfer leadership back to the member whose state the operator
+     * chose to keep.
+     */
     private static final long TRANSFER_BACK_NANOS = 3_000_000_000L;
 
     private final NodeId self;
@@ -40,13 +44,17 @@ final class DivergenceResolver implements Timed {
     private final HealthReports health;
     private final Consumer<Input> engine;
 
-    /** Leadership transfers that can start, because the operator's choice has been applied. */
+    /**
+     * Leadership transfers that can start, because the entry that names the member whose state is
+     * kept has been applied.
+     */
     private final Queue<Input> chosen = new ArrayDeque<>();
 
     /**
-     * The commit index at which the operator chose this node while it led. If the quorum needs a
-     * member that waits for a snapshot, the choice cannot commit until that snapshot is sent. So
-     * the choice counts provisionally until the commit index advances; after that the log decides.
+     * The commit index at which the operator chose to keep the state of this node, then the leader.
+     * The entry that records this may need the ack of a member that itself waits for this node's
+     * snapshot. So this node may send snapshots until the commit index advances; after that the log
+     * decides.
      */
     private OptionalLong namedAtCommit = OptionalLong.empty();
 
@@ -78,9 +86,10 @@ final class DivergenceResolver implements Timed {
     }
 
     /**
-     * Whether this node must not send its snapshot to a member, because the group has diverged. A
-     * diverged group cannot raise its cluster version. If that version is too old to record the
-     * operator's choice, the leader still sends snapshots to new members that the operator adds.
+     * Whether this node must not send its snapshot to a member, because the replicas have diverged
+     * and the operator has not chosen this node's state. A diverged group cannot raise its cluster
+     * version. If that version is too old to record such a choice, the leader still sends snapshots
+     * to new members that the operator adds.
      */
     boolean withholdsStateFrom(NodeId member) {
         if (!isDiverged() || namedAtCommit.equals(OptionalLong.of(engineView.commitIndex())))
@@ -98,7 +107,10 @@ final class DivergenceResolver implements Timed {
                         .isPresent();
     }
 
-    /** Records the operator's choice in the log, and then transfers leadership. */
+    /**
+     * Records in the log which member's state the operator chose to keep, and then transfers
+     * leadership to that member.
+     */
     void choose(ReplicaInput.Transfer transfer) {
         Input.TransferLeadership input = changes.transfer(transfer);
         var keep = new Command.KeepState(transfer.to().orElseThrow());

@@ -50,7 +50,9 @@ final class FullDiskPolicy {
     }
 
     /**
-     * @param inFlight the number of writes that are proposed and not applied, without renewals
+     * Why a full disk refuses a command; empty if it does not.
+     *
+     * @param inFlight the number of writes that are proposed and not applied, without keep-alives
      */
     Optional<Failure> whyNot(Bytes command, int inFlight) {
         Command decoded = CommandCodec.decode(command);
@@ -100,7 +102,8 @@ final class FullDiskPolicy {
         return switch (command) {
             case Command.Compact _, Command.CompactOlder _, Command.DeleteKeyspace _ ->
                     Need.NOTHING;
-            // These commands expire leases, and purge deleted keyspaces, which leaves no history.
+            // These commands expire leases, whose keys are copied into the history. They also purge
+            // deleted keyspaces, which frees space and adds no history.
             case Command.Clock _, Command.ExpireLeases _ ->
                     state.keyspaces().hasDeleted() ? Need.NOTHING : Need.HISTORY;
             case Command.RegisterClient _,
@@ -126,7 +129,10 @@ final class FullDiskPolicy {
         };
     }
 
-    /** Whether a command is a transaction, which may copy as much as all deletes in flight. */
+    /**
+     * Whether a command is a transaction. One alone may copy as much into the history as the most
+     * deletes allowed in flight.
+     */
     private static boolean isTxn(Command command) {
         return switch (command.withoutUser()) {
             case Command.Once once -> isTxn(CommandCodec.decodeWrite(once.change()));

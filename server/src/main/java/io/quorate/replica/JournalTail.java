@@ -12,11 +12,15 @@ import java.util.ArrayDeque;
  */
 final class JournalTail {
 
-    /** How many (index, byte count) samples are taken per tail length. */
+    /**
+     * How many (index, byte count) samples are taken over the length of the tail, the bytes kept
+     * for lagging members.
+     */
     private static final int MARKS_PER_TAIL = 16;
 
     /**
-     * How many tail lengths are retained for snapshot receivers, or the snapshot's size if larger.
+     * For snapshot receivers, the journal retains this many times its normal tail (the bytes kept
+     * for lagging members), or the snapshot's size if larger.
      */
     private static final int TAILS_RETAINED = 8;
 
@@ -50,7 +54,10 @@ final class JournalTail {
         }
     }
 
-    /** Advances the tail by the bytes that all groups have written after this group's entries. */
+    /**
+     * Moves the start of the retained tail forward, counting the bytes that all groups have written
+     * to the shared journal after this group's entries.
+     */
     void overtaken(SegmentBacklog backlog, long snapshotBytes) {
         droppedIndex = Math.max(droppedIndex, backlog.indexBehind(tailBytes));
         expiredIndex = Math.max(expiredIndex, backlog.indexBehind(retainedBytes(snapshotBytes)));

@@ -112,7 +112,8 @@ final class JournalTrimmer {
     void spaceChanged(boolean isAvailable) {
         hasSpace = isAvailable;
         if (isAvailable) return;
-        // Also release the engine's last entry, which in an idle group would pin the whole tail.
+        // The engine holds on to its last entry. Release that too, or an idle group would keep all
+        // later journal segments from being deleted.
         if (releasedByEngine + 1 == lastOfBacklog) releasedByEngine++;
         release();
     }

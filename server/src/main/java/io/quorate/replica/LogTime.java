@@ -16,15 +16,18 @@ final class LogTime {
     private long latestNanos;
     private boolean isKnown;
 
-    /** Marks the log time unknown: this node is no leader, or has earlier entries to apply. */
+    /**
+     * Marks the log time (the replicated clock) unknown: this node does not lead, or has yet to
+     * apply earlier leaders' entries.
+     */
     void reset() {
         isKnown = false;
     }
 
     /**
-     * Advances the log time on a leader that has applied an entry of its own round. A Paxos leader
-     * that resumes a round continues from where it stopped, because its last timestamps may not be
-     * applied yet.
+     * Advances the log time (the replicated clock) on a leader that has applied an entry of its own
+     * term or round. A Paxos leader that regains the lead in the same round continues from its own
+     * latest time, because the timestamps that it proposed may not be applied yet.
      *
      * @param appliedNanos the log time in the applied state
      */

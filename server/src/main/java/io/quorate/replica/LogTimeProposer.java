@@ -39,7 +39,10 @@ final class LogTimeProposer {
         this.state = state;
     }
 
-    /** Pauses the log time while this node is fenced, because no client can renew a lease then. */
+    /**
+     * Pauses the replicated clock while this node is fenced (serves only eventual reads), because
+     * no client can renew a lease then.
+     */
     void setPaused(boolean isFenced) {
         isPaused = isFenced;
     }

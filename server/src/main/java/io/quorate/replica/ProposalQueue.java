@@ -37,9 +37,9 @@ import java.util.Optional;
 final class ProposalQueue implements Timed {
 
     /**
-     * The most time-dependent writes per timestamp entry. One such entry can expire twice as many
-     * TTL keys as this many puts create, so expiry keeps up however long a turn gets. Each TTL put
-     * in a transaction counts as one write.
+     * The most time-dependent writes that may follow one timestamp entry. Each timestamp entry can
+     * expire twice as many TTL keys as this many puts create, so expiry keeps up however large a
+     * batch gets. Each TTL put in a transaction counts as one write.
      */
     private static final int TIMED_WRITES_MAX = EXPIRED_KEYS_MAX / 4;
 

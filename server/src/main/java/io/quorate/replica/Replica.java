@@ -645,7 +645,8 @@ public final class Replica implements GroupReplica {
         }
 
         /**
-         * The index that a snapshot must exceed. For a quarantined state it is the applied index.
+         * The index that an incoming snapshot must exceed: the commit index, or the applied index
+         * if the state is corrupt and awaits replacement.
          */
         @Override
         public long commitIndex() {

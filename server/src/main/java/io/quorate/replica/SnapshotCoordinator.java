@@ -40,8 +40,9 @@ final class SnapshotCoordinator
     interface Owner {
 
         /**
-         * A transfer has ended. The receiver has everything up to the base, which is empty on
-         * failure.
+         * A snapshot transfer has ended.
+         *
+         * @param base the last entry that the receiver now has; empty on failure
          */
         void snapshotEnded(NodeId to, Optional<LogId> base);
 
@@ -61,8 +62,8 @@ final class SnapshotCoordinator
         OptionalLong sendableIndex();
 
         /**
-         * Whether a member must not get this node's snapshot, because a copy could decide a
-         * divergence.
+         * Whether a member must not get this node's snapshot: the replicas have diverged, and a
+         * copy could give this node's state a majority.
          */
         boolean isWithheldFrom(NodeId member);
 
@@ -95,7 +96,10 @@ final class SnapshotCoordinator
     private final NearbySource nearby;
     private final PeerBudgetShares transfers;
 
-    /** The members whose snapshot waits for a transfer slot, or is withheld by a divergence. */
+    /**
+     * The members whose snapshot waits for a transfer slot, or is withheld because the replicas
+     * have diverged.
+     */
     private final SortedSet<NodeId> waiting = new TreeSet<>();
 
     /** The waiting members whose snapshot is withheld. Each is reported once. */
@@ -174,8 +178,8 @@ final class SnapshotCoordinator
         int rank = site.neighbours().indexOf(site.self());
         boolean isOnItsWay =
                 others.stream().anyMatch(it -> owner.healthOf(it) == ReplicaHealth.BEHIND);
-        // Offers are recorded during a neighbour's transfer too, so that a failed transfer does not
-        // reset the timeout.
+        // Call this even while a member of this site is sending a snapshot. It records the remote
+        // offer, so the timeout does not restart if that local transfer fails.
         boolean defers = nearby.defers(now, offered, rank, isOnItsWay);
         if (!isReceiving()) {
             if (!defers) return false;

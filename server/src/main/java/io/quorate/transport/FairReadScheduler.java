@@ -26,9 +26,9 @@ public final class FairReadScheduler {
     private static final long PASS_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
     /**
-     * While clients wait, reading them gets at least the loop's time divided by this. Otherwise a
-     * loop that is slow for other reasons would read each client so rarely that it considers the
-     * client gone.
+     * While clients wait, at least one part in this many of the event loop's time goes to reading
+     * them. Otherwise a loop that is slow for other reasons would read each client so rarely that
+     * it considers the client gone.
      */
     private static final int LOOP_SHARE_DIVISOR = 4;
 
@@ -111,8 +111,8 @@ public final class FairReadScheduler {
 
         @Override
         public void channelReadComplete(ChannelHandlerContext ctx) {
-            // Turn auto-read on for a moment, or HTTP/2 would request a read that cannot be
-            // canceled.
+            // If the read was cut short, turn auto-read back on for a moment. Otherwise the HTTP/2
+            // handler would request another read, which cannot be canceled.
             if (isCut) connection.setAutoRead(true);
             isCut = false;
             ctx.fireChannelReadComplete();

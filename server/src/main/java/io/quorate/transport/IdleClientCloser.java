@@ -12,7 +12,10 @@ import java.util.concurrent.TimeUnit;
  */
 public final class IdleClientCloser extends IdleStateHandler {
 
-    /** The idle timeout is split into this many periods, so that paused ones can be skipped. */
+    /**
+     * The idle timeout is split into this many periods, so that those in which the server paused
+     * reading the client need not count.
+     */
     private static final int PERIODS = 5;
 
     private int silentPeriods;

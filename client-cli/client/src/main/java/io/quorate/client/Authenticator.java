@@ -31,9 +31,9 @@ final class Authenticator {
     private static final long FAILURE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * How often an active client checks whether authentication is still disabled. If it stayed
-     * anonymous, an operator could never see that it is safe to revoke the permissions of {@code
-     * anonymous}.
+     * How often an active client with a password checks whether authentication is still disabled.
+     * Without this check it would stay anonymous after authentication is enabled, and an operator
+     * could never safely revoke the permissions of {@code anonymous}.
      */
     private static final long USERS_OFF_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -60,7 +60,10 @@ final class Authenticator {
             this.lifeNanos = lifeNanos;
         }
 
-        /** Compares by header: without authentication, each sign-in yields a new, equal bearer. */
+        /**
+         * Whether both send the same header. While authentication is disabled, each sign-in creates
+         * a new object with the same empty header.
+         */
         boolean isSameAs(Bearer other) {
             return header.equals(other.header);
         }
@@ -146,7 +149,8 @@ final class Authenticator {
                         machine,
                         Authenticator::read,
                         core.metrics().counting(method, ending));
-        // Deferred: the call that needs the token is mid-step, and the sign-in's end wakes it.
+        // Start the sign-in in a later task: the call that needs the token is in the middle of a
+        // state machine step, and the end of the sign-in would wake it.
         core.executeLater(call.asBackground().withoutCredential());
     }
 
@@ -167,9 +171,10 @@ final class Authenticator {
     }
 
     /**
-     * Handles a failed sign-in. The client goes on anonymously if authentication is disabled or the
-     * server's release lacks it. An already anonymous client also does so until a member rejects
-     * it, because its user can only be added after authentication is enabled.
+     * Handles a failed sign-in. The client continues anonymously if authentication is disabled or
+     * the server's release lacks it. A client that is already anonymous stays so after any failure,
+     * until a member rejects it: authentication is enabled before users can be added, so its user
+     * may not exist yet.
      */
     private void signInFailed(KvException why) {
         long nowNanos = System.nanoTime();

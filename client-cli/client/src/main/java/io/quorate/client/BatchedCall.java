@@ -28,9 +28,9 @@ final class BatchedCall<Q, R, T extends CallResult> implements LoopTask, TimerWh
                     LeaderHint.NONE);
 
     /**
-     * The least size that each compare or operation of a transaction counts toward a batch. A
-     * leader sends no heartbeat while it parses and checks a batch, and that time grows with their
-     * number.
+     * The minimum bytes that each compare or operation of a transaction counts toward a batch's
+     * size. This limits how many a batch holds: the leader sends no heartbeat while it parses and
+     * checks them.
      */
     private static final int TXN_PART_BYTES_MIN =
             PipelineMachine.BATCH_BYTES_MAX / PipelineMachine.BATCH_OPERATIONS_MAX;

@@ -1,8 +1,8 @@
 package io.quorate.client;
 
 /**
- * How a client sends puts, deletes, transactions and gets. The choice affects speed only, not their
- * meaning.
+ * Whether a client batches its puts, deletes, transactions and gets. This affects only their speed,
+ * not their meaning.
  */
 public enum Batching {
     /**

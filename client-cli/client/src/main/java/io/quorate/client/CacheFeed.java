@@ -11,7 +11,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Keeps the keys of a cache current. It loads them, watches them, and renews their {@link
- * CacheLease}. After any failure it begins again. Runs on the client's event loop.
+ * CacheLease} (the proof that they are within the staleness bound). After any failure it begins
+ * again. Runs on the client's event loop.
  */
 final class CacheFeed {
 
@@ -26,9 +27,10 @@ final class CacheFeed {
     private static final long LOAD_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /**
-     * The logged reason for a reload after the watch broke. Restoring one backup twice, or a sole
-     * survivor on 0.3.0, silently reuses the revisions of lost writes. Both begin with a restart,
-     * which breaks all streams, so a broken watch is never trusted.
+     * The reason that is logged when the cache reloads because its watch broke. A broken watch is
+     * never resumed, because the cluster may have silently reused the revisions of lost writes.
+     * That happens when one backup is restored twice, or when release 0.3.0 recovers from a lost
+     * majority. Both need a restart, which breaks all watches.
      */
     private static final String INTERRUPTED = "its watch was interrupted";
 
@@ -225,7 +227,10 @@ final class CacheFeed {
             checkSize();
         }
 
-        /** Notes a broken watch. Keys are served until the lease ends or the cluster responds. */
+        /**
+         * Records that the watch broke. The cache keeps serving until its staleness bound runs out,
+         * or until the cluster responds again, which triggers a reload.
+         */
         @Override
         public void interrupted() {
             isInterrupted = true;

@@ -27,7 +27,10 @@ final class CachedKeys {
     private final NavigableMap<Bytes, KeyValue> keys = new TreeMap<>();
     private final Duration bound;
 
-    /** The lease on the cached keys. Empty until all are loaded, and after they are cleared. */
+    /**
+     * Tracks how long the cached keys stay within the staleness bound. Empty until all are loaded,
+     * and after they are cleared.
+     */
     private Optional<CacheLease> lease = Optional.empty();
 
     private Header header;

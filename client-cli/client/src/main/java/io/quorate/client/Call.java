@@ -116,8 +116,9 @@ abstract class Call<Q extends MessageLite, R> extends ClientCall.Listener<R>
     abstract void failed(KvException why);
 
     /**
-     * Marks a call that the client makes on its own, at most one at a time for each thing that it
-     * maintains. Such a call is exempt from the limit on outstanding calls.
+     * Marks this as a background call, which the client makes by itself, such as a sign-in. It is
+     * exempt from the limit on outstanding calls, because each background job makes at most one at
+     * a time.
      */
     final Call<Q, R> asBackground() {
         isBackground = true;

@@ -216,7 +216,8 @@ final class CallFactory {
                     }
                     return verb.inRing().create(leg, kind, verb, options, requests, ending);
                 };
-        // Pipelined reads wait for the route and registration too, so they overtake no write.
+        // Like writes, pipelined reads wait for the group lookup and the exactly-once registration,
+        // so that they overtake no write.
         return pipeline.isPresent()
                 ? routed(RoutingMode.KNOWN, registrations, maker, counting)
                 : routed(RoutingMode.GUESSED, Optional.empty(), maker, counting);
@@ -326,8 +327,8 @@ final class CallFactory {
     }
 
     /**
-     * Finds the number of the keyspace's group, and registers the client there if registrations are
-     * given.
+     * Finds the number of the keyspace's group. If registrations are given, also registers the
+     * client with that group for exactly-once writes.
      */
     LoopTask reach(
             RoutingMode mode, Optional<GroupRegistrations> with, Completion<Integer> reached) {
@@ -361,7 +362,10 @@ final class CallFactory {
         return core.metrics().counting(method, completion);
     }
 
-    /** Whether a call has to wait neither for its group nor for a registration. */
+    /**
+     * Whether a call can be sent at once, without a lookup of its group or an exactly-once
+     * registration.
+     */
     private boolean isDirect() {
         return options.group().orElse(0) == Groups.FIRST
                 && (registrations.isEmpty() || registrations.get().isInFirst());

@@ -42,7 +42,8 @@ final class GroupContext {
     private boolean hasEnded;
 
     /**
-     * The usual headers, encoded once for the cluster {@link #directClusterId}. Calls get copies.
+     * The headers that ask a non-leader to redirect rather than forward, encoded once for the
+     * cluster {@link #directClusterId}. Calls get copies.
      */
     private Metadata direct;
 
@@ -63,7 +64,10 @@ final class GroupContext {
         return number;
     }
 
-    /** Whether this is a quorum keyspace's ring. Its "leader" is the member that wrote last. */
+    /**
+     * Whether this is a quorum keyspace's ring. A ring has no leader, so the client treats the
+     * member that answered its last write as one.
+     */
     boolean isRing() {
         return isRing;
     }
@@ -99,7 +103,10 @@ final class GroupContext {
         return withEpoch(groupHeaders(clusterId));
     }
 
-    /** The headers of a call for the leader. They ask for a redirect, unless members forward it. */
+    /**
+     * The headers of a call for the leader. They ask a non-leader to redirect the client, or to
+     * forward the call if the client cannot reach the leader.
+     */
     Metadata leadersHeaders(long nowNanos) {
         long clusterId = routing.clusterId();
         return withEpoch(

@@ -5,23 +5,29 @@ import io.quorate.client.core.CallMachine;
 
 import java.util.Optional;
 
-/** The part of a call that goes to one group. */
+/**
+ * One leg of a call: its attempts at one group. A call that is rerouted to another group gets a new
+ * leg.
+ */
 interface GroupLeg {
 
     GroupContext group();
 
-    /** The client's registration with that group, if the call needs one. */
+    /** The client's exactly-once registration with this leg's group, if the call needs one. */
     Optional<Registration> registration();
 
-    /** The deadline of the whole call, across all its legs. */
+    /** The deadline of the whole call, across all groups that it tries. */
     long deadlineNanos();
 
-    /** The call's position in the event loop's order; equal for calls that cannot be reordered. */
+    /**
+     * A counter value that orders calls by when they began on the event loop; 0 for a call that is
+     * never rerouted, and so cannot be reordered.
+     */
     long turn();
 
     /**
-     * This leg has failed. Returns whether the call is rerouted to another group. If not, the leg
-     * notifies the caller.
+     * Reports that the call failed at this group. Returns whether it is rerouted to another group;
+     * if not, the caller must be told of the failure.
      */
     boolean reroutes(KvException why);
 
@@ -44,7 +50,10 @@ interface GroupLeg {
         };
     }
 
-    /** The only leg of a call whose group is certain. */
+    /**
+     * The only leg (the attempts at one group) of a call whose group is certain, so that it is
+     * never rerouted.
+     */
     record Only(GroupContext group, Optional<Registration> registration, long deadlineNanos)
             implements GroupLeg {
 

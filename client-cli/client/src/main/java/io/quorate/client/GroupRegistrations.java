@@ -5,9 +5,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The registrations of a client that writes exactly once: one with each group that it writes to,
- * made when it is first needed, and again after the group has forgotten it. Owned by the event
- * loop.
+ * A client's registrations for exactly-once writes: one with each group that it writes to. Each is
+ * made when first needed, and again after the group has forgotten it. Owned by the event loop.
  */
 final class GroupRegistrations {
 
@@ -36,7 +35,7 @@ final class GroupRegistrations {
         return byGroup.get(group.number()).registration();
     }
 
-    /** Records a registration that a call obtained, if it is the one with group 1. */
+    /** Remembers an exactly-once registration if it is with group 1, and ignores any other. */
     void registered(GroupContext group, Registration there) {
         if (group.number() == Groups.FIRST) inFirst = Optional.of(there);
     }

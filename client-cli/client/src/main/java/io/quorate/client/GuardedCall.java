@@ -114,7 +114,10 @@ final class GuardedCall<Q, R> extends ClientCall<Q, R> {
         }
     }
 
-    /** Fails the call. The listener is notified in a later task, as it may be in mid-step now. */
+    /**
+     * Fails the call. The listener is notified in a later task, because its own code may be running
+     * right now.
+     */
     private void fail(Throwable thrown) {
         Log.warn("An interceptor of gRPC calls threw, so the attempt fails", thrown);
         if (isOver.getAndSet(true)) return;
@@ -146,7 +149,7 @@ final class GuardedCall<Q, R> extends ClientCall<Q, R> {
         }
     }
 
-    /** The channel behind the interceptors. */
+    /** The underlying channel, which the user's interceptors wrap. */
     private final class Behind extends Channel {
 
         @Override

@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param clusterId the cluster's identity, equal on all its members
  * @param node the id of the member that answered
  * @param term the term that the member was in
- * @param epoch how often the cluster had been restored, promoted or left to a sole survivor;
+ * @param epoch the number of restores, site promotions and recoveries from a lost majority so far;
  *     revisions of different epochs cannot be compared
  * @param revision for a write, the revision that it made; for a read, the one that it reflects
  * @param level the level that a read met; empty for a write

@@ -33,7 +33,10 @@ final class KeyContextCache {
         return known == null ? KeyContext.NONE : known.context();
     }
 
-    /** The context for a delete. None if it may be outdated, so that the delete reads first. */
+    /**
+     * The causal context to send with a delete. None if the cached one may be outdated; the delete
+     * then fetches a fresh one first.
+     */
     synchronized KeyContext toDelete(String keyspace, Bytes key) {
         return shownSince.contains(new Place(keyspace, key)) ? KeyContext.NONE : of(keyspace, key);
     }

@@ -1,6 +1,6 @@
 package io.quorate.client;
 
-/** The keys that a part of a transaction, a delete or a watch applies to. */
+/** The keys that a compare, a transaction's operation, a delete or a watch applies to. */
 public sealed interface Keys {
 
     /** One key, whether it exists or not. */

@@ -207,8 +207,8 @@ public final class Keyspaces {
 
     /**
      * Changes the limits of a quorum keyspace and starts to change its ring, while it keeps
-     * serving. The change is complete when {@link #describe} shows a ring of at least this result's
-     * version, and without a target.
+     * serving. The change is complete when {@link #describe} shows a ring whose version is at least
+     * that in this result, and whose {@code target} (the pending settings) is empty.
      */
     public KeyspaceResult alter(String name, KeyspaceLimits limits, RingAlteration ring) {
         var request =

@@ -157,7 +157,8 @@ public final class KvCache implements AutoCloseable {
                         .header()
                         .flatMap(fresh -> readAtFloor(fresh, read))
                         .orElseGet(() -> read.apply(shared.client()));
-        // After a restore, a caller's session gets the server's error, and the cache's own resets.
+        // After a restore, a session that the caller supplied reads again to get the server's
+        // error. The cache's own session is reset instead.
         if (isView && session.isForeignTo(result.header())) return read.apply(session);
         session.beginAnewIfForeignTo(result.header());
         session.hasRead(result.header());
@@ -165,8 +166,9 @@ public final class KvCache implements AutoCloseable {
     }
 
     /**
-     * Reads at the oldest revision that meets both the staleness bound and the session. Reading the
-     * newest would move the session ahead of the cache again, and so cause the next miss.
+     * Reads from the cluster at the oldest revision that meets both the staleness bound and the
+     * session's guarantees. Reading the newest would move the session ahead of the cache, so its
+     * next read would miss the cache too.
      */
     private <T extends CallResult> Optional<T> readAtFloor(Header fresh, Function<Kv, T> read) {
         OptionalLong floor = session.floorOf(fresh);
@@ -189,7 +191,10 @@ public final class KvCache implements AutoCloseable {
         }
     }
 
-    /** Whether a result is empty only because it was read before its keyspace was recreated. */
+    /**
+     * Whether a result is empty only because it was read at a revision from before the keyspace was
+     * recreated.
+     */
     private boolean predatesItsKeyspace(CallResult result) {
         boolean isEmpty =
                 (result instanceof GetResult found && found.kv().isEmpty())

@@ -60,7 +60,10 @@ final class KvCall<Q extends MessageLite, R, T extends CallResult> extends Calle
         completion.succeeded(result);
     }
 
-    /** Retries a call outside its stream if its key is locked, and reports any other failure. */
+    /**
+     * If a transaction across groups has locked the key, retries as a separate call, so as not to
+     * hold up the stream. Reports any other failure.
+     */
     @Override
     public void failed(KvException why) {
         boolean waitsAlone =

@@ -577,7 +577,10 @@ public final class KvClient implements Kv, AutoCloseable {
         return CallFutures.start(future -> calls.askOne(address, method, request, reader, future));
     }
 
-    /** Returns the number of the keyspace's group, after registering there if asked to. */
+    /**
+     * Returns the number of the keyspace's group. If {@code with} is present, also registers there
+     * for exactly-once writes.
+     */
     int reach(RoutingMode mode, Optional<GroupRegistrations> with) {
         return this.<Integer>await(future -> calls.reach(mode, with, future));
     }

@@ -21,10 +21,16 @@ public final class Limits {
     /** How many operations or compares one list of a transaction may hold. */
     public static final int TXN_LIST_MAX = 128;
 
-    /** The lowest lease id reserved for per-key times to live. No grant or put may use such ids. */
+    /**
+     * The lowest id of the internal leases that implement per-key times to live. No grant or put
+     * may use an id from here up.
+     */
     public static final long OWN_LEASE_MIN = 1L << 62;
 
-    /** The longest request, in bytes: the largest change that a server takes, and its context. */
+    /**
+     * The longest request, in bytes: the largest value, plus room for its key and the request's
+     * other fields.
+     */
     static final int REQUEST_BYTES_MAX = VALUE_BYTES_MAX + 64 * 1024;
 
     private Limits() {}

@@ -154,12 +154,18 @@ final class Link {
         return false;
     }
 
-    /** Whether a request is sent at once: connected, and not stopped by the plaintext guard. */
+    /**
+     * Whether a request would be sent at once: the link is connected, and the request is not
+     * blocked for carrying a secret in plaintext.
+     */
     boolean sendsAtOnce(MethodDescriptor<?, ?> method, long nowNanos) {
         return !(guard.isPresent() && guard.get().stops(method)) && isReady(nowNanos);
     }
 
-    /** Begins to connect without a call. An unused link gives up after a few seconds. */
+    /**
+     * Begins to connect without waiting for a call. If no call uses the link, it disconnects after
+     * a few seconds.
+     */
     void connect() {
         var unused = channel.getState(true);
     }
@@ -169,7 +175,10 @@ final class Link {
         reconnector = Optional.of(its);
     }
 
-    /** Tells the reconnector of a failed attempt, after the group's routing has been notified. */
+    /**
+     * Reports a failed attempt to the {@code Reconnector}, if this link has one. Call it after the
+     * group's routing has recorded the failure.
+     */
     void failed(GroupContext group, long beganNanos, long nowNanos) {
         reconnector.ifPresent(its -> its.failed(group, beganNanos, nowNanos));
     }

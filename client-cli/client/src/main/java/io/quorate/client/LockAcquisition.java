@@ -218,8 +218,8 @@ final class LockAcquisition {
     }
 
     /**
-     * Whether the lease may be from the wrong group: group 1 grants one even if the keyspace has
-     * been recreated in another group.
+     * Whether the lock's lease may have been granted by the wrong group. A lease request names no
+     * keyspace, so group 1 grants it even if the keyspace has been recreated in another group.
      */
     private boolean isLeaseMisplaced(Throwable failure) {
         return createRevision == 0

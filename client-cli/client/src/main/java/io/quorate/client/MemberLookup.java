@@ -27,12 +27,15 @@ final class MemberLookup {
     /** The hedging delay: without a response in this time, the next connection is tried too. */
     private static final long HEDGE_NANOS = 500_000_000L;
 
-    /** The limit on reconnects until a member has answered and revealed the cluster's size. */
+    /**
+     * The initial limit on reconnects. It applies until some member answers; the limit then grows
+     * with the cluster's size.
+     */
     private static final int REDIALS_FIRST = 3;
 
     /**
-     * Attempts per cluster member to reach one member through a random load balancer. All fail with
-     * a chance of 2 percent.
+     * The limit on reconnects, as a multiple of the cluster's size. A load balancer that picks
+     * members at random misses the wanted one in all of them with a chance of 2 percent.
      */
     private static final int ROUNDS_MAX = 4;
 
@@ -119,7 +122,7 @@ final class MemberLookup {
         found.succeeded(path);
     }
 
-    /** The requests on one new connection. */
+    /** Sends the status requests that find out which member answers on one new connection. */
     private final class Probe {
         private final int number;
         private final Path path;
@@ -180,9 +183,9 @@ final class MemberLookup {
         }
 
         /**
-         * Accepts this connection if the target answered on it; older members answer themselves
-         * instead of forwarding. A connection that another lookup found meanwhile wins, because it
-         * would leak if this one replaced it.
+         * Accepts this connection if the wanted member answered on it; a member of an older release
+         * answers itself instead of forwarding. If another lookup has found a connection meanwhile,
+         * that one is kept, because replacing it would leak it.
          */
         private void end(MemberStatus status) {
             boolean hasAnother = !core.memberLinks().known(target).orElse(path).equals(path);

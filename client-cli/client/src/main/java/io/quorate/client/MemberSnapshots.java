@@ -57,7 +57,10 @@ public final class MemberSnapshots {
         return takePart(this::part);
     }
 
-    /** Like {@link #takePart}, with checksums that reveal a partial transaction in a backup. */
+    /**
+     * Like {@link #takePart}, and also returns checksums that reveal if a backup has a cross-group
+     * transaction in only some of its groups.
+     */
     public CompletableFuture<GroupSnapshot> takeWithChecksums() {
         return takePart(
                 response ->
@@ -86,7 +89,8 @@ public final class MemberSnapshots {
                         .withBackupQuorum(1)
                         .withConsistency(Consistency.session(seen, EnumSet.allOf(Guarantee.class)));
         var context = alone.inRing(System.nanoTime() + alone.timeoutNanos());
-        // Any key will do: a replica checks the session against all its data.
+        // Probe with a read of an arbitrary key: a replica checks the session's token against all
+        // its data, not only that key.
         var request = Requests.get(context, Bytes.utf8("any"));
         return client.userFuture(
                 client.requestFromMember(

@@ -18,7 +18,7 @@ public final class Observation implements AutoCloseable {
     private final ElectionListener listener;
     private final ListenerDispatcher dispatcher;
 
-    /** The latest result, until the listener receives it. It replaces an earlier one. */
+    /** The latest leader that the listener has not received yet. A newer result overwrites it. */
     private final AtomicReference<Optional<LeaderResult>> undelivered =
             new AtomicReference<>(Optional.empty());
 
@@ -95,7 +95,10 @@ public final class Observation implements AutoCloseable {
         call.begin();
     }
 
-    /** Rereads the leader if a change concerns it. While a read is in flight, any change may. */
+    /**
+     * Rereads the leader if a change concerns the leader's key. While a read is in flight, the
+     * leader is unknown, so any change counts.
+     */
     private void changed(WatchUpdate update) {
         if (isReading) isStale |= !update.isMark();
         else if (update.changes().stream().anyMatch(this::concernsLeader)) read();
@@ -108,8 +111,8 @@ public final class Observation implements AutoCloseable {
     }
 
     /**
-     * Starts over after a compaction or a restore, since a read finds the leader. Other errors end
-     * the observation.
+     * Handles the end of the watch. After a compaction or a restore it starts over, since a new
+     * read finds the leader without the lost history. Other errors end the observation.
      */
     private void watchEnded(KvException why) {
         if (!CoalescingWatch.isStateNew(why.reason()) || isOver) {

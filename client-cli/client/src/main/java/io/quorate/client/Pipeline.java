@@ -143,8 +143,8 @@ public final class Pipeline implements AutoCloseable {
     }
 
     /**
-     * Admits and sends an operation. One that exceeds the whole byte limit waits until the pipeline
-     * is empty, and is then rejected.
+     * Waits for capacity, and sends an operation. One that is larger than the pipeline's whole byte
+     * limit waits until the pipeline is empty, and is then rejected as too large.
      */
     private <T> CompletableFuture<T> submit(
             long payloadBytes, Function<Completion<T>, LoopTask> call) {

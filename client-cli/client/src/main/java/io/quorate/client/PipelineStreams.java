@@ -17,9 +17,10 @@ final class PipelineStreams {
     private boolean isClosed;
 
     /**
-     * The stream for an operation.
+     * The stream to an operation's group.
      *
-     * @throws KvException if a later operation has reached the group first
+     * @throws KvException if the operation would be out of order, because a later one has already
+     *     been routed to that group
      */
     synchronized BatchStream of(GroupLeg leg) {
         if (isClosed) throw KvException.notDone(Reason.CANCELLED, "the pipeline is closed");

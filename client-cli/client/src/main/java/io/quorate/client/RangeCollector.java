@@ -44,7 +44,10 @@ final class RangeCollector implements RangeCall.Sink {
         return bytes > Limits.GATHERED_BYTES_MAX;
     }
 
-    /** Completes the range. Checks the size again, as the range may end before its cancellation. */
+    /**
+     * Delivers the collected range. Checks the size again: a range that is too large gets
+     * cancelled, but may end before that takes effect.
+     */
     @Override
     public void ended() {
         if (isTooLarge()) {

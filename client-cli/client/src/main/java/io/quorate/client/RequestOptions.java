@@ -119,8 +119,9 @@ public final class RequestOptions {
     }
 
     /**
-     * A copy for the reads of a backup, from R replicas of a quorum keyspace. A session's token
-     * then gains just the writes that those replicas have, for {@link MemberSnapshots#holds}.
+     * A copy for a backup's reads from R replicas of a quorum keyspace. Such a read adds to the
+     * session's token exactly the writes that those replicas have. {@link MemberSnapshots#holds}
+     * can then check whether one replica has them all.
      */
     public RequestOptions withBackupQuorum(int r) {
         var unconfirmed = QuorumWire.options(QuorumOptions.DEFAULT.withR(r).withBackgroundRepair());
@@ -186,7 +187,7 @@ public final class RequestOptions {
         return keyspace;
     }
 
-    /** A context that names only the keyspace. */
+    /** A request context that names only the keyspace. */
     RequestContext place() {
         return RequestContext.newBuilder().setKeyspace(keyspace).build();
     }

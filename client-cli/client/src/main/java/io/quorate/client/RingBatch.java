@@ -75,7 +75,10 @@ final class RingBatch extends ClientCall.Listener<PipelineResponse> {
         return new Attempt<>(verb, requests);
     }
 
-    /** Sends the batch, or fails it if disconnected: waiting would outdate its timeouts. */
+    /**
+     * Sends the batch, or fails it if there is no connection: its requests say how much time is
+     * left, which would be wrong after waiting for one.
+     */
     void send() {
         if (haveAllEnded()) return;
         if (!link.isReady(System.nanoTime())) {
@@ -174,7 +177,8 @@ final class RingBatch extends ClientCall.Listener<PipelineResponse> {
         public void halfClose() {}
 
         /**
-         * Cancels the attempt. The listener is notified in a later task, as it may be in mid-step.
+         * Cancels the attempt. The listener is notified in a later task, because its own code may
+         * be running right now.
          */
         @Override
         public void cancel(String message, Throwable cause) {

@@ -63,7 +63,10 @@ final class RingCall<Q extends MessageLite, R, T extends CallResult> extends Una
                         && hasTimeForOthers(leg, options);
     }
 
-    /** Whether the call has time to join a batch, which may take half the timeout. */
+    /**
+     * Whether enough of the call's timeout is left (three quarters) to join a batch, whose response
+     * may take half the timeout.
+     */
     private static boolean hasTimeForOthers(GroupLeg leg, RequestOptions options) {
         return leg.deadlineNanos() - System.nanoTime() > options.timeoutNanos() / 4 * 3;
     }
@@ -74,7 +77,10 @@ final class RingCall<Q extends MessageLite, R, T extends CallResult> extends Una
         return requests.get();
     }
 
-    /** Batches a first attempt if possible. A retry goes alone, so others cannot fail it. */
+    /**
+     * Adds a first attempt to a batch if possible. A retry is sent alone, so that other operations
+     * in a batch cannot make it fail.
+     */
     @Override
     ClientCall<Q, R> newAttempt(Link over, Authenticator.Bearer credential, long nowNanos) {
         if (!mayShare || wasSent || batches.isPaused(nowNanos))

@@ -60,7 +60,10 @@ final class RingDelete extends CallerTask implements Completion<DeleteResult> {
         if (isCancelled) call.cancelFromOutside();
     }
 
-    /** Prefers the count from the first read, as the coordinator may not have had the value yet. */
+    /**
+     * Reports the count found by the read that preceded the delete, unless it is 0: the replica
+     * that took the delete may not have had the value yet.
+     */
     private DeleteResult counted(DeleteResult result) {
         return found == 0 ? result : new DeleteResult(result.header(), found);
     }

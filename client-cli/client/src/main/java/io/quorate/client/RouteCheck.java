@@ -5,10 +5,11 @@ import io.quorate.v1.KeyspaceRoute;
 import java.util.Optional;
 
 /**
- * Decides whether a call follows a route that a member names. A partitioned member may name the
- * route of a deleted keyspace, so the call asks other members first. If none confirms a route,
- * group 1 has no majority. The call then follows the newest route, which keeps the other groups and
- * the rings available. Owned by the event loop.
+ * Decides whether a call follows a route (the group of a keyspace) that a member reports. A
+ * partitioned member may report the route of a deleted keyspace, so the call asks other members
+ * first. If none can confirm a route, group 1, which stores the routes, has no majority. The call
+ * then follows the newest route, so that the other groups and the rings stay available. Owned by
+ * the event loop.
  */
 final class RouteCheck {
 
@@ -38,8 +39,9 @@ final class RouteCheck {
             responses = 0;
             firstNanos = nowNanos;
         }
-        // A confirmed route to an ended group may be current: group 1 confirms it until it frees
-        // the name, and older releases never mark a route as unconfirmed.
+        // A route to a deleted group is known to be stale only if it is marked unconfirmed.
+        // Otherwise it may be current: group 1 keeps the route until it frees the keyspace's name,
+        // and older releases never set the mark.
         boolean isKnownAsOld = hasEnded && route.getUnconfirmed();
         if (!isKnownAsOld && route.getGroup() > newest.map(KeyspaceRoute::getGroup).orElse(0)) {
             newest = Optional.of(route);

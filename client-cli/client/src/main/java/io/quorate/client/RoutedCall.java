@@ -35,9 +35,10 @@ final class RoutedCall<C extends LoopTask> extends CallerTask implements GroupLe
     private boolean isCancelled;
 
     /**
-     * @param registrations present if the call needs a registration
-     * @param maker may throw a {@link KvException}
-     * @param failed is called if the call fails before or between its legs
+     * @param registrations present if the call needs an exactly-once registration
+     * @param maker creates the call for one group; may throw a {@link KvException}
+     * @param failed is called if the call fails before it is sent to a group, or while it is
+     *     rerouted
      */
     RoutedCall(
             ClientContext core,
@@ -69,7 +70,8 @@ final class RoutedCall<C extends LoopTask> extends CallerTask implements GroupLe
     }
 
     /**
-     * Whether to try group 1 without a lookup. Not under load, when many calls would be refused.
+     * Whether to send the call to group 1 without looking up the keyspace's group. The client does
+     * not guess under load, when a wrong guess would get many calls refused.
      */
     private boolean triesFirstGroup() {
         return switch (mode) {
@@ -122,8 +124,9 @@ final class RoutedCall<C extends LoopTask> extends CallerTask implements GroupLe
     }
 
     /**
-     * Whether to use group 1 for a missing keyspace. Group 1's leases and history are shared, so
-     * they outlive its keyspaces. A keyspace that had its own group must not fall back there.
+     * Whether a call goes to group 1 although its keyspace no longer exists. All keyspaces of group
+     * 1 share its leases and history, which therefore outlive them. False if the keyspace had its
+     * own group.
      */
     private boolean firstGroupStandsIn(KvException why) {
         boolean isMissing =
@@ -151,7 +154,8 @@ final class RoutedCall<C extends LoopTask> extends CallerTask implements GroupLe
         if (options.group().isPresent()) return false;
         int asked = group.number();
         boolean isMissing = why.reason() == Reason.KEYSPACE_NOT_FOUND;
-        // A missing lease may mean a stale route: lease requests name no keyspace to check.
+        // "Lease not found" may mean that the keyspace has moved to another group. A lease request
+        // names no keyspace, so group 1 cannot report the move.
         boolean mayBeOld =
                 asked == Groups.FIRST
                         && mode == RoutingMode.KNOWN
@@ -164,7 +168,8 @@ final class RoutedCall<C extends LoopTask> extends CallerTask implements GroupLe
                         && core.routes().known(options.keyspace()).isEmpty();
         if (isNowhere || isCancelled || why.outcome() != Outcome.NOT_DONE) return false;
         refusals = new HashMap<>(refusals);
-        // Allow group 1 again: it named a group that has ended, and may now hold the keyspace.
+        // Let the call ask group 1 again: the group that it redirected to was deleted, and the
+        // keyspace may have been recreated in group 1.
         if (asked != Groups.FIRST) refusals.remove(Groups.FIRST);
         refusals.put(asked, why);
         group = null;
@@ -173,7 +178,10 @@ final class RoutedCall<C extends LoopTask> extends CallerTask implements GroupLe
         return true;
     }
 
-    /** Runs an action on the current leg, if there is one. May be called from any thread. */
+    /**
+     * Runs an action on the call to the current group, if there is one. May be called from any
+     * thread.
+     */
     void onCurrentLeg(Consumer<C> action) {
         core.execute(() -> call.ifPresent(action));
     }

@@ -18,7 +18,10 @@ import java.util.function.Consumer;
  */
 final class Routes {
 
-    /** The cache is cleared above this many keyspaces and groups, most of them deleted. */
+    /**
+     * The cache is cleared when it holds more keyspaces and groups than this. By then, most of them
+     * have been deleted.
+     */
     private static final int REMEMBERED_MAX = 16_384;
 
     private final ClientContext core;
@@ -59,7 +62,9 @@ final class Routes {
         return new GroupContext(core, number, first.routing().forAnotherGroup(log));
     }
 
-    /** The next {@link GroupLeg#turn}. */
+    /**
+     * The next value of the counter that orders calls by their start; see {@link GroupLeg#turn}.
+     */
     long nextTurn() {
         return ++turns;
     }
@@ -116,7 +121,10 @@ final class Routes {
         return number;
     }
 
-    /** Drops a route after a group denied holding the keyspace. Any group but 1 has then ended. */
+    /**
+     * Forgets a keyspace's cached group after that group denied holding it. Unless it is group 1,
+     * the group must have been deleted with its keyspace.
+     */
     void invalidate(String keyspace, int group) {
         if (known(keyspace).equals(Optional.of(group))) of(keyspace).invalidate();
         if (group == Groups.FIRST) return;
@@ -129,7 +137,10 @@ final class Routes {
         known(keyspace).ifPresent(group -> invalidate(keyspace, group));
     }
 
-    /** Whether a route leads to a group that has ended. No later group gets a lower number. */
+    /**
+     * Whether a route leads to a deleted group. Group numbers only grow, so a recreated keyspace's
+     * new group has a higher one.
+     */
     boolean hasEnded(KeyspaceRoute route) {
         return Wire.group(route.getGroup()) <= ofEndedGroups.getOrDefault(route.getKeyspace(), 0);
     }

@@ -7,7 +7,9 @@ enum RoutingMode {
      * or else group 1.
      */
     GUESSED,
-    /** As {@link #GUESSED}, but always tries group 1 first, which holds the keyspace directory. */
+    /**
+     * As {@link #GUESSED}, but always tries group 1 first, which holds the list of all keyspaces.
+     */
     BY_DIRECTORY,
     /**
      * The client uses the cached group, or else looks it up first. For a request that names no

@@ -192,7 +192,10 @@ public final class Session implements Kv {
         floors.updateAndGet(mine -> mine.afterWrite(made));
     }
 
-    /** Adopts a quorum keyspace's token: only the member knows a response's dependencies. */
+    /**
+     * Merges in the session token from a quorum keyspace's response. The client cannot compute it,
+     * because only the member knows which writes the response depends on.
+     */
     private void inRing(Header header) {
         if (header.level().orElse(Consistency.EVENTUAL) instanceof Consistency.InSession after) {
             floors.updateAndGet(mine -> following(mine, after.token().floors()));
@@ -200,8 +203,9 @@ public final class Session implements Kv {
     }
 
     /**
-     * Merges a response's floors into the session's. As in {@link Floors#afterRead}, an earlier
-     * epoch changes nothing, and another cluster or a later epoch begins a new session.
+     * Merges a response's floors (lower bounds for later reads) into the session's. As in {@link
+     * Floors#afterRead}, an earlier epoch changes nothing, and another cluster or a later epoch
+     * begins a new session.
      */
     private static Floors following(Floors mine, Floors answered) {
         if (answered.isNone() || answered.epoch() < mine.epoch()) return mine;
@@ -210,7 +214,10 @@ public final class Session implements Kv {
         return goesOn ? mine.join(answered) : answered;
     }
 
-    /** Makes a call for one key, and also records its context. */
+    /**
+     * Makes a call for one key, and records the causal context of its response for the key's next
+     * write.
+     */
     private <T extends CallResult> CompletableFuture<T> keyed(
             Bytes key, Consumer<T> note, BiFunction<CallFactory, Completion<T>, LoopTask> call) {
         String keyspace = client.options().keyspace();
@@ -238,7 +245,10 @@ public final class Session implements Kv {
         return CallFutures.start(future -> call.apply(now().calls, noting(noted, future)));
     }
 
-    /** Drops the floors of deleted groups, which a member prunes only from a full token. */
+    /**
+     * Drops deleted groups from the session's record, if the response's token no longer has them. A
+     * member removes them only from a token that has reached its size limit.
+     */
     private void forgetEnded(Floors sent, Header header) {
         if (sent.rings().size() + sent.groups().size() < Floors.VECTORS_MAX) return;
         if (header.level().orElse(Consistency.EVENTUAL) instanceof Consistency.InSession after) {
@@ -247,7 +257,8 @@ public final class Session implements Kv {
     }
 
     /**
-     * Raises the floors before the caller gets the result, so that its next call already uses them.
+     * Records a result in the session before the caller gets it, so that the caller's next call
+     * already reflects it.
      */
     private <T extends CallResult> Completion<T> noting(
             Consumer<T> note, Completion<? super T> then) {
@@ -333,7 +344,10 @@ public final class Session implements Kv {
         return keyed(key, this::wrote, (calls, end) -> calls.update(key, update, end));
     }
 
-    /** Puts a value. The expiry is lazy, so that an invalid time to live fails the future. */
+    /**
+     * Puts a value. The expiry is computed inside the call, so that an invalid time to live fails
+     * the future instead of throwing.
+     */
     private CompletableFuture<PutResult> put(
             Bytes key, Bytes value, KeyContext seen, Supplier<KeyExpiry> expiry) {
         return keyed(

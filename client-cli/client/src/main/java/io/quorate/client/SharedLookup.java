@@ -95,7 +95,10 @@ final class SharedLookup<T> {
         learn(response);
     }
 
-    /** Calls that joined after the request was sent ask again: its error may predate them. */
+    /**
+     * Handles a failed lookup. It is repeated for calls that began to wait after its request was
+     * sent, because the error may be outdated for them.
+     */
     private void requestFailed(List<Waiter> callers, KvException why) {
         for (Waiter each : isRetried.test(why.reason()) ? expiredWaiters() : callers) {
             each.fail(why.ofUnsent());

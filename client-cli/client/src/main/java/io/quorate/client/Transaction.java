@@ -106,8 +106,8 @@ public final class Transaction {
     }
 
     /**
-     * Whether the function's reads were consistent. If not, that may be why it threw, so it is
-     * rerun.
+     * Whether all the function's reads came from one state of the store. If not, the inconsistency
+     * may have made the function throw, so it is rerun.
      */
     private boolean hasReadOneState(RuntimeException thrown) {
         all.values().forEach(its -> its.writes().clear());

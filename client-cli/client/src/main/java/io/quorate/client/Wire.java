@@ -44,7 +44,8 @@ final class Wire {
                 switch (header.getLevel()) {
                     case LINEARIZABLE -> LINEARIZABLE;
                     case EVENTUAL -> EVENTUAL;
-                    // An empty store reports revision 0, but this level needs at least 1.
+                    // An empty store reports revision 0, but Consistency.atRevision accepts only 1
+                    // or more.
                     case AT_REVISION ->
                             Optional.of(Consistency.atRevision(Math.max(1, header.getRevision())));
                     case SESSION -> Optional.of(session(header));

@@ -33,7 +33,10 @@ import java.util.concurrent.Future;
  */
 final class Backup {
 
-    /** What to do with a state that no majority has confirmed. */
+    /**
+     * What to do with a snapshot that may lack acknowledged writes, because no majority has
+     * confirmed that it is current.
+     */
     enum Unconfirmed {
         SAVE,
         REFUSE
@@ -44,20 +47,23 @@ final class Backup {
         private static final long serialVersionUID = 1L;
     }
 
-    /** What to do with snapshots that have only parts of some transactions. */
+    /** What to do if the snapshots have a cross-group transaction in only some of its groups. */
     enum Torn {
         SAVE,
         REFUSE
     }
 
-    /** Thrown when snapshots are refused because they have only parts of some transactions. */
+    /**
+     * Thrown when snapshots are refused because they have a cross-group transaction in only some of
+     * its groups.
+     */
     static final class NotWhole extends IOException {
         private static final long serialVersionUID = 1L;
     }
 
     /**
-     * The longest pause of cross-group transactions, for each attempt. The pause must cover a
-     * member's flush of its store; the files are hashed afterwards.
+     * For each attempt at a backup, how long cross-group transactions may be paused. The pause must
+     * last while a member flushes its store for the snapshot, but not while it hashes the files.
      */
     private static final List<Duration> PAUSES =
             List.of(Duration.ofSeconds(2), Duration.ofSeconds(8), Duration.ofSeconds(30));
@@ -121,8 +127,9 @@ final class Backup {
     }
 
     /**
-     * Returns a group's snapshot when its turn to be written comes; empty if the group was deleted.
-     * If the member has lost it meanwhile, takes a new one, which must have the same transactions.
+     * Returns a group's snapshot just before it is written to the backup; empty if the group was
+     * deleted. If the member no longer has the snapshot, takes a new one, which must contain the
+     * same cross-group transactions.
      */
     private Optional<HeldSnapshot> stillHeld(int group, String keyspace, GroupSnapshots snapshots)
             throws IOException {
@@ -182,8 +189,9 @@ final class Backup {
                                                     + " and "
                                                     + tear.other()
                                                     + " differ in shared transactions");
-            // The same mismatch after a complete drain is permanent: a sole-survivor recovery has
-            // lost parts of transactions.
+            // If the same mismatch recurs although all open transactions had finished, it is
+            // permanent: a recovery from a lost majority has kept some transactions in only some of
+            // their groups.
             boolean isClusterTorn = isDrained && tears.equals(before);
             if (tears.isEmpty() || isClusterTorn) return;
             before = tears;

@@ -107,8 +107,9 @@ final class RingBackup {
         Duration forAll =
                 isOneSilent ? Collections.min(List.of(timeout, SILENT_REPLICA_TIMEOUT)) : timeout;
         return readAll(ring.replicas().size(), forAll)
-                // While the keyspace is being altered, writes made with the old W may be on fewer
-                // replicas, so no smaller read quorum is enough.
+                // Otherwise read only enough replicas to overlap every write quorum. That is unsafe
+                // while the keyspace is being altered: writes made with the old W may be on fewer
+                // replicas.
                 .or(
                         () ->
                                 ring.target().isPresent()

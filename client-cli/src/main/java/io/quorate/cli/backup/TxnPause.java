@@ -20,11 +20,15 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class TxnPause implements AutoCloseable {
 
-    /** How long to wait for open transactions. It exceeds the timeout for the groups' votes. */
+    /**
+     * How long to wait for open cross-group transactions to finish. It exceeds the timeout of their
+     * prepare phase.
+     */
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(4);
 
     /**
-     * The timeout of a pause request. A slower group has no leader, so it starts no transactions.
+     * The timeout of a request to pause a group's cross-group transactions. A group that takes
+     * longer has no leader, so it starts none anyway.
      */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(1);
 

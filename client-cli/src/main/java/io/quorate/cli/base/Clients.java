@@ -74,7 +74,8 @@ public interface Clients {
     final class Pooled implements Clients, AutoCloseable {
 
         /**
-         * The most open clients. Beyond it all are closed, as few commands name other endpoints.
+         * The most open clients. When it is exceeded, all are closed. That is rare, as most
+         * commands use the same endpoints and so share a client.
          */
         private static final int OPEN_MAX = 8;
 

@@ -214,8 +214,8 @@ public final class GlobalOptions {
                         user.filter(_ -> isTyped("--user", commands)),
                         passwordFile.filter(_ -> isTyped("--password-file", commands)),
                         keyFile.filter(_ -> isTyped("--key-file", commands)));
-        // A member prefers a password or API key to a certificate. If the command line names only a
-        // certificate, take neither from the environment or a context.
+        // If the command line names only a certificate, take no password or API key from the
+        // environment or a context: the member would use that instead of the certificate.
         boolean isByCertificate =
                 typed.equals(Login.NONE)
                         && isTyped("--tls-dir", commands)

@@ -39,8 +39,8 @@ public record Login(Optional<String> user, Optional<Path> passwordFile, Optional
     }
 
     /**
-     * Adds the environment's password file to a named context, but only for the context's own user.
-     * Other secrets in the environment are for another cluster.
+     * Adds the environment's password file to a named context's login, but only if it is for the
+     * same user. Any other secret in the environment is assumed to be for another cluster.
      */
     Login withPasswordOf(Login variables) {
         return user.isPresent() ? over(variables) : this;

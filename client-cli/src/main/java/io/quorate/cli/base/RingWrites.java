@@ -124,8 +124,8 @@ public final class RingWrites {
     }
 
     /**
-     * Changes one key, and retries after an unknown outcome. Each attempt reads first, but a
-     * counter could still count twice, so it is not retried.
+     * Changes one key, and retries after an unknown outcome, which is safe because each attempt
+     * reads first. A counter is not retried, because it could still count twice.
      */
     private boolean attempt(Bytes key, Predicate<Bytes> changes) {
         for (int attempts = 1; ; attempts++) {
@@ -144,7 +144,10 @@ public final class RingWrites {
         }
     }
 
-    /** Retries a throttled call while others succeed, since all share the user's rate limit. */
+    /**
+     * Retries a throttled call as long as other calls succeed: they all share the user's rate
+     * limit, so its turn will come.
+     */
     private <T> T call(Supplier<T> request) {
         while (true) {
             long doneBefore = callsDone.get();
@@ -205,8 +208,8 @@ public final class RingWrites {
     }
 
     /**
-     * Sets a counter by adding the difference. Reads all replicas, because only one may have the
-     * increment of an interrupted run.
+     * Sets a counter by adding the difference from its current sum. Reads all replicas, because an
+     * increment from an interrupted earlier run may have reached only one of them.
      */
     private void replaceCounter(Bytes key, long wanted) {
         BigInteger now =

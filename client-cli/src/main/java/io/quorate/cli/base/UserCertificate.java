@@ -26,7 +26,8 @@ public final class UserCertificate {
             PemFile file = PemFile.read(directory.resolve("tls.crt"));
             return !isOfNode(file.certificates().getFirst());
         } catch (IOException | CertificateParsingException _) {
-            // If the file exists, the client says what is wrong with it.
+            // Ignore an unreadable certificate here: if the file exists, the client reports the
+            // problem when it loads it.
             return false;
         }
     }

@@ -45,8 +45,8 @@ public final class KvTarget {
     }
 
     /**
-     * Makes puts in the keyspace with this index read first. It keeps siblings, which would pile up
-     * without a causal context.
+     * Makes each put in the keyspace with this index read its key first. That keyspace keeps
+     * siblings, which would pile up if puts had no causal context.
      */
     public void readBeforePuts(int keyspace) {
         withSiblings.set(keyspace);

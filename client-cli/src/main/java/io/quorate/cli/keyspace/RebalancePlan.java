@@ -42,8 +42,8 @@ final class RebalancePlan {
                                 replicas.forEach(
                                         member -> plan.copies.merge(member, 1, Integer::sum)));
         while (plan.moveOne(placed.values(), true) || plan.moveOne(placed.values(), false)) {
-            // The loop ends, since each move improves the balance of the zones, or else of the
-            // members.
+            // The loop ends, since each move improves the spread over the zones or, without harming
+            // that, the balance between the members.
         }
         return placed.entrySet().stream()
                 .map(
@@ -85,7 +85,10 @@ final class RebalancePlan {
         return false;
     }
 
-    /** How many replicas, beside the one that moves, are in the zone of a member. */
+    /**
+     * How many of a keyspace's replicas, not counting {@code moved}, are in the same zone as {@code
+     * member}.
+     */
     private long neighbours(SortedSet<String> replicas, String moved, String member) {
         return replicas.stream()
                 .filter(other -> !other.equals(moved) && zones.get(other).equals(zones.get(member)))

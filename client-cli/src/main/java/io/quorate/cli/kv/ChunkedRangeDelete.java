@@ -32,7 +32,10 @@ final class ChunkedRangeDelete {
         return count.get();
     }
 
-    /** Deletes the whole range, and returns the response of the last part with the count of all. */
+    /**
+     * Deletes the whole range, and returns the last chunk's response with the total count of
+     * deleted keys.
+     */
     DeleteResult run() {
         while (true) {
             Bytes next = next();
@@ -49,7 +52,7 @@ final class ChunkedRangeDelete {
         }
     }
 
-    /** The first key after the next part, or the end of the range. */
+    /** The first key after the next chunk, or the end of the range. */
     private Bytes next() {
         var query = RangeQuery.between(start, end).keysOnly().limitedTo(keys + 1L);
         var found = store.range(query).kvs();

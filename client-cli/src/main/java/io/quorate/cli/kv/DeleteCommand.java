@@ -157,7 +157,8 @@ public final class DeleteCommand extends WriteCommand {
     }
 
     /**
-     * @param deletes performs the deletes, and returns the header of a read
+     * @param deletes performs the deletes, and returns the response header of a read, for the
+     *     command's report
      */
     private int deleteInRing(
             Kv store,
@@ -193,7 +194,8 @@ public final class DeleteCommand extends WriteCommand {
     }
 
     private int report(Keys unwanted, DeleteResult result, Streams streams) throws IOException {
-        // With --seen, always report success: the replica may not have received those values yet.
+        // With --seen (a causal context), always report the key as deleted. The replica that
+        // answered may have found nothing only because the values have not reached it yet.
         boolean isDeleted = result.deleted() || seen.context().isPresent();
         if (wantsJson()) {
             var json = new Json().object().field("deleted", isDeleted);

@@ -122,7 +122,8 @@ public final class GetCommand extends KvCommand {
     }
 
     /**
-     * Whether the values are a set's elements, not a conflict. A set's response lists no writes.
+     * Whether the values are a set's elements rather than conflicting siblings. The sign is that a
+     * response for a set lists no write ids.
      */
     private static boolean isSet(Siblings found) {
         return found.header().quorum().filter(receipt -> receipt.writes().isEmpty()).isPresent();

@@ -76,7 +76,8 @@ public final class IncrCommand extends WriteCommand {
     protected int run(Kv store, Streams streams) throws IOException {
         long deadline = System.nanoTime() + globals().timeout().toNanos();
         do {
-            // A stale read in a session only costs an attempt, because the compare fails.
+            // In a session this read may be stale. That only costs a retry, because the
+            // compare-and-set then fails.
             Optional<GetResult> read = readUnlessInRing(store);
             if (read.isEmpty()) {
                 UpdateResult counted = store.update(bytes(key), new Update.Increment(addend));

@@ -40,7 +40,10 @@ public abstract class KvCommand extends KeyspaceScopedCommand {
         return client;
     }
 
-    /** The running command's client outside the session, for calls that a session lacks. */
+    /**
+     * The command's client, without its session, for operations that {@code Session} does not
+     * offer.
+     */
     final KvClient client() {
         return client;
     }

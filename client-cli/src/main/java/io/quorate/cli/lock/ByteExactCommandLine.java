@@ -17,8 +17,8 @@ final class ByteExactCommandLine {
     private static final String CHARSET_PROPERTY = "native.encoding";
 
     /**
-     * A shell script that decodes each argument from octal escapes, and execs the command. The x
-     * keeps sh from dropping newlines at the end of an argument.
+     * A shell script that decodes each argument from octal escapes, and execs the command. It
+     * appends an x to each argument while decoding, so that sh does not drop trailing newlines.
      */
     private static final String SCRIPT =
             "for QUORATE_WORD do shift; QUORATE_WORD=$(printf %bx \"$QUORATE_WORD\");"

@@ -74,8 +74,8 @@ public final class CompactCommand extends KeyspaceScopedCommand {
     }
 
     /**
-     * The client for group 1. A compaction cannot be undone, so a keyspace from the environment or
-     * a context that is in another group is a usage error.
+     * The client for group 1. It is a usage error if the environment or a context names a keyspace
+     * of another group: the user may mean that group, and a compaction cannot be undone.
      */
     private KvClient inFirstGroup(KvClient client) {
         String keyspace = globals().keyspace();

@@ -63,7 +63,8 @@ public final class DigestCommand extends KeyspaceScopedCommand {
                                         each -> WORST_FIRST.indexOf(each.verdict())))
                         .toList();
         boolean allMatch = groups.stream().allMatch(each -> each.verdict() == Verdict.ALIKE);
-        // Fail for a group that did not answer, unless that would hide a difference in another.
+        // Throw the error of any group that did not answer, but only if the other groups' digests
+        // all match: a mismatch must be reported instead.
         if (allMatch) asked.forEach(Futures::await);
         if (wantsJson()) streams.line(json(groups));
         else print(groups, streams);

@@ -54,8 +54,9 @@ final class JoinCommandLine {
     }
 
     /**
-     * The {@code --site} flag; empty if the members name no sites. Without it the node would be a
-     * site of its own, whose loss stops a cluster that has a standby timeout.
+     * The {@code --site} flag; empty if the members name no sites. Without the flag, the node would
+     * form a site of its own. If the cluster has a standby timeout, losing that one node would then
+     * stop the cluster.
      */
     static String siteFlag(List<Standby.Site> sites, Predicate<Standby.Site> isOfNode) {
         if (sites.isEmpty()) return "";

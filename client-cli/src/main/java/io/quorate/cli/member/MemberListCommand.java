@@ -69,7 +69,8 @@ final class MemberListCommand extends Subcommand {
             return ExitCode.DONE;
         }
         Table table = table(view);
-        // Omit LIVENESS for scripts, which expect the peer address in the last column.
+        // Unless asked for, omit the LIVENESS column when the output is not a terminal: scripts
+        // expect the peer address in the last column.
         if (!showsLiveness && !streams.outIsTerminal()) table.dropLastColumn();
         table.print(streams);
         MemberWriteQuorumCommand.print(view.best().writeQuorum(), streams);

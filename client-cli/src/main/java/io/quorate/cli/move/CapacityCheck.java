@@ -16,8 +16,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Checks in a dry run whether all keys fit the keyspace's limits. A key may replace another, so the
- * exact answer takes memory for each key. It is needed only if the plain sums exceed a limit.
+ * Checks in an import's dry run whether all keys fit the keyspace's limits. An imported key may
+ * overwrite an existing one, so the exact check takes memory for each key. It is needed only if the
+ * existing and imported keys, simply added up, exceed a limit.
  */
 final class CapacityCheck {
 

@@ -122,7 +122,10 @@ public final class Import {
         return warnings;
     }
 
-    /** Reads what earlier runs have stored, so that later lines of those sets only add to them. */
+    /**
+     * Rereads the source entries that earlier runs have stored, to find the sets that they began.
+     * Later lines for those sets must add to them, not replace them.
+     */
     private void recallSets(Source source, ImportBatcher batches) throws IOException {
         var left = new AtomicLong(stats.position(revision).entries());
         if (left.get() == 0) return;
@@ -183,7 +186,8 @@ public final class Import {
     private Optional<String> skipRevisions(KvClient client, long ofSource) {
         if (ofSource == 0 || policy.keyspace().ring().isPresent()) return Optional.empty();
         try {
-            // Skip to twice etcd's revision, since etcd may take writes to other keys for a while.
+            // Skip to twice etcd's revision as a safety margin: etcd may go on taking writes to
+            // other keys for a while, so its clients may see higher revisions.
             client.history()
                     .skipTo(Math.max(ofSource + 1, Math.min(2 * ofSource, SKIPPED_REVISION_MAX)));
             return Optional.empty();

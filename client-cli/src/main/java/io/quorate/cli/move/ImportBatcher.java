@@ -39,13 +39,17 @@ final class ImportBatcher {
     private final List<Entry> waiting = new ArrayList<>();
     private final Set<Bytes> waitingKeys = new HashSet<>();
 
-    /** The sets that this import has replaced. Later lines for these keys only add elements. */
+    /**
+     * The keys of the sets whose old content this import has already replaced. Later lines for
+     * these keys only add elements.
+     */
     private final Set<Bytes> begunSets = new HashSet<>();
 
     private long waitingBytes;
 
     /**
-     * Opens an exactly-once session, so that a transaction with a lost response can be retried.
+     * Registers the client for exactly-once writes, so that a transaction with a lost response can
+     * be retried.
      *
      * @param settled receives the outcome of each entry, in order, once that is certain
      */

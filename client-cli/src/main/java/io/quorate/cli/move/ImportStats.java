@@ -18,7 +18,10 @@ import java.util.Map;
 /** What became of the entries that an import has dealt with, in all its runs. */
 public final class ImportStats {
 
-    /** The checkpoint's field for the last stored key without a TTL; its value is empty if none. */
+    /**
+     * The checkpoint's field for the last stored key without a TTL; empty if there is none. A
+     * resumed import checks that this key still exists, to detect a wiped cluster.
+     */
     static final String WITNESS = "witness";
 
     private final Map<KeyOutcome, Long> counts = new EnumMap<>(KeyOutcome.class);
@@ -75,7 +78,10 @@ public final class ImportStats {
         witness = saved.base64(WITNESS);
     }
 
-    /** Whether an outcome came with quorum keyspaces, so that older checkpoints lack its count. */
+    /**
+     * Whether this outcome was introduced together with quorum keyspaces, so that checkpoints of
+     * older releases have no count for it.
+     */
     private static boolean isOfRings(KeyOutcome outcome) {
         return outcome == KeyOutcome.SEVERAL_VALUES || outcome == KeyOutcome.NOT_A_COUNTER;
     }

@@ -105,8 +105,9 @@ abstract class MoveCommand extends Subcommand {
         }
 
         /**
-         * Maps an unknown outcome to UNREACHABLE. It comes from a lease's TTL request, which goes
-         * through the log but changes nothing.
+         * The exit code of a failure. An unknown outcome becomes UNREACHABLE, because it comes from
+         * asking for a lease's TTL: that request goes through the log like a write, but changes
+         * nothing.
          */
         private static int exitCode(KvException why) {
             return why.outcome() == Outcome.NOT_DONE

@@ -102,9 +102,9 @@ final class Rewind {
     }
 
     /**
-     * Reads all differences before the first write, because its own writes may cause the earlier
-     * revision to be compacted. Changes that free space come first, so that a keyspace at its limit
-     * can be rewound.
+     * Reads all differences before the first write, because the rewind's own writes may trigger a
+     * compaction of the revision that it restores. Changes that free space come first, so that a
+     * keyspace at its limit can be rewound.
      */
     void run(Path temporaryDirectory) throws IOException {
         if (isDry) {

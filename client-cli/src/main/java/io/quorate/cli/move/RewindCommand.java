@@ -66,7 +66,8 @@ public final class RewindCommand extends MoveCommand {
                     "UNSUPPORTED", "a quorum keyspace has no history: restore a backup", streams);
             return ExitCode.NOT_FOUND_OR_REFUSED;
         }
-        // Only group 1 can have revisions from before the keyspace; other groups start with it.
+        // Refuse a revision from before the keyspace was created. Only group 1 has such revisions;
+        // any other group is created together with its keyspace.
         if (keyspace.group() == Groups.FIRST && revision < keyspace.createdRevision()) {
             String why = "the keyspace was created at revision " + keyspace.createdRevision();
             printError("KEYSPACE_NOT_FOUND", why + "; nothing was changed", streams);

@@ -110,7 +110,8 @@ public final class ErrorMessages {
     }
 
     /**
-     * The reason's name for scripts. An unknown reason keeps its released name, PROTOCOL_BROKEN.
+     * The reason's name for scripts. A reason that this client does not know is named
+     * PROTOCOL_BROKEN, as in earlier releases.
      */
     public static String reasonName(Reason reason) {
         return reason == Reason.OTHER ? Reason.PROTOCOL_BROKEN.name() : reason.name();
@@ -212,8 +213,8 @@ public final class ErrorMessages {
     }
 
     /**
-     * What to check after an unknown outcome. For a key no read is advised, since the write may
-     * still take effect later.
+     * Advises what to check after an unknown outcome. After a write of a key it does not advise a
+     * read, since the write may still take effect after that read.
      */
     private static String adviceAfterUnknown(String verb) {
         String again = " before you try again";

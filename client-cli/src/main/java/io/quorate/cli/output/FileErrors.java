@@ -30,7 +30,8 @@ public final class FileErrors {
     }
 
     /**
-     * Fails early for a directory. Java would open it, and then fail without naming it.
+     * Fails early if the path is a directory. Java would open it, and fail only later, with a
+     * message that omits the path.
      *
      * @throws IOException if the path is a directory
      */

@@ -128,7 +128,9 @@ public final class Json {
         return end();
     }
 
-    /** Writes the field {@code group}, unless the number is 1. */
+    /**
+     * Writes the group's number as the field {@code group}. Group 1, the default, gets no field.
+     */
     public Json group(int number) {
         return number == Groups.FIRST ? this : field("group", number);
     }
@@ -163,7 +165,8 @@ public final class Json {
     }
 
     /**
-     * The JSON text. Escapes lone surrogates, which have no UTF-8 form and which Jackson leaves.
+     * The JSON text. Escapes lone surrogates, which have no UTF-8 form and which Jackson does not
+     * escape.
      */
     @Override
     public String toString() {

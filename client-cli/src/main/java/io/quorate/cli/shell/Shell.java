@@ -46,7 +46,8 @@ public final class Shell {
     private final OnFailure onFailure;
 
     /**
-     * @param defaults for the options of each command, by the names of their environment variables
+     * @param defaults default values for every command's options, keyed by the option's environment
+     *     variable
      */
     Shell(
             Runner runner,

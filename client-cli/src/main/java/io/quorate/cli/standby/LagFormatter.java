@@ -16,7 +16,7 @@ final class LagFormatter {
         return String.format(Locale.ROOT, "%.1fs", Math.ceilDiv(lag.toMillis(), 100) / 10.0);
     }
 
-    /** Adds a list. A lag that is not known has no field {@code lag_ms}. */
+    /** Adds the lags to the JSON as a list. A lag that is not known has no field {@code lag_ms}. */
     static Json json(Json json, List<Standby.Lag> lags) {
         json.list("lags");
         for (Standby.Lag lag : lags) {

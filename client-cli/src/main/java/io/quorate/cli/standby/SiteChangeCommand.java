@@ -37,7 +37,8 @@ abstract class SiteChangeCommand extends Subcommand {
                 Standby.Status status = ask.get();
                 if (status.header().epoch() >= epoch && serves(status)) return Optional.of(status);
             } catch (KvException why) {
-                // Other errors are temporary: members restart, and refuse tokens of the old epoch.
+                // Keep polling after any other error: during the change, members restart and refuse
+                // tokens of the old epoch.
                 if (why.reason() == Reason.PERMISSION_DENIED) throw why;
             }
             LockSupport.parkNanos(POLL_NANOS);

@@ -126,8 +126,9 @@ final class StandbyPromoteCommand extends SiteChangeCommand {
     }
 
     /**
-     * The member that coordinates the promotion: a live one of the site, preferably the one that
-     * answered. If there is none, the one that answered, which then refuses a wrong site.
+     * Picks the member that coordinates the promotion: a live member of the site, preferably the
+     * one that reported the status. If the site has none, picks the reporting member anyway, which
+     * then refuses a wrong site.
      */
     private Standby.Member coordinator(Standby.Status status) {
         String asked = status.header().node();

@@ -104,7 +104,10 @@ public record ClusterHealth(boolean serves, String leader, List<String> problems
                 .toList();
     }
 
-    /** Why a member gave no status. A lost disk has no reason code, so the message is matched. */
+    /**
+     * Why a member gave no status. The error for a lost disk has no reason code, so it is
+     * recognized by its message.
+     */
     private static String whyNoStatus(String id, MemberStatuses cluster) {
         for (MemberStatuses.Row row : cluster.rows()) {
             if (row.failure().isEmpty() || !cluster.nameOf(row).equals(Optional.of(id))) continue;

@@ -133,7 +133,10 @@ public record MemberStatuses(List<Row> rows) {
         return named.values();
     }
 
-    /** Whether this is a default endpoint that is down and that no member names. */
+    /**
+     * Whether the row is a default endpoint that is down and that no member lists as a member's
+     * address.
+     */
     private boolean isNoMember(Row one) {
         return one.status().isEmpty() && nameOf(one).isEmpty();
     }

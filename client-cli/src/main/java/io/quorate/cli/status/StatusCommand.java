@@ -42,8 +42,9 @@ import java.util.StringJoiner;
 public final class StatusCommand extends Subcommand {
 
     /**
-     * The cap on the field {@code cluster_version}, since scripts wait for exactly this value
-     * before they create groups. {@code feature_level} has the real version.
+     * The highest value printed in the JSON field {@code cluster_version}, since scripts wait for
+     * exactly this value before they create groups. The field {@code feature_level} has the real
+     * version.
      */
     private static final int VERSION_WITH_GROUPS = 3;
 

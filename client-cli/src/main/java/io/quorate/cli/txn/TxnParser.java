@@ -52,7 +52,8 @@ final class TxnParser {
     }
 
     /**
-     * Reads parts that each begin with {@code in KEYSPACE:}. Empty if the text has no such part.
+     * Parses a transaction across keyspaces, in which each keyspace's section begins with {@code in
+     * KEYSPACE:}. Empty if the text has no such section.
      */
     static Optional<MultiTxn> readParts(String text) throws SyntaxException {
         List<TxnTokenizer.Statement> statements = TxnTokenizer.statements(text);

@@ -46,7 +46,10 @@ final class TxnRangeParser {
         return RangeOptions.sorted(whole.limitedTo(limit), by, order);
     }
 
-    /** Reads an option and its value. The two words of the bounds must still follow. */
+    /**
+     * Reads an option and its value, and returns whether there was one. The last two words of the
+     * statement are never an option: they are the range's bounds.
+     */
     private boolean takesOption() throws TxnParser.SyntaxException {
         if (statement.size() - at < 4) return false;
         switch (statement.word(at)) {
@@ -61,7 +64,7 @@ final class TxnRangeParser {
         return true;
     }
 
-    /** The choice that the value of the current option names. */
+    /** The enum constant that the current option's value names. */
     private <E extends Enum<E>> E oneOf(E[] choices) throws TxnParser.SyntaxException {
         String word = statement.word(at + 1);
         List<String> names = Stream.of(choices).map(Enum::name).toList();

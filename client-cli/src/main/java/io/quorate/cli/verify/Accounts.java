@@ -59,8 +59,8 @@ public record Accounts(List<String> keyspaces, String prefix, int each) {
     }
 
     /**
-     * Moves an amount from one account to accounts in some other keyspaces, one in each. Returns
-     * how often the transaction ran.
+     * Moves an amount from one account to {@code receivers} accounts, each in a different keyspace.
+     * Returns how many attempts the transaction took.
      */
     public int transfer(Kv store, int receivers, RandomGenerator random) {
         List<String> order = new ArrayList<>(keyspaces);

@@ -30,7 +30,8 @@ final class BurstClient {
     static final String ONCE = "once/";
 
     /**
-     * The operations per burst. It is small, as the linearizability search may try every subset.
+     * The number of operations per burst. It is small, because they are concurrent, and the
+     * linearizability checker may try every subset of them.
      */
     static final int SIZE = 8;
 

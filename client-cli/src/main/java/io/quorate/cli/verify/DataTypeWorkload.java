@@ -53,7 +53,8 @@ public final class DataTypeWorkload {
     }
 
     /**
-     * Makes one call. All callers share a key, and move on once its unique increments are used up.
+     * Makes one call. All callers use the same key. Each increment of a key has a distinct amount,
+     * and once the amounts are used up, the callers move to a new key.
      *
      * @param replicas the R and the W of the store's calls
      * @throws KvException if it failed

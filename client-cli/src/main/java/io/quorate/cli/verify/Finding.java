@@ -39,7 +39,8 @@ public record Finding(String checker, Verdict verdict) {
         List<Finding> findings = new ArrayList<>();
         Verdict byRevisions = RevisionOrder.check(history);
         if (model.includesLinearizability()) {
-            // Use the revisions to narrow the search only if they passed their own check.
+            // Use the revisions to narrow the linearizability search only if the revision order
+            // check passed.
             Verdict verdict =
                     byRevisions.holds()
                             ? Linearizability.check(history, stepsMax, RevisionOrder::places)

@@ -23,12 +23,15 @@ final class ListNames {
         return appends.length();
     }
 
-    /** The name of the list to read in one of the slots that are in use at once. */
+    /**
+     * The name of the current list at an index. Several lists are in use at once, one at each
+     * index.
+     */
     String current(int place) {
         return name(place, appends.get(place) / APPENDS_MAX);
     }
 
-    /** Counts an append in a slot, and returns the name of the list to append to. */
+    /** Counts an append to the current list at an index, and returns the name of that list. */
     String appending(int place) {
         return name(place, appends.getAndIncrement(place) / APPENDS_MAX);
     }

@@ -93,7 +93,8 @@ final class ListTransactions {
             try {
                 seenAt = read(kv);
             } catch (KvException _) {
-                // A read changes nothing, even if its outcome is unknown.
+                // Give up: so far the transaction has only read, so it has no effect even if the
+                // read's outcome is unknown.
                 isGivenUp = true;
                 return Optional.empty();
             }

@@ -41,7 +41,7 @@ final class MemberClients implements AutoCloseable {
 
         private volatile KvClient client;
 
-        /** The member that answered the client first; empty until one has. */
+        /** The id of the member that gave this client its first response; empty until then. */
         private String node;
 
         private Member(KvClient.Builder opener, long nowNanos) {
@@ -57,8 +57,9 @@ final class MemberClients implements AutoCloseable {
         }
 
         /**
-         * Replaces a client that has failed over to another member, because it would never come
-         * back. A new client knows no other member until this one has answered it.
+         * Replaces the client if it has failed over to another member, because it would never
+         * return to its own. A new client cannot fail over before its own member has answered it,
+         * as it knows no other address.
          *
          * @param asked what {@link #client} returned
          */

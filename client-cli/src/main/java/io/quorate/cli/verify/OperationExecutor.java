@@ -86,7 +86,8 @@ final class OperationExecutor {
     }
 
     /**
-     * Decodes a value. No run stores invalid UTF-8, so that gets a name that the checkers reject.
+     * Decodes a value as UTF-8. No run writes invalid UTF-8, so such a value becomes a placeholder
+     * text that the checkers reject.
      */
     static String text(Bytes bytes) {
         return bytes.text().orElseGet(() -> "bytes-" + bytes.toString().replace(' ', '-'));

@@ -73,7 +73,7 @@ final class OperationGenerator {
         throw new AssertionError("the weights add up to " + weights);
     }
 
-    /** A random number below a bound, for other choices. */
+    /** A random number below a bound, for the caller's own random choices. */
     int below(int bound) {
         return random.nextInt(bound);
     }

@@ -17,7 +17,10 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class OverloadGenerator implements AutoCloseable {
 
-    /** The concurrent writers. They send 72 MiB at once, over twice a leader's unapplied limit. */
+    /**
+     * The number of concurrent writers. Together they send 72 MiB at once, over twice a leader's
+     * limit on writes that are not yet applied.
+     */
     private static final int WRITERS = 96;
 
     private static final Bytes PADDING = Bytes.wrap(new byte[768 << 10]);

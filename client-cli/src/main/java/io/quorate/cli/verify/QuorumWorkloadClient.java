@@ -49,7 +49,10 @@ final class QuorumWorkloadClient {
         this.history = history;
     }
 
-    /** Some values of a key, and the context that replaces them. */
+    /**
+     * The values of a key that this client knows, and the causal context with which a write
+     * replaces them.
+     */
     private record Known(String key, List<String> values, KeyContext context) {}
 
     /**

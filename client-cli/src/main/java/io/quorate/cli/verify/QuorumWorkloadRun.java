@@ -193,8 +193,8 @@ public final class QuorumWorkloadRun extends OneRoundRun {
     }
 
     /**
-     * A client that reads only at its member: an eventual read has R=1, and unlike others does not
-     * go to the member that wrote last.
+     * A client that reads only at the member it is connected to. It uses eventual reads, which have
+     * R=1 and, unlike other reads, are not sent to the member that took the last write.
      */
     private static KvClient atItsEndpoint(KvClient member) {
         return member.with(member.options().withConsistency(Consistency.EVENTUAL));

@@ -234,7 +234,8 @@ public final class VerifyCommand extends KeyspaceScopedCommand {
         for (String address : rounds.unread()) {
             streams.err().println("kvctl verify: " + address + " did not answer the last reads.");
         }
-        // A broken guarantee matters more than a round that could not begin.
+        // Throw the error of a round that could not begin, unless a guarantee was violated, which
+        // matters more.
         if (code != ExitCode.VIOLATED) last.forEach(Futures::await);
         return code;
     }

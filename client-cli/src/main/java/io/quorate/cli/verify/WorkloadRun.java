@@ -31,8 +31,9 @@ public final class WorkloadRun {
     public static final int OPERATIONS_MAX = 400_000;
 
     /**
-     * A run also ends when its range reads have covered this many keys per allowed operation. A key
-     * takes about 300 bytes in the history and the search, and half of that if it is absent.
+     * A run also ends once its range reads have covered this many keys times its limit on
+     * operations. This bounds memory: a key takes about 300 bytes in the history and the checker,
+     * and half of that if it is absent.
      */
     private static final long PAIRS_PER_OPERATION = 4;
 
@@ -215,7 +216,10 @@ public final class WorkloadRun {
         }
     }
 
-    /** The scenarios that a client cycles through between requests, from a different start each. */
+    /**
+     * The scenarios (bursts and locking) that a client cycles through between its single requests.
+     * Each client starts at a different one.
+     */
     private List<Runnable> scenarios(int number, OperationExecutor executor) {
         int firstNumber = settings.clients() + 1 + number * BurstClient.SIZE;
         var bursts = new BurstClient(firstNumber, client, executor, recorder, settings.load());

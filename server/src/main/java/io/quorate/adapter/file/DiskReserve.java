@@ -21,8 +21,8 @@ import java.util.function.LongSupplier;
 public final class DiskReserve {
 
     /**
-     * The space that has to be left, in bytes: enough for several flushes and a compaction in
-     * between.
+     * The free space to keep in reserve, in bytes: enough for several flushes and a compaction
+     * between them.
      */
     public static final long BYTES = 128L << 20;
 

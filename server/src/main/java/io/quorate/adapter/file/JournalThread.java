@@ -19,8 +19,9 @@ import java.util.concurrent.locks.LockSupport;
  * ends form the next batch, so batches grow with the load (group commit). Thread-safe. The
  * consensus engines' flow control bounds the queue.
  *
- * <p>Between batches it serves one fetch and releases old entries. While there is no space for a
- * batch, it does only those two things, until a new segment is preallocated.
+ * <p>Between batches it serves one fetch (a read of stored entries) and releases old entries. While
+ * there is no space for a batch, it does only those two things, until a new segment is
+ * preallocated.
  */
 public final class JournalThread implements AutoCloseable {
 
@@ -108,7 +109,10 @@ public final class JournalThread implements AutoCloseable {
         for (Request next = queue.poll(); next != null; next = queue.poll()) work.take(next);
     }
 
-    /** Writes at most one batch and serves at most one fetch. Returns false if idle. */
+    /**
+     * Writes at most one batch and serves at most one read of stored entries. Returns false if
+     * idle.
+     */
     private boolean turn() throws IOException, JournalCorruptException {
         preallocator.fault().ifPresent(JournalThread::fail);
         work.pollPreallocator();

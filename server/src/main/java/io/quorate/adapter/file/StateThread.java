@@ -86,8 +86,8 @@ public final class StateThread implements StateWorker.TaskRunner {
                     try {
                         piece.run();
                     } catch (RejectedExecutionException rejected) {
-                        // A rejection is expected during shutdown: the result's receiver may be
-                        // gone.
+                        // During shutdown, the executor that receives the task's result may have
+                        // stopped, so a rejection is not fatal.
                         if (!isStopping) fatal.accept(rejected);
                     } catch (IOException | RuntimeException | Error broken) {
                         fatal.accept(broken);

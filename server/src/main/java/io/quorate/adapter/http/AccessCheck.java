@@ -23,7 +23,7 @@ final class AccessCheck {
     private final Executor thread;
 
     /**
-     * @param thread the server's thread, on which the returned stages complete
+     * @param thread the server's thread, on which the returned futures complete
      */
     AccessCheck(Authority authority, Executor thread) {
         this.authority = authority;

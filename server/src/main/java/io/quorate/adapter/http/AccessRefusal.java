@@ -26,7 +26,7 @@ public final class AccessRefusal extends RuntimeException {
         this.kind = kind;
     }
 
-    /** The refusal that caused a stage's failure; empty if it had another cause. */
+    /** The refusal that caused a future's failure; empty if it had another cause. */
     static Optional<AccessRefusal> in(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         return cause instanceof AccessRefusal refusal ? Optional.of(refusal) : Optional.empty();

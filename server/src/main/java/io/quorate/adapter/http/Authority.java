@@ -4,8 +4,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Authenticates and authorizes HTTP callers. It is called on the HTTP server's only thread, so it
- * must not block. Results may come on any thread. A refused stage fails with an {@link
- * AccessRefusal}.
+ * must not block. Results may come on any thread. A refusal fails the returned future with an
+ * {@link AccessRefusal}.
  */
 public interface Authority {
 

@@ -21,7 +21,10 @@ public interface Console {
     /** Whether the page may change keys. */
     boolean allowsChanges();
 
-    /** Changes a key. A failed write is an outcome; the stage fails only if access is refused. */
+    /**
+     * Changes a key. A failed write is returned as an outcome; the future fails only if access is
+     * refused.
+     */
     CompletionStage<Outcome> change(Optional<Visitor> visitor, Change change);
 
     /** The consistency level of a read. */

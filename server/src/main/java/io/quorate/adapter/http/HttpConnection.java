@@ -44,8 +44,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private boolean isEncrypted;
 
     /**
-     * The number of the current exchange. A late response uses it to detect that its own exchange
-     * is over.
+     * The number of the current request. A late response compares its own number with it, to detect
+     * that its request is over.
      */
     private long exchange;
 

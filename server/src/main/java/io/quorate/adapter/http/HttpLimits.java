@@ -27,7 +27,10 @@ public record HttpLimits(int connectionsMax, Duration probeWait, Duration client
     /** The timeout of a console request; longer than the console's own calls to the cluster. */
     static final Duration CONSOLE_WAIT = Duration.ofSeconds(10);
 
-    /** The limits for this many connections. Orchestrators wait one second for probes. */
+    /**
+     * The default limits, with this many connections. Probes time out after one second, as they do
+     * in orchestrators.
+     */
     public static HttpLimits of(int connectionsMax) {
         return new HttpLimits(connectionsMax, Duration.ofSeconds(1), Duration.ofSeconds(30));
     }

@@ -56,7 +56,8 @@ public final class NodeLoop implements Mailboxes {
      * Creates a loop whose clock is the time since the machine booted.
      *
      * @param requestsMax how many client requests may be queued or in flight
-     * @param turnTook called with the duration of each turn, in nanoseconds
+     * @param turnTook called with the duration of each turn (a replica's round of handling its
+     *     queued inputs), in nanoseconds
      * @param fatal called with anything that a turn throws; it must stop the node
      */
     public NodeLoop(
@@ -195,8 +196,8 @@ public final class NodeLoop implements Mailboxes {
         pauses.running(now);
         afterPass.accept(now);
         if (now - begun >= LONG_PASS_NANOS && !loop.isShuttingDown()) {
-            // Use a timer: Netty drains its task queue before I/O, and responses can keep refilling
-            // it.
+            // Schedule the next pass by timer, so that sockets are served first. Netty runs all
+            // queued tasks before I/O, and responses can keep refilling that queue.
             dueNanos = now;
             var _ = loop.schedule(() -> guard(this::pass), 0, TimeUnit.NANOSECONDS);
             return;

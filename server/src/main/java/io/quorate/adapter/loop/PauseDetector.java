@@ -18,7 +18,10 @@ final class PauseDetector {
     /** The time between two ticks. The loop reads its sockets at least once in it. */
     static final long TICK_NANOS = 30_000_000;
 
-    /** The number of ticks after a pause by which the sockets' backlog has been read. */
+    /**
+     * For how many ticks a pause counts as recent. By then the loop has read the data that piled up
+     * in its sockets.
+     */
     static final int BACKLOG_TICKS = 16;
 
     private record Pause(long nanos, long overAtTick) {}

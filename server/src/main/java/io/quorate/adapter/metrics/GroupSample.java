@@ -17,7 +17,10 @@ public record GroupSample(
         long storeBytes,
         DigestMetrics.OfGroup digests) {
 
-    /** The lag above which a group counts as lagging. A busy, healthy one has about this much. */
+    /**
+     * The lag above which a group counts as lagging. A busy, healthy group has about this many
+     * entries in flight.
+     */
     private static final long LAG_ENTRIES_MAX = 1_000;
 
     /** The health of a group, ordered from worst to best. */
@@ -51,7 +54,10 @@ public record GroupSample(
         return replica.engine().role() == EngineStatus.Role.MENDING;
     }
 
-    /** How many committed entries this node has not applied or, on a leader, a follower lacks. */
+    /**
+     * The lag in committed entries: those that this node has not applied or, on a leader, those
+     * that a follower lacks.
+     */
     public long lagEntries() {
         EngineStatus engine = replica.engine();
         long least =

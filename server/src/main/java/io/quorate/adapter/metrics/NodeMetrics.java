@@ -189,7 +189,7 @@ public final class NodeMetrics implements AutoCloseable {
         return scraped.map(NodeSample::replica).orElseGet(status);
     }
 
-    /** The replica has finished a turn. */
+    /** Records how long a replica took for one round of handling its queued inputs. */
     public void turnTook(long nanos) {
         turn.record(nanos, TimeUnit.NANOSECONDS);
         long now = System.nanoTime();
@@ -223,7 +223,10 @@ public final class NodeMetrics implements AutoCloseable {
         readsFailed.increment(count);
     }
 
-    /** Reads ended without a response because this node is behind their sessions. */
+    /**
+     * Counts session reads that failed because this node had not caught up with their session
+     * tokens.
+     */
     public void sessionWaitsFailed(int count) {
         readsFailed(count);
         sessionWaitsFailed.increment(count);

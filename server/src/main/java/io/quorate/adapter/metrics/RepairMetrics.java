@@ -30,7 +30,7 @@ public final class RepairMetrics {
                         "Files of snapshots that came damaged and were asked for again");
     }
 
-    /** The journal has lost records. */
+    /** Counts a gap found in the journal, where records were lost. */
     public void holeFound() {
         holes.increment();
     }

@@ -23,10 +23,13 @@ final class GarbageScan {
     /** The least garbage that is worth a flush and a compaction. */
     static final long GARBAGE_BYTES_MIN = 8 << 20;
 
-    /** A range is compacted only if at least one part in this many is garbage. */
+    /** A range is compacted only if its garbage is at least its size divided by this. */
     private static final int GARBAGE_PART = 4;
 
-    /** The factor by which garbage is weighted when the disk is nearly full. */
+    /**
+     * When the disk is nearly full, garbage is multiplied by this factor, so that less of it
+     * triggers a compaction.
+     */
     private static final int SHORT_WEIGHT = 4;
 
     /** The most live bytes that one step scans: half the size of a compaction output file. */
@@ -84,7 +87,10 @@ final class GarbageScan {
         this.family = family;
     }
 
-    /** Measures the next range. Enough garbage before the first live row is a range by itself. */
+    /**
+     * Measures the next key range. If there is enough garbage before the first live row, that
+     * stretch is returned as a range of its own.
+     */
     Usage next(byte[] from) throws RocksDBException {
         long rest = storedBytes(from, END);
         if (weighted(rest) < GARBAGE_BYTES_MIN) return new Usage(from, END, rest, rest);

@@ -18,8 +18,9 @@ import java.util.stream.Stream;
 
 /**
  * Reclaims disk space with manual compactions. RocksDB compacts only while it is written to, so an
- * idle store would keep the space of deleted rows. It also never merges the files of CHANGES, which
- * do not overlap, so each flush would add one more.
+ * idle store would keep the space of deleted rows. It also never merges the files of the column
+ * family CHANGES (the changes in revision order), which do not overlap, so each flush would add one
+ * more.
  *
  * <p>A column family that may have garbage gets a pass: a stepwise {@link GarbageScan} that
  * compacts each range with enough garbage. One thread at a time compacts; any thread may request a
@@ -31,7 +32,10 @@ final class ManualCompactor implements AutoCloseable {
     enum Progress {
         /** Another step can follow at once. */
         MORE,
-        /** A pass is waiting for the throttle, for an old view to close, or for free space. */
+        /**
+         * A pass is waiting for the throttle, for an old RocksDB snapshot to close, or for free
+         * space.
+         */
         LATER,
         DONE
     }
@@ -66,7 +70,8 @@ final class ManualCompactor implements AutoCloseable {
     ManualCompactor(RocksDB db, Function<ColumnFamily, ColumnFamilyHandle> handles) {
         this.db = db;
         this.directory = new File(db.getName());
-        // The history families come first, because compacting them needs almost no free space.
+        // The column families that hold history come first, because compacting them needs almost no
+        // free space.
         this.families =
                 Stream.of(
                                 ColumnFamily.CHANGES,
@@ -155,7 +160,8 @@ final class ManualCompactor implements AutoCloseable {
         private boolean hasGarbage;
 
         /**
-         * The next pass waits until all views older than this sequence number close; 0 if unset.
+         * The next pass waits until all RocksDB snapshots older than this sequence number close; 0
+         * if unset.
          */
         private long awaitedSequence;
 
@@ -179,7 +185,8 @@ final class ManualCompactor implements AutoCloseable {
         }
 
         /**
-         * Scans one range, and compacts it if worthwhile. False while an old view delays the pass.
+         * Scans one range, and compacts it if worthwhile. Returns false while an old RocksDB
+         * snapshot delays the pass.
          */
         boolean step() throws RocksDBException {
             if (!isRunning && !begin()) return false;
@@ -190,8 +197,8 @@ final class ManualCompactor implements AutoCloseable {
                 GarbageScan.Usage range = scan.next(next);
                 if (range.isWorthCompacting()) compact(range);
                 next = range.to;
-                // CHANGES is trimmed from the front, so the scan can stop at the first mostly live
-                // range.
+                // The column family CHANGES is in revision order and loses only its oldest rows, so
+                // its scan can stop at the first mostly live range.
                 boolean isRestLive = this == changes && !range.isWorthCompacting();
                 isRunning = !range.isLast() && !isRestLive;
                 return true;
@@ -201,8 +208,8 @@ final class ManualCompactor implements AutoCloseable {
         }
 
         /**
-         * Starts a pass, unless an older view is open: compaction would keep the deleted rows for
-         * that view, and free nothing.
+         * Starts a pass, unless a RocksDB snapshot from before the deletes is open: compaction
+         * would keep the deleted rows for that snapshot, and free nothing.
          */
         private boolean begin() throws RocksDBException {
             if (awaitedSequence == 0) awaitedSequence = db.getLatestSequenceNumber();
@@ -253,15 +260,18 @@ final class ManualCompactor implements AutoCloseable {
         return Arrays.compareUnsigned(one, other) < 0;
     }
 
-    /** The sequence number of the oldest view; the highest possible value if there is none. */
+    /**
+     * The sequence number of the oldest open RocksDB snapshot; the highest possible value if there
+     * is none.
+     */
     private long oldestView() throws RocksDBException {
         long oldest = db.getLongProperty("rocksdb.oldest-snapshot-sequence");
         return oldest > 0 ? oldest : Long.MAX_VALUE;
     }
 
     /**
-     * Whether the disk has room to rewrite this many bytes. With an open view, all of them must fit
-     * at once, because its cursor pins the old files.
+     * Whether the disk has room to rewrite this many bytes. While a RocksDB snapshot is open, all
+     * of them must fit at once, because its iterator keeps the old files from being deleted.
      */
     private boolean hasSpaceFor(long bytes) throws RocksDBException {
         boolean hasViews = db.getLongProperty("rocksdb.num-snapshots") > 0;

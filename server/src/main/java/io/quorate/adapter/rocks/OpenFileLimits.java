@@ -14,7 +14,10 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class OpenFileLimits {
 
-    /** A limit within 1/4 of its target is left alone, because each change writes a file. */
+    /**
+     * A store's open-file limit is left alone if it is within 1/4 of the desired value, because
+     * RocksDB writes a file at each change.
+     */
     private static final int SLACK_DIVISOR = 4;
 
     private static final class Use {
@@ -71,8 +74,9 @@ final class OpenFileLimits {
     }
 
     /**
-     * Recomputes each store's limit, lowering none while there are enough descriptors. The smallest
-     * stores go first, because rounding their shares up reduces the others'.
+     * Recomputes each store's open-file limit, lowering none while there are enough descriptors.
+     * The smallest stores get their shares first, because rounding those up leaves less for the
+     * larger stores.
      */
     void rebalance() {
         record Counted(RocksStore store, Use use, int files) {}

@@ -8,8 +8,8 @@ import org.rocksdb.WriteBufferManager;
 record RocksMemory(Cache cache, WriteBufferManager memtables) {
 
     /**
-     * The part of the cache that is reserved for indexes and filters. If a file is read at random,
-     * every read needs them, and they are about a hundred times the size of a block.
+     * The fraction of the cache that is reserved for indexes and filters. Every random read of a
+     * file needs its index and filter, which are about a hundred times the size of a data block.
      */
     private static final double INDEX_RATIO = 0.5;
 

@@ -311,7 +311,10 @@ public final class RocksStore implements Store {
         if (!isStoppedForSpace()) attempt(compactor::compactNow);
     }
 
-    /** Runs one manual compaction step. A disk error is left to the next write or flush. */
+    /**
+     * Runs one manual compaction step. Ignores a disk error, which the next write or flush will
+     * report.
+     */
     ManualCompactor.Progress compactionStep() {
         if (!guard.tryAcquire()) return ManualCompactor.Progress.DONE;
         try {
@@ -411,7 +414,7 @@ public final class RocksStore implements Store {
         tuning.close();
     }
 
-    /** Writes the row with the layout's format if it is missing. */
+    /** Writes the row that records the storage format's version, if it is missing. */
     void ensureFormat() {
         if (get(ColumnFamily.META, RowLayout.FORMAT_KEY).isPresent()) return;
         StoreBatch batch = batch();

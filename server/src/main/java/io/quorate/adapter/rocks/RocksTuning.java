@@ -29,8 +29,9 @@ final class RocksTuning implements AutoCloseable {
     private static final int FORMAT_VERSION = 6;
 
     /**
-     * The number of memtables that share the memory budget. LATEST and CHANGES fill equally fast;
-     * each has one active memtable, and up to two that are being flushed.
+     * The number of memtables that share the memory budget. The column families LATEST (current
+     * values) and CHANGES (changes by revision) fill equally fast; each has one active memtable,
+     * and up to two that are being flushed.
      */
     private static final int MEMTABLES_AT_ONCE = 5;
 
@@ -112,9 +113,9 @@ final class RocksTuning implements AutoCloseable {
     }
 
     /**
-     * Selects universal compaction for HISTORY, which only grows, in random key order, and is
-     * seldom read. Leveled compaction would rewrite most of it each time; merging six runs of equal
-     * size rewrites far less.
+     * Selects universal compaction for the column family HISTORY (old versions of keys), which only
+     * grows, in random key order, and is seldom read. Leveled compaction would rewrite most of it
+     * each time; merging six runs of equal size rewrites far less.
      */
     private void useUniversalCompaction(ColumnFamilyOptions options) {
         options.setCompactionStyle(CompactionStyle.UNIVERSAL)

@@ -42,7 +42,10 @@ final class ScanThrottle {
         overwrittenNanos = nowNanos;
     }
 
-    /** Whether a pass may begin for garbage that RocksDB may never remove. */
+    /**
+     * Whether a scan may begin for garbage, such as deleted rows, that RocksDB may never compact by
+     * itself.
+     */
     boolean allowsPass(long nowNanos) {
         return hasPaused(nowNanos, PAUSE_FACTOR);
     }

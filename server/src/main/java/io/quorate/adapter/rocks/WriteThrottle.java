@@ -9,7 +9,10 @@ import java.util.function.LongSupplier;
  */
 final class WriteThrottle {
 
-    /** The most unused time that a late writer may spend as a burst. */
+    /**
+     * A writer that was slower than the allowed rate may catch up in a burst, by at most this much
+     * time.
+     */
     private static final long CATCH_UP_NANOS_MAX = 10_000_000;
 
     private final LongSupplier bytesPerSecond;
@@ -44,7 +47,10 @@ final class WriteThrottle {
         lastBytes = bytes;
     }
 
-    /** Records a refused write. The retry must wait for both its bytes and the previous write's. */
+    /**
+     * Records a refused write. The retry must wait as long as this write and the previous one
+     * together take at the allowed rate.
+     */
     void refused(int bytes) {
         isActive = true;
         owedBytes = (double) lastBytes + bytes;

@@ -23,8 +23,8 @@ record ChainVerifier(TrustedCas nodes, TrustedCas users) implements X509TrustMan
     }
 
     /**
-     * Whether a CA is trusted only for users. Compared by key, because it may be an intermediate
-     * under the nodes' root, and may have been renewed.
+     * Whether a CA is trusted only for user certificates. CAs are compared by public key, because
+     * the user CA may be an intermediate under the nodes' root CA, and may have been renewed.
      */
     private boolean signsOnlyUsers(X509Certificate ca) {
         return users.hasKeyOf(ca) && !nodes.hasKeyOf(ca);

@@ -56,7 +56,8 @@ public final class NodeTls implements AutoCloseable {
     public static NodeTls open(TlsSettings settings, Owner owner) throws CertificateFileException {
         var tls = new NodeTls(settings, owner, PendingHandshakes.TIMEOUT);
         if (tls.stores.isEmpty()) return tls;
-        // Resubmit the reload: if it threw inside the periodic task, that would silently stop.
+        // Run each reload as a separate task: an exception inside the periodic task would silently
+        // end all future reloads.
         Runnable reload = () -> tls.reloader.execute(tls::reload);
         var _ =
                 tls.reloader.scheduleWithFixedDelay(

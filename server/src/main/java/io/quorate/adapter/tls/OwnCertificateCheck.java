@@ -40,7 +40,8 @@ record OwnCertificateCheck(CertificateNames names, NodeId node, Optional<String>
                                 + clientHost.get()
                                 + " of --advertise-client, so clients that dial it will refuse"
                                 + " this node");
-        // Only warn, as clients may all use a load balancer; but a reload must not drop the name.
+        // A missing host name is only a warning, as clients may all use a load balancer. But refuse
+        // a reload that drops a name which the old certificate had.
         if (before.filter(this::hasHost).isPresent()) throw missing;
         LOG.warn("{}", missing.getMessage());
     }

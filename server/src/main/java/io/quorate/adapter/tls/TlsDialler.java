@@ -87,7 +87,10 @@ public final class TlsDialler {
         fail(connection, new SSLPeerUnverifiedException("the certificate there names " + why));
     }
 
-    /** Fails the connection. Only a non-TLS peer, never a bad certificate, enables plain text. */
+    /**
+     * Fails the connection. Later connections fall back to plain text only if the peer does not
+     * speak TLS, never because of a bad certificate.
+     */
     private void fail(Channel connection, Throwable cause) {
         if (mode == TlsMode.BOTH && cause instanceof NotSslRecordException) {
             plain.add(connection.remoteAddress());

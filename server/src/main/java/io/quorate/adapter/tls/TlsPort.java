@@ -178,8 +178,9 @@ public final class TlsPort {
         }
 
         /**
-         * Passes a connection on after its handshake. At the peer port, one without a node
-         * certificate keeps its handshake limits, and stays only to receive the denial.
+         * Passes a connection on after its handshake. At the peer port, a connection without a node
+         * certificate remains under the time and byte limits of a handshake, and stays open only to
+         * receive its refusal.
          */
         private void admit(ChannelHandlerContext context, Optional<Identity> identity) {
             String chosen =

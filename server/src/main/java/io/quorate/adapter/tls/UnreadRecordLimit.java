@@ -12,7 +12,10 @@ import io.netty.channel.ChannelPromise;
 @SuppressWarnings("FutureReturnValueIgnored") // A channel that fails to close is closed.
 final class UnreadRecordLimit extends ChannelOutboundHandlerAdapter {
 
-    /** The most records written to a full socket. HTTP/2 may still write two headers per call. */
+    /**
+     * The most TLS records that may be written while the socket is full. It is high, because HTTP/2
+     * may legitimately write two header frames per call even then.
+     */
     static final int RECORDS_MAX = 20_000;
 
     private int records;

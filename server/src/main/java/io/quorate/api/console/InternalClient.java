@@ -38,10 +38,15 @@ import java.util.function.Function;
  */
 public final class InternalClient implements AutoCloseable {
 
-    /** Less than the time between two polls, so that a member that hangs delays nothing. */
+    /**
+     * The timeout of a status call. It is less than the time between two polls, so that a member
+     * that hangs delays nothing.
+     */
     private static final long STATUS_MILLIS_MAX = 800;
 
-    /** Many passwords may wait for their slow hash. */
+    /**
+     * The timeout of a sign-in. It is long, because many passwords may be queued for slow hashing.
+     */
     private static final long SIGN_IN_MILLIS_MAX = 9_000;
 
     private final EventLoopGroup loop;
@@ -49,10 +54,10 @@ public final class InternalClient implements AutoCloseable {
     private final LocalClient local;
     private final Function<String, Optional<KeyspaceLocation>> locationOf;
 
-    /** The browser's address, which the audit log names and wrong passwords slow down. */
+    /** The browser's address, used in the audit log and to throttle wrong passwords. */
     private final InetAddress address;
 
-    /** The browser's token or API key; empty while users are off. */
+    /** The browser's token or API key; empty while authentication is off. */
     private final Optional<String> secret;
 
     /**
@@ -105,10 +110,10 @@ public final class InternalClient implements AutoCloseable {
     }
 
     /**
-     * Makes a call at this node. The stage fails with a {@link CallFailedException}, also if the
+     * Makes a call at this node. The future fails with a {@link CallFailedException}, also if the
      * node's loop hangs.
      *
-     * @param decode makes the result of all responses
+     * @param decode builds the result from all responses
      */
     <Q, A, T> CompletionStage<T> call(
             MethodDescriptor<Q, A> method,
@@ -181,8 +186,8 @@ public final class InternalClient implements AutoCloseable {
     }
 
     /**
-     * The status of another member. While users are off, it is asked at its client port, where it
-     * also answers when the peers cannot reach it.
+     * The status of another member. While authentication is off, the member is asked at its client
+     * port, where it answers even if its peers cannot reach it.
      */
     public CompletionStage<Member> status(Peer member) {
         if (secret.isPresent()) {
@@ -195,7 +200,8 @@ public final class InternalClient implements AutoCloseable {
             return CompletableFuture.failedStage(new CallFailedException(nobody));
         }
         ManagedChannel channel = channels.to(member.clientAddress());
-        // By itself gRPC waits up to two minutes before it tries a member again that was down.
+        // Reconnect now. Otherwise gRPC waits up to two minutes before it retries a member that was
+        // down.
         channel.resetConnectBackoff();
         var responses = new ResponseCollector<StatusResponse, Member>(loop, InternalClient::member);
         ClusterGrpc.newStub(channel)

@@ -50,8 +50,8 @@ public final class InternalKeyWriter {
     }
 
     /**
-     * Stores a value under a key, replacing all its values. The stage fails only if a credential or
-     * a right is missing.
+     * Stores a value under a key, replacing all its values. The future fails only if a credential
+     * or a right is missing.
      */
     public CompletionStage<Outcome> put(String keyspace, Bytes key, Bytes value) {
         if (!client.isQuorum(keyspace)) return put(context(keyspace), key, value);
@@ -103,7 +103,7 @@ public final class InternalKeyWriter {
                 ATTEMPTS_MAX);
     }
 
-    /** Removes a key. The stage fails only if a credential or a right is missing. */
+    /** Removes a key. The future fails only if a credential or a right is missing. */
     public CompletionStage<Outcome> delete(String keyspace, Bytes key) {
         var request =
                 DeleteRequest.newBuilder()

@@ -16,7 +16,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Collects the responses of one call, and completes a stage on the console's loop. */
+/** Collects the responses of one call, and completes a future on the console's loop. */
 final class ResponseCollector<A, T> implements LocalCall.Caller<A>, StreamObserver<A> {
 
     private final EventLoopGroup loop;
@@ -33,7 +33,7 @@ final class ResponseCollector<A, T> implements LocalCall.Caller<A>, StreamObserv
         return result;
     }
 
-    /** Fails the stage at the call's deadline, even if the node's loop hangs. */
+    /** Fails the future at the call's deadline, even if the node's loop hangs. */
     void failAfter(long nanos) {
         var timer =
                 loop.schedule(

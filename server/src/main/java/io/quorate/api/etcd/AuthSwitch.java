@@ -44,8 +44,8 @@ final class AuthSwitch {
     }
 
     /**
-     * Turns users on in open mode if they are off, unless the change would fail anyway. Completes
-     * when the change can be attempted.
+     * If authentication is off, turns it on in open mode (anonymous has the role root), unless the
+     * requested account change would fail anyway. Completes when that change can be attempted.
      */
     static CompletableFuture<Void> prepare(EtcdCall call, Predicate<Accounts> canSucceed) {
         return call.caughtUp()
@@ -114,7 +114,10 @@ final class AuthSwitch {
                 .thenCompose(anonymous -> revokeAll(call, anonymous.getRolesList()));
     }
 
-    /** Whether root has a password, or the caller has a certificate and so can get one for root. */
+    /**
+     * Whether root has a password, or the caller has a client certificate and so can get a
+     * certificate for root too.
+     */
     private static boolean canRootSignIn(EtcdCall call) {
         return accounts(call)
                 .named(User.ROOT)
@@ -122,7 +125,10 @@ final class AuthSwitch {
                 .isPresent();
     }
 
-    /** Revokes anonymous's roles. Root goes last, because the caller may be anonymous. */
+    /**
+     * Revokes the roles of the user anonymous. The role root goes last, because the caller may be
+     * anonymous and needs it to revoke the others.
+     */
     private static CompletableFuture<Etcd.HeaderResponse> revokeAll(
             EtcdCall call, List<String> roles) {
         var revoked = completedFuture(EtcdApi.response(call.node().header()));

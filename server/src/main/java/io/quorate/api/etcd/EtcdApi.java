@@ -314,7 +314,9 @@ public final class EtcdApi {
                 (call, request) -> call.isAdmitted().thenCompose(_ -> serve.apply(call, request)));
     }
 
-    /** Registers a method that changes users or roles, and may first have to turn users on. */
+    /**
+     * Registers a method that changes users or roles, and may first have to turn authentication on.
+     */
     private <Q, A> void ofAccounts(
             MethodDescriptor<Q, A> method,
             BiPredicate<Accounts, Q> canSucceed,

@@ -43,7 +43,8 @@ final class EtcdAuth {
     private EtcdAuth() {}
 
     /**
-     * Adds a user. Quorate creates root itself, so during setup adding root only sets its password.
+     * Adds a user. Quorate creates root itself, so before an etcd client enables authentication,
+     * adding root only sets its password.
      */
     static CompletableFuture<Etcd.HeaderResponse> addUser(
             EtcdCall call, Etcd.UserPasswordRequest request) {
@@ -155,7 +156,10 @@ final class EtcdAuth {
                 EtcdError.ROLE_EXISTS);
     }
 
-    /** Deletes a role. During setup, the role root is only revoked from all users but anonymous. */
+    /**
+     * Deletes a role. Before an etcd client enables authentication, the role root is not deleted,
+     * but revoked from all users except anonymous.
+     */
     static CompletableFuture<Etcd.HeaderResponse> deleteRole(
             EtcdCall call, Etcd.RoleRequest request) {
         if (request.getRole().equals(AccountEditor.ROOT_ROLE) && AuthSwitch.isOpen(call)) {

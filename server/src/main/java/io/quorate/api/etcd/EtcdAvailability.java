@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Decides whether this member accepts etcd's clients. They spread their calls over all members that
- * respond, and expect none from a member that is catching up after its start, or was removed. Runs
- * on the event loop.
+ * respond, so they assume that a member does not respond while it catches up after its start, or
+ * once it is removed. Runs on the event loop.
  */
 final class EtcdAvailability {
 

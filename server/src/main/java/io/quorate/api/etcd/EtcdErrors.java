@@ -80,7 +80,8 @@ final class EtcdErrors implements ServerInterceptor {
         if (hasEndedToken && meter.isOverloaded()) return EtcdError.INVALID_TOKEN.status();
         Optional<EtcdError> error = of(detail.getReason(), method, headers);
         Status ofEtcd = error.map(EtcdError::status).orElse(status);
-        // Clients end a stream for good after "no leader", so send that only if they asked for it.
+        // Clients end a stream for good after "no leader", so send that error only to a client that
+        // set the require-leader header.
         boolean mayEnd =
                 EtcdCall.needsLeader(headers) && detail.getReason() != ErrorReason.SHUTTING_DOWN;
         return !method.getType().serverSendsOneMessage()
@@ -90,7 +91,10 @@ final class EtcdErrors implements ServerInterceptor {
                 : ofEtcd;
     }
 
-    /** The error of etcd for a reason: that of its row, except where it depends on the call. */
+    /**
+     * The etcd error for one of Quorate's error reasons. It comes from the table of errors, except
+     * where it depends on the call.
+     */
     private static Optional<EtcdError> of(
             ErrorReason reason, MethodDescriptor<?, ?> method, Metadata headers) {
         String name = method.getBareMethodName();

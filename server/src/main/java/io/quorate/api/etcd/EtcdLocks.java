@@ -186,8 +186,8 @@ final class EtcdLocks {
     }
 
     /**
-     * Tells the caller that it holds the lock, even if this member cannot catch up. After an error
-     * it would hold the lock without knowing.
+     * Tells the caller that it holds the lock, even if this member fails to apply that revision in
+     * time. If the caller got an error instead, it would hold the lock without knowing.
      */
     private static void announce(EtcdCall call, Place place, CompletableFuture<Place> first) {
         call.onEnd(
@@ -205,7 +205,10 @@ final class EtcdLocks {
                         UnlockRequest.newBuilder().setFence(place).build());
     }
 
-    /** Unlocks by deleting the key, because etcd's request has no revision to use as a fence. */
+    /**
+     * Unlocks by deleting the key unconditionally, because etcd's request has no revision to use as
+     * a fencing token.
+     */
     static CompletableFuture<Etcd.HeaderResponse> unlock(
             EtcdCall call, EtcdLock.UnlockRequest request) {
         var delete =
@@ -234,7 +237,8 @@ final class EtcdLocks {
                         .setValue(request.getValue())
                         .build();
         var done = call.ask(ElectionsGrpc.getProclaimMethod(), proclaim);
-        // With a valid value only the key can be invalid, and an invalid key is not the leader.
+        // If the value's size is valid, an INVALID error must be about the leader key, so report it
+        // as "not leader".
         if (request.getValue().size() <= Limits.VALUE_BYTES_MAX)
             done = EtcdErrors.replace(done, ErrorReason.INVALID, NOT_LEADER);
         return EtcdErrors.replace(done, ErrorReason.FENCE_STALE, NOT_LEADER)

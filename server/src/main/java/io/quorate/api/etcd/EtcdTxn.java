@@ -89,8 +89,8 @@ final class EtcdTxn {
     }
 
     /**
-     * Whether a revision is below the history, which begins at -1 until the first compaction. etcd
-     * rejects such a negative revision only in a transaction.
+     * Whether a negative revision counts as compacted. The oldest allowed revision is -1 until the
+     * first compaction, and 0 afterwards. etcd rejects lower ones only in a transaction.
      */
     private boolean isBeforeHistory(long revision) {
         return revision < (call.node().first().state().compactedRevision() == 0 ? -1 : 0);

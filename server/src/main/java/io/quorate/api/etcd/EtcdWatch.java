@@ -126,7 +126,10 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
         return lastSent;
     }
 
-    /** Asks the watch hub for a prompt response, even if it only reports progress. */
+    /**
+     * Asks the watch hub (which sends events to all watches) for a prompt response, even if it only
+     * reports progress.
+     */
     void requestProgress() {
         requestProgress.run();
     }

@@ -212,7 +212,7 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
         return awaited.contains(watch);
     }
 
-    /** A watch has got a response from the hub. */
+    /** Called when a watch has received events or a progress report. */
     void responded(EtcdWatch watch) {
         if (awaited.remove(watch)) checkProgress(false);
     }

@@ -71,7 +71,8 @@ final class LargeDelete {
                         .setLimit(partKeys + 1L)
                         .setContent(RangeContent.RANGE_CONTENT_KEYS);
         List<RangeResponse> pages = new ArrayList<>();
-        // Read at least two keys: a part ends before the last one, and one value may fill a page.
+        // Read at least two keys: the last key read is the exclusive end of the range to delete
+        // next, and a single value may fill a page.
         var _ =
                 call.read(
                                 KvGrpc.getRangeMethod(),

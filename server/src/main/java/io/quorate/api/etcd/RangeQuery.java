@@ -43,7 +43,10 @@ record RangeQuery(Etcd.RangeRequest request, EtcdKeys keys) {
                 != 0;
     }
 
-    /** Whether only the count is needed: by request, or as a negative maximum matches no key. */
+    /**
+     * Whether the response has only a count and no keys: because the client asked for that, or
+     * because a negative maximum revision matches no key.
+     */
     boolean showsNoKeys() {
         return request.getCountOnly()
                 || request.getMaxModRevision() < 0

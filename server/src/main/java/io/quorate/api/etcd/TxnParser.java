@@ -32,7 +32,8 @@ final class TxnParser {
     }
 
     /**
-     * @param listMax the longest list allowed here; each enclosing level's longest list reduces it
+     * @param listMax the most compares or operations allowed in one list at this nesting level; as
+     *     in etcd, each enclosing transaction reduces it by the length of its longest list
      */
     private TxnStep.Branch branch(Etcd.RequestOp origin, int listMax) {
         Etcd.TxnRequest txn = origin.getRequestTxn();

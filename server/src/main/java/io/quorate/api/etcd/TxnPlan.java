@@ -224,8 +224,8 @@ final class TxnPlan {
     }
 
     /**
-     * Collects a branch's results. Each carries the revision before the transaction, until an
-     * operation has changed a key.
+     * Collects a branch's results. As in etcd, results carry the revision from before the
+     * transaction until an operation changes a key, and the new revision from then on.
      */
     private void collect(TxnStep.Branch branch, TxnResult result, long made) {
         decisions.put(branch.origin(), result.getSucceeded());

@@ -61,7 +61,10 @@ public final class LeaderForwarder {
         return Optional.of(forwarded);
     }
 
-    /** Any member serves the gets of a pipeline, even one that cannot reach the leader. */
+    /**
+     * Whether a pipeline's first batch has only gets. Any member serves those, even one that cannot
+     * reach the leader.
+     */
     private static boolean onlyReads(Object first) {
         return first instanceof PipelineRequest batch
                 && batch.getOperationsList().stream().allMatch(PipelineOperation::hasGet);

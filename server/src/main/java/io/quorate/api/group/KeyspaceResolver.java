@@ -91,8 +91,8 @@ public final class KeyspaceResolver {
     }
 
     /**
-     * The id of a fence's keyspace, or for an unknown name an id under which no lock is held.
-     * Throws a gRPC error if the keyspace is not in this group.
+     * The id of the keyspace that a fencing token names or, for an unknown name, an id under which
+     * no lock is held. Throws a gRPC error if the keyspace is not in this group.
      */
     public int ofFence(String name) {
         Optional<Integer> here = find(name);
@@ -122,12 +122,15 @@ public final class KeyspaceResolver {
                         .ifPresentOrElse(caller::refused, () -> caller.failed(why));
     }
 
-    /** Whether this node knows the keyspaces of a write and of its fence. */
+    /** Whether this node knows the keyspaces of a write and of its fencing token. */
     boolean knows(RequestContext write) {
         return ofWrite(write).isPresent();
     }
 
-    /** The keyspace id of a write, if this node knows it and the keyspace of its fence. */
+    /**
+     * The keyspace id of a write, if this node knows it and the keyspace of the write's fencing
+     * token.
+     */
     public Optional<Integer> ofWrite(RequestContext write) {
         boolean knowsFence = !write.hasFence() || find(write.getFence().getKeyspace()).isPresent();
         return knowsFence ? find(write.getKeyspace()) : Optional.empty();
@@ -178,8 +181,8 @@ public final class KeyspaceResolver {
     }
 
     /**
-     * Reads keys in a named keyspace, if the guard allows it. A linearizable read waits while the
-     * keys are locked.
+     * Reads keys in a named keyspace, if the guard authorizes it. A linearizable read waits while a
+     * cross-group transaction locks the keys.
      */
     public void read(
             ReadLevel level,

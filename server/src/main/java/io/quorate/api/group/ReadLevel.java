@@ -118,7 +118,8 @@ public sealed interface ReadLevel {
                     || guarantees.contains(SessionGuarantee.SESSION_GUARANTEE_UNSPECIFIED)) {
                 throw GrpcErrors.invalid("unknown session guarantee");
             }
-            // A wait of zero, of a day or more, or beyond 2^63 leaves the limit to the replica.
+            // Use the replica's own limit if the requested wait is zero, a day or more, or beyond
+            // 2^63 (negative here).
             long waitMs = context.getWaitMs();
             boolean isLimited = waitMs > 0 && waitMs < TimeUnit.DAYS.toMillis(1);
             return new Session(

@@ -127,8 +127,9 @@ public final class WriteSubmitter {
                         return isWanted.getAsBoolean();
                     }
 
-                    // How long to wait for locked keys: at most half the call's remaining time, so
-                    // that the caller gets a definite refusal rather than a timeout.
+                    // How long to wait for keys that a cross-group transaction has locked: at most
+                    // half the call's remaining time, so that the caller gets a definite refusal
+                    // rather than a timeout.
                     @Override
                     public long lockWaitNanos() {
                         return deadline == null

@@ -99,7 +99,8 @@ final class ClusterSurvey {
 
     /**
      * A ring's availability. Nodes of an older release do not report which rings they serve, so
-     * their full replicas count as serving unless they told this node's replica otherwise.
+     * their fully joined replicas count as serving, unless they reported another condition to this
+     * node's replica.
      *
      * @param peers the other replicas as this node's replica knows them; empty if this node has
      *     none

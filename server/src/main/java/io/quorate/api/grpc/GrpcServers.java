@@ -281,7 +281,10 @@ public final class GrpcServers {
                 context.pausedNanos());
     }
 
-    /** Of Quorate's API, only the open methods read a request of an unauthenticated caller. */
+    /**
+     * Limits unauthenticated calls to Quorate's API. Only methods open to everyone need it, since
+     * the others refuse such a caller before reading its request.
+     */
     private static UnauthenticatedLimiter limiterOfOwnApi(AccessControl access) {
         return new UnauthenticatedLimiter(
                 (call, headers) ->
@@ -293,7 +296,10 @@ public final class GrpcServers {
                 (_, _, then) -> then.run());
     }
 
-    /** etcd's API reads every request before the dispatcher sees the call. */
+    /**
+     * Limits unauthenticated calls to etcd's API. All its methods need it, since they read the
+     * request before the caller is authenticated.
+     */
     private static UnauthenticatedLimiter limiterOfEtcdApi(AccessControl access) {
         return new UnauthenticatedLimiter(
                 (call, headers) -> access.isUnauthenticated(call, EtcdApi.authorization(headers)),
@@ -434,8 +440,8 @@ public final class GrpcServers {
     }
 
     /**
-     * Sets whether this node is fenced. A fenced node serves only eventual reads, so it reports
-     * itself unhealthy even if it has a leader.
+     * Sets whether this node is fenced, because another site was or may be promoted. A fenced node
+     * serves only eventual reads, so it reports itself unhealthy even if it has a leader.
      */
     public void setFenced(boolean isFenced) {
         this.isFenced = isFenced;

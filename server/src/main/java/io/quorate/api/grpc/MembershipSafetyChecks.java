@@ -123,7 +123,8 @@ final class MembershipSafetyChecks {
         surveyor.survey(
                 call,
                 survey -> {
-                    // A node that lags in group 1 may not know all keyspaces and members.
+                    // Refuse if this node lags in group 1, since it may then not know all keyspaces
+                    // and members.
                     boolean isCurrent =
                             survey.hasCaughtUp(self, GroupId.FIRST) && !members().isEmpty();
                     if (!isCurrent) throw behind();

@@ -29,8 +29,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Recovers a ring at an operator's request, by abandoning its leaving replicas that do not respond.
- * No replica may decide that by itself. Runs on the event loop.
+ * Recovers a ring at an operator's request, by giving up on replicas that are leaving the ring but
+ * do not respond. No replica may decide that by itself. Runs on the event loop.
  */
 final class RingRecovery {
 

@@ -40,7 +40,9 @@ final class Exchange {
 
     private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
 
-    /** To translate this much takes less than a millisecond. */
+    /**
+     * The largest message that is translated on the event loop. That takes less than a millisecond.
+     */
     private static final int INLINE_BYTES_MAX = 16 << 10;
 
     /** How long a client may leave a response unread while the budget of responses is used up. */
@@ -153,7 +155,7 @@ final class Exchange {
         private Optional<LocalCall<?, A>> call = Optional.empty();
         private Optional<Status> end = Optional.empty();
 
-        /** Whether the first of the queue has been given to the responder. */
+        /** Whether the first queued response has been given to the responder. */
         private boolean isFirstTaken;
 
         OpenCall(HttpApi.Responder<A> responder) {
@@ -319,7 +321,7 @@ final class Exchange {
         }
     }
 
-    /** Frees all, and cancels the call if it goes on. */
+    /** Frees all queued responses, and cancels the call if it is still running. */
     void close() {
         isClosed = true;
         openCall.ifPresent(OpenCall::close);

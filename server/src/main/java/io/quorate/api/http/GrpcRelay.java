@@ -117,7 +117,9 @@ final class GrpcRelay extends ChannelInboundHandlerAdapter {
         return !client.isActive();
     }
 
-    /** Closes the stream on the client's reset. With unread frames it would stay active. */
+    /**
+     * Closes the stream when the client resets it. Otherwise unread frames would keep it active.
+     */
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (!(event instanceof Http2ResetFrame)) return;

@@ -21,7 +21,10 @@ interface HttpApi {
     /** Writes what a call returns. A failure ends the HTTP response. */
     interface Responder<A> {
 
-        /** A response is in memory three times while it is translated. A larger one needs parts. */
+        /**
+         * The largest response that is translated whole, which takes three times its size in
+         * memory. A larger one must be written in parts.
+         */
         int WHOLE_BYTES_MAX = 16 << 20;
 
         /** Writes a response, or its next part. */

@@ -40,7 +40,7 @@ import java.util.function.Supplier;
  */
 public final class HttpGateway {
 
-    /** A key of 8 KiB fits, even if each byte is escaped. */
+    /** The longest request line. A key of 8 KiB fits, even if each byte is escaped. */
     private static final int REQUEST_LINE_BYTES_MAX = 32 << 10;
 
     private static final int HEADER_BYTES_MAX = 16 << 10;
@@ -172,7 +172,10 @@ public final class HttpGateway {
             if (!context.isRemoved()) context.pipeline().remove(this);
         }
 
-        /** The gRPC server greets its client when it gets the event {@link Negotiated}. */
+        /**
+         * Hands the connection to the gRPC server, which sends its HTTP/2 preface once it gets the
+         * event {@link Negotiated}.
+         */
         private void startGrpc(ChannelHandlerContext context) {
             connections.remove(context.channel());
             context.pipeline()
@@ -229,7 +232,10 @@ public final class HttpGateway {
                         pool);
     }
 
-    /** HTTP/1.1 has no pings, and the client of a watch is silent. */
+    /**
+     * Turns on TCP keep-alive to detect dead clients: HTTP/1.1 has no pings, and a watching client
+     * sends nothing.
+     */
     private static void useTcpKeepAlive(Channel connection) {
         connection.pipeline().remove(IdleClientCloser.class);
         KeepAlive times = KeepAlive.DEFAULT;

@@ -93,8 +93,9 @@ final class KeyResponses {
     }
 
     /**
-     * The HTTP status of an error's row. The gRPC code decides if there is no row, or if the code
-     * differs from the row's. But a ring's TOO_LARGE keeps its row, although it has another code.
+     * The HTTP status for an error, from the table of API errors. If the error is not in the table,
+     * or has another gRPC code than the table says, its gRPC code decides. The exception is a
+     * ring's TOO_LARGE, which uses the table despite its different code.
      */
     private static int httpStatus(Status status, ErrorDetail detail) {
         if (detail.getOutcome() != OperationOutcome.NOT_DONE) return 504;
@@ -222,7 +223,10 @@ final class KeyResponses {
         done(done, done.getHeader(), out);
     }
 
-    /** A conditional write has the response of the plain one. */
+    /**
+     * Writes the response to a conditional write. If the condition held, it is the same as for an
+     * unconditional write.
+     */
     private static void conditional(TxnResponse txn, ResponseWriter out) throws IOException {
         ResponseHeader header = txn.getHeader();
         if (!txn.getResult().getSucceeded()) {

@@ -11,8 +11,9 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Writes the response of etcd's Range as JSON, a large one part by part. The keys of a range of
- * several pages are still encoded, as unknown fields. One thread at a time uses it.
+ * Writes the response of etcd's Range as JSON, a large one part by part. If the range had several
+ * pages, its keys arrive still serialized, as unknown protobuf fields. One thread at a time uses
+ * it.
  */
 final class RangeWriter {
 

@@ -146,7 +146,7 @@ final class KvRequests {
                 numbered(requested, context), matches, response, headers::ofChange);
     }
 
-    /** The change with the request's fence, if it has one. */
+    /** Wraps the change with the request's fencing token, if it has one. */
     private Command.Write fenced(Command.Change change, RequestContext context) {
         if (!context.hasFence()) return change;
         io.quorate.v1.Fence requested = context.getFence();

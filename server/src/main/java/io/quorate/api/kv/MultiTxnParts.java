@@ -26,8 +26,8 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * The parts of one transaction across keyspaces. Merges the parts of each group for the command,
- * and splits the outcome back into parts.
+ * The parts of one transaction across keyspaces, each of which addresses one keyspace. Merges the
+ * parts of each group to build the command, and splits the outcome back into parts.
  */
 final class MultiTxnParts {
 

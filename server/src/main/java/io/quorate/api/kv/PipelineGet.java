@@ -81,7 +81,10 @@ final class PipelineGet extends PipelineStep implements ReadCallback {
         return stream().pipelines().names().find(request.keyspace()).flatMap(request.guard()::keys);
     }
 
-    /** Reads the key. A linearizable get starts over if its key was locked while it waited. */
+    /**
+     * Reads the key. A linearizable get starts over if a cross-group transaction locked its key
+     * while it waited.
+     */
     void read(KeyValueMachine state, ReplicaPosition position) {
         if (state.txns().hasLocks()
                 && request.level().equals(ReadLevel.LINEARIZABLE)

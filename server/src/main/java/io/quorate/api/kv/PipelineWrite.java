@@ -64,8 +64,8 @@ final class PipelineWrite extends PipelineStep implements WriteCallback {
 
     /**
      * Reports a write that the state machine rejected. Later operations may already be done, so the
-     * error tells the client not to retry. The exception is a skipped sequence number of an ordered
-     * client, which ends the stream.
+     * error tells the client not to retry. The exception is a gap in the sequence numbers of a
+     * client whose exactly-once writes must apply in order: that ends the stream.
      */
     private void refused(Rejection objection, ReplicaPosition position) {
         StatusRuntimeException why =

@@ -93,7 +93,10 @@ public final class Pipelines {
         share.hold(streams.size());
     }
 
-    /** Ends each stream after its responses, so that its client knows that the rest is not done. */
+    /**
+     * Ends each stream after its responses, so that its client knows that the unanswered operations
+     * were not done.
+     */
     public void stop() {
         StatusRuntimeException why = status(new Failure.ShuttingDown());
         List.copyOf(streams).forEach(stream -> stream.endWith(why));

@@ -109,13 +109,17 @@ final class LockCommands {
                                         GrpcErrors.invalid(
                                                 "the fence's key belongs to no candidate"));
         var put = new Command.Put(place.keyspace(), place.key(), value, lease, Previous.LEFT_OUT);
-        // An ordinary key may be named like an entry, and the right to lock must not change it.
+        // Check that the key is attached to its lease: an ordinary key may be named like a queue
+        // entry, and the right to lock must not allow changing it.
         Compare isPlace = attached(new Keys.One(place.keyspace(), place.key()), lease);
         return new Command.Fenced(
                 place, new Command.Txn(List.of(isPlace), List.of(put), List.of()));
     }
 
-    /** Rejects a proclaim on an ordinary key as a stale fence, as if the entry were gone. */
+    /**
+     * If a proclaim (a change of the election leader's value) found an ordinary key instead of a
+     * queue entry, rejects it as a stale fencing token, as if the entry were gone.
+     */
     static Outcome refuseUnlessProclaimed(io.quorate.v1.Fence place, Outcome outcome) {
         return outcome instanceof Outcome.Txn txn && txn.branch() != Outcome.Branch.SUCCESS
                 ? new Outcome.Refused(new Rejection.StaleFence(place.getCreateRevision(), 0))

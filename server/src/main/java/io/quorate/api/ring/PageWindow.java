@@ -11,7 +11,10 @@ import java.util.function.Consumer;
  */
 final class PageWindow {
 
-    /** The limit on page bytes in flight. Three replicas' responses still fit request memory. */
+    /**
+     * The limit on page bytes in flight. Even when three replicas each send this much, it fits the
+     * memory budget for requests.
+     */
     static final long BYTES_MAX = 12 << 20;
 
     /** Each page is charged at least this much, which caps the number of pages in flight. */

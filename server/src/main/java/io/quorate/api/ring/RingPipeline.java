@@ -85,7 +85,8 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
 
     @Override
     public void onCompleted() {
-        // Check first: every stream ends here, and building an error costs a stack trace.
+        // Test isBegun here too: every stream ends here, and building an unused error would cost a
+        // stack trace.
         if (!isBegun) refuse(GrpcErrors.invalid("the stream has no batch"));
     }
 
@@ -190,7 +191,10 @@ final class RingPipeline implements StreamObserver<PipelineRequest> {
             else set(result);
         }
 
-        /** Records the failure, and reports a failed call to the metrics, as the stream ends OK. */
+        /**
+         * Records the operation's failure. Also counts it as a failed call in the metrics, which
+         * would otherwise miss it, because the stream itself ends with OK.
+         */
         @Override
         public void onError(Throwable cause) {
             var why = (StatusRuntimeException) cause;

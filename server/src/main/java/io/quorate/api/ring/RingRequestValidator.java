@@ -141,7 +141,8 @@ final class RingRequestValidator {
                                         RingSessionCodec.session(
                                                 its.inRing(), context.getGuaranteesList()))
                         .orElse(RingSession.NONE);
-        // The session used a group that this node does not know, which may now own the name.
+        // The session has used a group that this node does not know yet. The keyspace's name may
+        // now belong to that group instead of this ring.
         if (token.isPresent() && token.get().usesGroupAfter(headers.lastGroup())) {
             throw ApiError.BEHIND.notDone(
                     "the session has used a keyspace that this member does not know yet");

@@ -90,8 +90,8 @@ public final class RingRequests {
     }
 
     /**
-     * The ring configuration that a request asks for, starting from the pending target if there is
-     * one, else from the current ring.
+     * The ring configuration that a request asks for. It builds on the configuration that the ring
+     * is changing to, if a change is pending, or else on the current one.
      *
      * @param cluster is called only if replicas have to be placed
      */

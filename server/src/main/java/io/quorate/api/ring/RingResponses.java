@@ -32,7 +32,10 @@ import java.util.function.Consumer;
 /** Passes calls to a ring, and turns its replies into headers and statuses. */
 final class RingResponses {
 
-    /** The largest receipt in an error. Errors travel in headers, which have only 8 KiB. */
+    /**
+     * The largest receipt (the report of which replicas took part) in an error. Errors travel in
+     * headers, which have only 8 KiB.
+     */
     private static final int RECEIPT_BYTES_MAX = 2 << 10;
 
     private final ServedRing ring;
@@ -131,7 +134,8 @@ final class RingResponses {
                         .addAllReplicas(names(write.replicas()))
                         .addAllHints(names(write.hints()))
                         .addWrites(ring.ring().get().name(write.dot()));
-        // Omit the context for counters and sets: a delete with it would remove only a part.
+        // Omit the causal context for counters and sets: a delete that carried it would remove only
+        // part of the value.
         if (!holdsDataType())
             receipt.setContext(Payloads.toWire(write.context())).setValues(write.siblings());
         return receipt.build();
@@ -174,7 +178,10 @@ final class RingResponses {
                 ApiError.TOO_FEW_REPLICAS.code(), "outcome unknown: " + unknown.why(), detail);
     }
 
-    /** Unlike a group, a ring gives every UNAVAILABLE a delay, and TOO_LARGE another code. */
+    /**
+     * The gRPC error for a ring's refusal. Unlike a group, a ring adds a retry delay to every
+     * UNAVAILABLE, and reports TOO_LARGE as RESOURCE_EXHAUSTED.
+     */
     private static StatusRuntimeException status(RingReply.Refused refused) {
         ApiError error = ApiError.valueOf(refused.reason().name());
         Code code = error == ApiError.TOO_LARGE ? Code.RESOURCE_EXHAUSTED : error.code();

@@ -17,7 +17,8 @@ final class RingSessionCodec {
     private RingSessionCodec() {}
 
     /**
-     * Decodes a ring session. Throws a gRPC error for a malformed floor or unknown guarantee.
+     * Decodes a ring session. Throws a gRPC error for a malformed floor (the writes that the
+     * session has read or made) or an unknown guarantee.
      *
      * @param requested empty for all guarantees
      */

@@ -32,7 +32,10 @@ import java.util.function.Function;
 /** Submits changes of users and roles to group 1, and reads them. Runs on the event loop. */
 public final class AccountChanges {
 
-    /** How long the response to a change waits until all groups have it. */
+    /**
+     * The longest time that the response to an account change waits for all groups to copy the
+     * change.
+     */
     private static final long COPIES_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
     private static final long POLL_MILLIS = 10;
@@ -81,8 +84,8 @@ public final class AccountChanges {
     }
 
     /**
-     * Refuses a change while users are off, unless it turns them on. The state machine trusts a
-     * change without a user, so an unauthorized call must never submit one.
+     * Refuses a change while authentication is off, unless the change turns it on. The state
+     * machine trusts a change that names no user, so an unauthorized call must never submit one.
      */
     private void requireUsers(Permit permit, Command.ChangeAccounts command) {
         if (command.change().enables()) return;
@@ -145,7 +148,7 @@ public final class AccountChanges {
     }
 
     /**
-     * Does a linearizable read of the accounts. Requires root, and that users are on.
+     * Does a linearizable read of the accounts. Requires root, and that authentication is on.
      *
      * @param then may throw a gRPC error, which fails the call
      */

@@ -37,7 +37,7 @@ import java.util.function.Supplier;
 /** Signs users in, and turns authentication on and off. Runs on the event loop. */
 public final class AuthService extends AuthGrpc.AuthImplBase {
 
-    /** What has to hold in the cluster before users are turned on. */
+    /** What has to hold in the cluster before authentication is turned on. */
     public interface Precondition {
         /**
          * Runs a task if the precondition holds, or else fails the call. May throw a gRPC error.
@@ -148,7 +148,10 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
                         });
     }
 
-    /** Turns users on. It needs no user, as the state machine refuses this once they are on. */
+    /**
+     * Turns authentication on. The caller need not be signed in, as the state machine refuses this
+     * once authentication is on.
+     */
     @Override
     public void enable(EnableAuthRequest request, StreamObserver<AccountsResponse> call) {
         Responses.checked(

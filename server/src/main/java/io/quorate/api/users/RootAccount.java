@@ -45,7 +45,10 @@ public final class RootAccount {
         this.otherLeader = otherLeader;
     }
 
-    /** Root's current credential generation; empty while users are off. Fails without a leader. */
+    /**
+     * Root's credential generation (a counter that rises when its credentials are revoked); empty
+     * while authentication is off. Fails without a leader.
+     */
     public Future<Optional<Long>> generation() {
         var result = new CompletableFuture<Optional<Long>>();
         loop.execute(

@@ -31,7 +31,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Serves watches. It checks requests, and the hub sends the changes. */
+/**
+ * Serves watches. It checks requests, and the watch hub, which all watches of a group share, sends
+ * the changes.
+ */
 public final class WatchService extends WatchGrpc.WatchImplBase {
 
     /** Lets an in-process caller obtain a trigger that makes its watch report progress soon. */

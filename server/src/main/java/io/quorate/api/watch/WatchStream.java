@@ -123,7 +123,8 @@ final class WatchStream implements WatchSink {
         if (!guard.admits(state, keyspace, FailureCallback.of(call, failures))) return;
         keyspaceId = keyspace;
         epoch = position.epoch();
-        // Creation revisions belong to group 1. Any other group is deleted with its keyspace.
+        // Note the keyspace's creation revision only in group 1, whose revision it is. Any other
+        // group is deleted with its keyspace, so it needs none.
         if (failures.group().isFirst()) {
             keyspaceCreated =
                     state.keyspaces().named(keyspaceName).map(Keyspace::createdRevision).orElse(0L);

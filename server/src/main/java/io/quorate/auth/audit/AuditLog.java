@@ -7,8 +7,9 @@ import java.util.concurrent.RejectedExecutionException;
 public final class AuditLog {
 
     /**
-     * The heap limit for pipelined operations that await their results. A forwarding follower reads
-     * far ahead. Operations beyond the limit get no audit line, and count as lost.
+     * The heap limit for pipelined operations that await their results. A follower that forwards a
+     * pipeline may read many operations before the first result. Operations beyond the limit get no
+     * audit line, and count as lost.
      */
     private static final long PENDING_BYTES_MAX = 16 << 20;
 

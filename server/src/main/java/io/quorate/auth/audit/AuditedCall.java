@@ -89,7 +89,8 @@ public final class AuditedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
             @Override
             public void onComplete() {
-                // gRPC ends a call by itself if a request is too long or malformed.
+                // Write the audit line if it is still missing: gRPC ends a call by itself if a
+                // request is too long or malformed.
                 log.onLoop(() -> end(CANCELLED));
                 super.onComplete();
             }

@@ -62,7 +62,8 @@ final class RotatedFile {
             opened.close();
             throw failure;
         }
-        // If the file was rotated while being opened, the next append reopens the path.
+        // Keep the inode from before the open, so that the next append reopens the path if the file
+        // was rotated meanwhile.
         identity = before;
         return opened;
     }
@@ -90,7 +91,8 @@ final class RotatedFile {
         try {
             channel.close();
         } catch (IOException gone) {
-            // The descriptor is released anyway, and the next append reports any lasting fault.
+            // Ignore a failed close: the descriptor is released anyway, and the next append reports
+            // any lasting fault.
         }
     }
 

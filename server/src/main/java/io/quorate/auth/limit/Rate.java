@@ -10,7 +10,10 @@ final class Rate {
 
     private static final long BURST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Caps the debt. Watches are charged but never slowed, so it could grow without end. */
+    /**
+     * The cap on the bucket's debt. Watches are charged but never slowed, so the debt could
+     * otherwise grow without end.
+     */
     private static final long DEBT_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
     private final double nanosPerUnit;

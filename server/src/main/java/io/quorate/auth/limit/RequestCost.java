@@ -22,7 +22,10 @@ public record RequestCost(Kind kind, int operations, int bytes, long memoryBytes
         WATCH
     }
 
-    /** The largest request that counts as a renewal. A larger one is padded with unknown fields. */
+    /**
+     * The largest request that counts as a lease renewal. A larger one can only be padded with
+     * unknown fields, so it counts as an ordinary request.
+     */
     private static final int RENEWAL_BYTES_MAX = 64;
 
     static RequestCost of(Kind ofMethod, Object request, CallMeter meter) {

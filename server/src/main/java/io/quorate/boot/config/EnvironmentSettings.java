@@ -31,7 +31,10 @@ record EnvironmentSettings(Map<Setting, RawSetting> settings, List<String> probl
                     "KVD_\\w+_(SERVICE_HOST|SERVICE_PORT(_\\w+)?"
                             + "|PORT_[0-9]+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)");
 
-    /** Another Kubernetes variable. It could be a typo, so it is ignored only with a URL value. */
+    /**
+     * The variable that Kubernetes injects for a service's port. Such a name could also be a
+     * mistyped setting, so it is ignored only if its value is a URL.
+     */
     private static final Pattern KUBERNETES_SERVICE_PORT = Pattern.compile("KVD_\\w+_PORT");
 
     private static final Pattern LINK = Pattern.compile("(tcp|udp|sctp)://.*");

@@ -44,8 +44,8 @@ final class SettingParsers {
     static final Duration STANDBY_TIMEOUT_MAX = Duration.ofHours(1);
 
     /**
-     * The smallest segment, in bytes. A batch is a quarter of it, and has to hold the largest
-     * entry.
+     * The smallest journal segment, in bytes. A write batch may take a quarter of a segment, and
+     * has to hold the largest entry.
      */
     static final long SEGMENT_BYTES_MIN = 8L << 20;
 

@@ -124,7 +124,10 @@ final class BackupReader implements AutoCloseable {
         return first;
     }
 
-    /** Checks that a part follows for each group and ring that group 1 lists, in that order. */
+    /**
+     * Checks that the backup has a section for each group and ring that group 1 lists, in that
+     * order.
+     */
     void requireAllGroups(List<KeyspaceLocation> locations) throws InvalidBackupException {
         List<Integer> otherGroups = frame.otherGroups();
         for (KeyspaceLocation location : locations) {
@@ -141,7 +144,10 @@ final class BackupReader implements AutoCloseable {
         }
     }
 
-    /** The manifest of the next part; empty if that group was deleted during the backup. */
+    /**
+     * The manifest of the next group in the backup; empty if that group was deleted during the
+     * backup.
+     */
     Optional<Manifest> next() throws IOException {
         Bytes encoded = Bytes.wrap(frame.readManifest());
         return encoded.size() == 0 ? Optional.empty() : Optional.of(decode(encoded));
@@ -152,7 +158,7 @@ final class BackupReader implements AutoCloseable {
     }
 
     /**
-     * Makes the current part the live state of a group, and checks each byte.
+     * Installs the backup's current section as the live state of a group, and checks each byte.
      *
      * @throws InvalidBackupException if something is corrupt or missing; the live state is then as
      *     before

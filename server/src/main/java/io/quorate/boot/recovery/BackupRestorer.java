@@ -154,7 +154,9 @@ final class BackupRestorer {
         restorer.createJournal(FileDisk.open(journal), NodeStorage.journalLimits(config));
     }
 
-    /** Restores the states of all groups and rings. Returns the roster that lists them. */
+    /**
+     * Restores the states of all groups and rings. Returns the roster, the file that lists them.
+     */
     RosterFile restoreStates() throws IOException {
         try (StateDirectories directories = stateOpener.open(GroupId.FIRST, StateKind.KEY_VALUE)) {
             KeyValueMachine first = restoreState(GroupId.FIRST, backup.first(), directories);
@@ -206,7 +208,10 @@ final class BackupRestorer {
         }
     }
 
-    /** Restores a ring. Every member gets the saved rows; the new replicas then take new slots. */
+    /**
+     * Restores a ring. Every member gets the saved rows; the new replicas then take new positions
+     * in the ring.
+     */
     private void restoreRing(KeyspaceLocation location, Manifest part) throws IOException {
         GroupId ring = location.group();
         try (StateDirectories directories = stateOpener.open(ring, StateKind.RING)) {
@@ -218,7 +223,10 @@ final class BackupRestorer {
         }
     }
 
-    /** Deletes a keyspace again that was deleted after group 1's snapshot was taken. */
+    /**
+     * Deletes a keyspace from the restored group 1. It was deleted during the backup, after group
+     * 1's snapshot was taken.
+     */
     private static void delete(
             KeyspaceLocation location, KeyValueMachine first, StateDirectories directories)
             throws IOException {
@@ -227,7 +235,10 @@ final class BackupRestorer {
         if (first.apply(List.of(entry)).isEmpty() || !directories.flush()) throw diskFull();
     }
 
-    /** Restores the current part in a new epoch, without the members of the old cluster. */
+    /**
+     * Restores one group from its section of the backup, in a new epoch and without the members of
+     * the old cluster.
+     */
     private KeyValueMachine restoreState(GroupId group, Manifest part, StateDirectories directories)
             throws IOException {
         backup.installPart(directories, part);

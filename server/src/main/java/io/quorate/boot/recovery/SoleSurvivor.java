@@ -116,7 +116,8 @@ public final class SoleSurvivor {
                 soleMember(self, first, storage.first().state().epoch(), storage.promotion());
         List<GroupAppend> appends = records(logs, alone);
         boolean beginsEpoch = alone.epoch() > members(first.found).epoch();
-        // Lock out older releases: they would mistake the new epoch for a promotion, or fail on it.
+        // Make older releases refuse the directory: they would mistake the new epoch for a site
+        // promotion, or fail on it.
         if (beginsEpoch) storage.directory().raiseFormatToNewest();
         if (!appends.isEmpty()) storage.journal().write(appends);
         boolean fences =
@@ -198,8 +199,8 @@ public final class SoleSurvivor {
     }
 
     /**
-     * Whether a promotion excluded this node. If so, it must neither fence the promoted members nor
-     * exceed their epoch.
+     * Whether a site promotion excluded this node. If so, the node must neither fence the promoted
+     * members nor begin a higher epoch than theirs.
      */
     private static boolean isFenced(NodeId self, PromotionState promotion) {
         return promotion.plan().filter(plan -> !plan.includes(self)).isPresent();

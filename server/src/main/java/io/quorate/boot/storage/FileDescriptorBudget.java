@@ -28,7 +28,10 @@ public record FileDescriptorBudget(long limit) {
     /** The fewest descriptors that any consumer gets. With fewer, it could not work. */
     private static final int SHARE_MIN = 16;
 
-    /** New stores are allowed only while all stores need at most half of the descriptors. */
+    /**
+     * New stores are allowed only while all stores need at most the file descriptor limit divided
+     * by this.
+     */
     private static final int NEW_STORES_DIVISOR = 2;
 
     private static final Path LIMITS = Path.of("/proc/self/limits");

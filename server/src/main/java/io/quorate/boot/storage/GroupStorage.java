@@ -63,7 +63,7 @@ public record GroupStorage<S>(
             Loaded<S> load(Store live) throws IOException;
         }
 
-        /** Opens group 1, whose states lie at this path. */
+        /** Opens group 1, whose stores are in the directory at this path. */
         GroupStorage<KeyValueMachine> first(Path path) throws IOException, JournalCorruptException {
             return open(
                     GroupId.FIRST,

@@ -34,7 +34,7 @@ public record MemoryBudget(long heapLimit, long directLimit) {
     /** The heap budget for each group or ring. An idle group uses 120 KiB, a ring 40 KiB. */
     private static final long GROUP_BYTES = 192 << 10;
 
-    /** The heap of one lease or registered client: two entries of maps, and their records. */
+    /** The heap that one lease or registered client takes: two map entries and their records. */
     private static final long LEASE_BYTES = 170;
 
     /** Leases and registered clients may take 1/11 of the heap. */

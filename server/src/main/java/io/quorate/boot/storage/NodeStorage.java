@@ -88,7 +88,8 @@ public record NodeStorage(
     private static NodeStorage open(
             DataDirectory directory, KvdConfig config, MemoryBudget memory, StoreListener listener)
             throws IOException, JournalCorruptException, JournalVersionException {
-        // Fsync first: an earlier process may have crashed before its roster rename was durable.
+        // Fsync first: an earlier process may have crashed after replacing the roster file (the
+        // list of groups), before the rename was durable.
         ChecksummedFile.syncDirectory(directory.path());
         Optional<JournalBinding> known = JournalBinding.read(directory.path());
         RosterFile roster = RosterFile.read(directory.path());
@@ -122,7 +123,8 @@ public record NodeStorage(
     }
 
     /**
-     * A log source that applies a promotion plan to each consensus group before reading its log.
+     * A log source that applies a standby site's promotion plan to each consensus group before
+     * reading the group's log.
      */
     private static GroupStorage.LogSource promoted(
             PromotionPlan plan, KvdConfig config, RosterFile roster, Journal journal) {
@@ -138,7 +140,10 @@ public record NodeStorage(
         };
     }
 
-    /** Which journal must exist. A node that has met a peer or held a second group needs one. */
+    /**
+     * What startup expects of the journal: a recorded id, any journal, or possibly none. A node
+     * that has met a peer or held a second group must have one.
+     */
     private static ExpectedJournal expectedJournal(
             Optional<JournalBinding> known, KnownPeers met, RosterFile roster) {
         if (known.isPresent()) return new ExpectedJournal.WithIdentity(known.get().journal());

@@ -23,7 +23,10 @@ final class BufferAllocator extends PooledByteBufAllocator {
     /** The largest buffer that is treated as an HTTP/2 frame header. */
     private static final int FRAME_HEADER_BYTES_MAX = 32;
 
-    /** The initial size for a call's headers, for which Netty gives none. Most take one byte. */
+    /**
+     * The initial buffer size for a call's HTTP/2 headers, for which Netty requests no size. Most
+     * headers take one byte.
+     */
     private static final int CALL_HEADERS_BYTES = 64;
 
     /** The log2 of the pages per chunk, which makes the pool's chunks 4 MiB. */

@@ -40,7 +40,10 @@ public record CallMemory(
     /** Unauthenticated callers may have the limit on open calls divided by this. */
     private static final int UNAUTHENTICATED_CALLS_DIVISOR = 4;
 
-    /** The request budget for unauthenticated callers is that of users divided by this. */
+    /**
+     * The request budget for unauthenticated callers is that of authenticated users divided by
+     * this.
+     */
     private static final int UNAUTHENTICATED_BYTES_DIVISOR = 8;
 
     /** The heap per open call, from which the limit on open calls is derived. */

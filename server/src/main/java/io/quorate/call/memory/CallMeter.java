@@ -19,7 +19,10 @@ import java.util.function.Consumer;
  */
 public final class CallMeter extends ServerStreamTracer {
 
-    /** The approximate memory overhead of a waiting pipeline operation, beyond its request. */
+    /**
+     * The approximate memory overhead of an operation that waits in a pipeline (a stream of
+     * requests), beyond its request.
+     */
     public static final int OPERATION_BYTES = 128;
 
     private static final Context.Key<CallMeter> OF_CALL =

@@ -22,7 +22,8 @@ public final class InboundBufferLimiter extends ChannelInboundHandlerAdapter {
     private static final long CHECK_NANOS = 20_000_000;
 
     /**
-     * If the bytes sent ahead on all streams stay within this, something else fills the buffers.
+     * If all streams together buffer no more unrequested bytes than this, they are not the cause of
+     * memory pressure.
      */
     private static final long HARMLESS_BYTES = 16 << 20;
 
@@ -54,8 +55,8 @@ public final class InboundBufferLimiter extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Under memory pressure, refuses all streams that have sent ahead. They share buffers, so
-     * ending only some might free nothing.
+     * Under memory pressure, refuses all streams whose clients have sent data that the service has
+     * not asked for yet. Streams share buffers, so ending only some might free nothing.
      */
     public void check() {
         if (!budget.isUnderPressure()) return;
@@ -66,7 +67,8 @@ public final class InboundBufferLimiter extends ChannelInboundHandlerAdapter {
                         .toList();
         if (unrequestedBytes(ahead) <= HARMLESS_BYTES) return;
         ahead.forEach(streams::refuseRest);
-        // Wait two tasks: one for a pipeline to refuse, one for gRPC to send that and free buffers.
+        // Check again two event loop tasks later: in the first a pipeline refuses its requests, and
+        // in the second gRPC sends the refusal and frees buffers.
         loop.execute(() -> loop.execute(() -> resetIfOverrun(ahead)));
     }
 

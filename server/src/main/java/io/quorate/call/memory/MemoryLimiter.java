@@ -165,8 +165,8 @@ public final class MemoryLimiter implements ServerInterceptor {
          */
         @Override
         public void close(Status status, Metadata trailers) {
-            // Not for streams: gRPC holds their partial request until all responses and the end are
-            // sent.
+            // Release only a single request's memory here. gRPC holds a stream's partly received
+            // request until all responses and the final status are sent.
             if (getMethodDescriptor().getType().clientSendsOneMessage()) meter.release();
             if (isRefused || isCancelled()) return;
             isClosed = true;

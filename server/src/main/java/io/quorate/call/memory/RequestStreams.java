@@ -27,8 +27,8 @@ public final class RequestStreams implements ServerInterceptor {
     }
 
     /**
-     * Registers a client stream. gRPC calls this while reading its headers, so it is the
-     * connection's newest.
+     * Registers a client stream. gRPC calls this while reading the stream's headers, so the stream
+     * is the newest on its connection.
      */
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(

@@ -51,7 +51,10 @@ public sealed interface AccountChange {
     /** Stores the key that verifies one process's tokens. The revision does not change. */
     record AddSigningKey(Bytes publicKey) implements AccountChange {}
 
-    /** Whether this change enables authentication. While that is off, all others are refused. */
+    /**
+     * Whether this change enables authentication. While authentication is off, all other changes
+     * are refused.
+     */
     default boolean enables() {
         return this instanceof Enable || this instanceof EnableOpenly;
     }

@@ -84,8 +84,9 @@ public final class AccountEditor {
     }
 
     /**
-     * Whether a change is exempt from the size limit. Such changes add a bounded number of bytes in
-     * total, and have no alternative.
+     * Whether a change is exempt from the accounts' size limit: enabling authentication, signing
+     * out, or adding a signing key. These add a bounded number of bytes in total, and must always
+     * be possible.
      */
     private static boolean alwaysFits(AccountChange change) {
         return change.enables()

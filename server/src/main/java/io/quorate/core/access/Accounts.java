@@ -36,7 +36,9 @@ public record Accounts(
     public static final Accounts NONE =
             new Accounts(0, false, 0, new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), List.of());
 
-    /** User numbers that a restore skips: they may have been assigned after the backup. */
+    /**
+     * How many user numbers a restore skips, because they may have been assigned after the backup.
+     */
     private static final long RESTORE_JUMP = 1_000_000;
 
     /** Checks a caller for the required permissions. Allows all if authentication is off. */

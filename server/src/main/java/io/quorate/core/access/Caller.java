@@ -4,7 +4,8 @@ package io.quorate.core.access;
  * The user on whose behalf a request is made.
  *
  * @param user the user's number, which is never reused
- * @param generation the user's generation when its credential was checked
+ * @param generation the user's generation (a counter that grows when a credential is revoked) when
+ *     its credential was checked
  */
 public record Caller(long user, long generation) {
 

@@ -13,8 +13,8 @@ import java.util.Optional;
 /**
  * Signs causal contexts for clients, and verifies those that come back. A context that was forged,
  * or that belongs to another key or keyspace, would supersede writes that nobody has seen. So each
- * context carries the first half of an HMAC-SHA-256 (RFC 2104) of its key and its dots. Not
- * thread-safe.
+ * context carries the first half of an HMAC-SHA-256 (RFC 2104) of its key and its dots (write ids).
+ * Not thread-safe.
  */
 public final class ContextSigner {
 

@@ -24,7 +24,7 @@ public record Dot(long number) implements Comparable<Dot> {
         if (number < 0 || number >= END) throw new IllegalArgumentException("no dot: " + number);
     }
 
-    /** The first dot of an incarnation. */
+    /** The first dot (write id) of an incarnation (one start of a replica). */
     public static Dot first(int seat, long incarnation) {
         return new Dot(seat * PER_SEAT + incarnation * PER_INCARNATION);
     }

@@ -26,12 +26,18 @@ public final class DotSet {
             return new Dot(to - 1);
         }
 
-        /** Whether this run ends with the highest possible dot of an incarnation. */
+        /**
+         * Whether this run ends with the highest possible dot of an incarnation (one start of a
+         * replica).
+         */
         public boolean endsIncarnation() {
             return to % Dot.PER_INCARNATION == 0;
         }
 
-        /** The part of this run that is in the same incarnation as its last dot. */
+        /**
+         * The part of this run that is in the same incarnation (start of a replica) as its last
+         * dot.
+         */
         public Run inLastIncarnation() {
             return new Run(Math.max(from, incarnationStart(to - 1)), to);
         }
@@ -78,12 +84,15 @@ public final class DotSet {
         return new DotSet(Arrays.copyOf(bounds, size));
     }
 
-    /** All dots that the replica in this seat can ever issue. */
+    /** All dots that the replica in this seat (replica slot) can ever issue. */
     public static DotSet ofSeat(int seat) {
         return before(seat, Dot.INCARNATIONS);
     }
 
-    /** All dots that the replica in this seat can issue in earlier incarnations. */
+    /**
+     * All dots that the replica in this seat (replica slot) could issue in incarnations (starts)
+     * before the given one.
+     */
     public static DotSet before(int seat, long incarnation) {
         long from = seat * Dot.PER_SEAT;
         return of(List.of(new Run(from, from + incarnation * Dot.PER_INCARNATION)));
@@ -203,20 +212,24 @@ public final class DotSet {
     }
 
     /**
-     * The gap-free prefix of each incarnation's dots. Its number of runs stays small even when
-     * messages are lost.
+     * The base of this set: for each incarnation (start of a replica), its dots up to the first
+     * gap. Its number of runs stays small even when messages are lost.
      */
     public DotSet base() {
         return startingAt(Dot.PER_INCARNATION - 1);
     }
 
-    /** This set with its gaps filled: each dot adds all earlier dots of its incarnation. */
+    /**
+     * This set with its gaps filled: each dot adds all earlier dots of its incarnation (start of a
+     * replica).
+     */
     public DotSet gapless() {
         return startingAt(0);
     }
 
     /**
-     * Adds {@code ahead} to the start of each run, and rounds down to the start of an incarnation.
+     * Moves the start of each run: adds {@code ahead}, then rounds down to the first dot of an
+     * incarnation (start of a replica).
      */
     private DotSet startingAt(long ahead) {
         boolean isAligned = true;

@@ -19,9 +19,11 @@ import java.util.function.Predicate;
  *
  * @param secret the random key that signs clients' causal contexts; never shown to a client
  * @param version grows with each change
- * @param seats one slot for each replica that the ring has ever had. Dots refer to them by index
+ * @param seats one slot for each replica that the ring has ever had. Dots (write ids) refer to them
+ *     by index
  * @param firstCopies the initial replica count; present only once the ring has been altered
- * @param target the goal of a running alteration. The settings are then those of its current step
+ * @param target the goal of a running alteration (a change of quorums or replicas). The settings
+ *     are then those of the alteration's current step
  */
 public record Ring(
         RingSettings settings,
@@ -39,7 +41,9 @@ public record Ring(
      */
     private static final long RESTORE_VERSION_JUMP = 4L * Dot.SEATS_MAX;
 
-    /** The lifecycle of a seat: it starts as NEW, ADDED or FULL, and ends as GONE. */
+    /**
+     * The lifecycle of a seat (replica slot): it starts as NEW, ADDED or FULL, and ends as GONE.
+     */
     public enum Stage {
         /** The replica is still catching up by merging the other replicas' rows. */
         NEW,
@@ -66,10 +70,10 @@ public record Ring(
     public record Seat(NodeId node, Stage stage) {}
 
     /**
-     * The goal of an alteration.
+     * The goal of an alteration (a change of the ring's quorums or replicas).
      *
-     * @param replicas the nodes that should hold the copies. Other members replace any that are
-     *     removed
+     * @param replicas the nodes that should hold the copies. If one is removed from the cluster,
+     *     another member replaces it
      */
     public record Target(RingSettings settings, List<NodeId> replicas) {
 
@@ -97,7 +101,10 @@ public record Ring(
         return firstCopies.isPresent();
     }
 
-    /** The number of initial seats. Their replicas never had to catch up. */
+    /**
+     * The number of seats (replica slots) that the ring was created with. Their replicas never had
+     * to catch up.
+     */
     public int founders() {
         return firstCopies.orElse(settings.copies());
     }
@@ -182,10 +189,10 @@ public record Ring(
     }
 
     /**
-     * The ring after a restore from backup. All old seats are gone; the members take new ones and
-     * merge their rows. A running alteration completes at once, or is dropped if it still needed
-     * more copies. The secret changes, because a context issued after the backup may cover the new
-     * seats' dots.
+     * The ring after a restore from backup. All old seats (replica slots) are gone; the members
+     * take new ones and merge their rows. A running change of quorums or replicas completes at
+     * once, or is dropped if it still needed more copies. The signing secret changes, because a
+     * causal context issued after the backup may cover write ids of the new seats.
      */
     public Ring restored(long clusterId) {
         List<Seat> gone = seats.stream().map(seat -> new Seat(seat.node, Stage.GONE)).toList();
@@ -212,7 +219,10 @@ public record Ring(
                 goal, empty.secret, 1, first, OptionalInt.of(first.size()), Optional.empty());
     }
 
-    /** Derives a different secret that yields the same placement. */
+    /**
+     * Derives a different signing secret. The part of the secret that seeds replica placement stays
+     * the same.
+     */
     private Bytes secretPlus(long number) {
         byte[] other = secret.toArray();
         BigEndian.putLong(other, Long.BYTES, BigEndian.getLong(secret, Long.BYTES) + number);
@@ -275,7 +285,10 @@ public record Ring(
         return nodes;
     }
 
-    /** The stage of a seat. A seat that this version of the ring lacks counts as NEW. */
+    /**
+     * The lifecycle stage of a seat (replica slot). A seat that this version of the ring lacks
+     * counts as NEW.
+     */
     public Stage stage(int seat) {
         return seat < seats.size() ? seats.get(seat).stage : Stage.NEW;
     }
@@ -289,7 +302,7 @@ public record Ring(
                         : settings.equals(earlier.settings));
     }
 
-    /** The node's seat, or empty if the node is neither a replica nor leaving. */
+    /** The node's seat (replica slot), or empty if the node is neither a replica nor leaving. */
     public OptionalInt seatOf(NodeId node) {
         for (int index = seats.size() - 1; index >= 0; index--) {
             Seat seat = seats.get(index);
@@ -298,7 +311,7 @@ public record Ring(
         return OptionalInt.empty();
     }
 
-    /** A dot as people read it, as in {@code n1.10r5k2:42}. */
+    /** Formats a dot (write id) for people, as in {@code n1.10r5k2:42}. */
     public String name(Dot dot) {
         if (dot.seat() >= seats.size()) return dot.toString();
         return dot.format(seats.get(dot.seat()).node.name());

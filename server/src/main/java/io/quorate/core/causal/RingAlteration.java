@@ -18,7 +18,10 @@ public final class RingAlteration {
 
     private RingAlteration() {}
 
-    /** Starts an alteration. Returns the same ring if the target is reached or already set. */
+    /**
+     * Starts an alteration. Returns the same ring if it already has the requested quorums and
+     * replicas, or is already changing to them.
+     */
     public static Ring begin(Ring ring, Ring.Target requested) {
         RingSettings now = ring.settings();
         RingSettings goal =
@@ -30,7 +33,8 @@ public final class RingAlteration {
         boolean isThere = goal.equals(now) && ring.replicas().containsAll(target.replicas());
         if (ring.target().map(target::equals).orElse(isThere)) return ring;
         List<Ring.Seat> seats = retiring(ring, List.of());
-        // Drop added replicas that the new target omits: writes wait for them, even if dead.
+        // Drop replicas that an earlier alteration added and this request omits. Otherwise writes
+        // would wait for them, even if they are dead.
         seats.replaceAll(
                 seat ->
                         seat.stage() == Ring.Stage.ADDED && !target.replicas().contains(seat.node())
@@ -143,7 +147,10 @@ public final class RingAlteration {
         return next(ring, goal, seats, ring.target());
     }
 
-    /** The ring's seats, with the given nodes RETIRING and other retiring nodes FULL again. */
+    /**
+     * The ring's seats (replica slots), with the given nodes RETIRING, and any other retiring nodes
+     * back to FULL (ordinary replicas).
+     */
     private static List<Ring.Seat> retiring(Ring ring, List<NodeId> nodes) {
         List<Ring.Seat> seats = new ArrayList<>(ring.seats());
         seats.replaceAll(

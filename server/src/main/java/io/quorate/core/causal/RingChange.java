@@ -16,15 +16,15 @@ public sealed interface RingChange {
     record Left(int seat) implements RingChange {}
 
     /**
-     * The directory adopts a newer ring version from a replica. Versions spread with the ring's
-     * messages, so a sole surviving member may know one whose log entries were lost with the other
-     * members.
+     * The directory adopts a newer ring version from a replica. Versions also spread with the
+     * ring's messages. So after recovery from a lost majority, the remaining member may know a
+     * version that its log never received.
      */
     record Adopt(Ring later) implements RingChange {}
 
     /**
-     * Starts the next step of an alteration, once all replicas have this ring version and the
-     * writes of earlier ones. Since cluster version 7.
+     * Starts the next step of a change of quorums or replicas, once all replicas have this ring
+     * version and all writes made under earlier versions. Since cluster version 7.
      */
     record Advance(long version) implements RingChange {}
 }

@@ -16,7 +16,10 @@ public final class RingCodec {
     private static final int ADOPT = 4;
     private static final int ADVANCE = 5;
 
-    /** Marks an altered ring. It is written where other rings start with their copy count. */
+    /**
+     * The first value in the encoding of a ring whose quorums or replicas were altered. Other rings
+     * start with their replica count instead.
+     */
     private static final int ALTERED = 0;
 
     private RingCodec() {}

@@ -18,7 +18,10 @@ public record RingSettings(int copies, int r, int w, Conflict conflict) {
      */
     public static final int SIBLING_BYTES_MAX = 6 << 20;
 
-    /** The replica limit during an alteration, when a ring has both old and new replicas. */
+    /**
+     * The replica limit while a ring's replicas are being changed, when it has both the old and the
+     * new ones.
+     */
     static final int COPIES_MAX_WHILE_ALTERED = 2 * COPIES_MAX;
 
     /** What a read shows of concurrent writes. */

@@ -53,14 +53,17 @@ public record Row(List<Sibling> siblings, DotSet context) {
         return index < siblings.size() ? siblings.get(index).dot().number() : Long.MAX_VALUE;
     }
 
-    /** The stored form of this row, without the context that the clock's base already covers. */
+    /**
+     * The stored form of this row. It omits the causal context that {@code base}, the gap-free part
+     * of the replica's version vector, already covers.
+     */
     public Row strip(DotSet base) {
         return new Row(siblings, context.runsNotCoveredBy(base));
     }
 
     /**
-     * Reverses {@code strip} before a merge: adds the clock's base and the siblings' dots to the
-     * context.
+     * Reverses {@code strip} before a merge: adds {@code base} (the gap-free part of the replica's
+     * version vector) and the siblings' dots to the causal context.
      */
     public Row fill(DotSet base) {
         DotSet filled = context.with(base);

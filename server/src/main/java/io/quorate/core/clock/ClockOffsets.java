@@ -25,7 +25,10 @@ import java.util.stream.Stream;
  */
 public final class ClockOffsets {
 
-    /** The tolerated clock offset. A member that surely exceeds it uses the common time. */
+    /**
+     * The tolerated clock offset. A member that surely exceeds it uses the common time (the median
+     * of all members' clocks).
+     */
     public static final long TOLERANCE_MICROS = 250_000;
 
     private static final int SAMPLES_MAX = 8;
@@ -149,7 +152,10 @@ public final class ClockOffsets {
                 latest / 1_000);
     }
 
-    /** This member's time, or the common one if its own is surely wrong. */
+    /**
+     * This member's wall clock time, or the common time (the median of all clocks) if its own clock
+     * is surely wrong.
+     */
     private static long correctedMicros(Optional<Estimate> commonTime, long wallMicros) {
         return wallMicros
                 - commonTime

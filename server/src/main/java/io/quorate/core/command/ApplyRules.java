@@ -9,9 +9,9 @@ public enum ApplyRules {
     OF_VERSION_1,
 
     /**
-     * A lease that a change ends no longer counts toward the limit when the same change creates
-     * one. A generated lease id never collides with an existing one. The bytes that a command may
-     * read or remove are limited.
+     * The rules since cluster version 2. If a change ends one lease and creates another, the ended
+     * one does not count toward the lease limit. A generated lease id never collides with an
+     * existing one. The bytes that a command may read or remove are limited.
      */
     OF_VERSION_2,
     /**

@@ -17,7 +17,10 @@ import java.util.Optional;
 /** A command that a log entry carries for the state machine. */
 public sealed interface Command {
 
-    /** The command itself, or the one that a {@link By} contains. */
+    /**
+     * This command without its {@link By} wrapper, which names the user; the command itself if it
+     * has none.
+     */
     default Command withoutUser() {
         return this instanceof By by ? by.command() : this;
     }
@@ -84,17 +87,19 @@ public sealed interface Command {
             implements Change {}
 
     /**
-     * Begins a transaction across groups, in the log of its coordinator. Either all parts take
-     * effect or none. A transaction with a single part needs no further entry. Exists from {@link
-     * ClusterVersion#WITH_MULTI_TXNS} on.
+     * Begins a transaction across groups, in the log of the coordinating group. It has one part
+     * (compares and operations) per group, and either all parts take effect or none. A transaction
+     * with a single part needs no further entry. Exists from {@link ClusterVersion#WITH_MULTI_TXNS}
+     * on.
      *
      * @param parts ascending by group. The first is the coordinator's own
      */
     record MultiTxn(List<TxnPart> parts) implements Write {
 
         /**
-         * The other groups that write; none if this part only reads. A consistent backup has all of
-         * their parts or none.
+         * The other groups that this transaction writes to; none if the given part (one group's
+         * operations) only reads. A consistent backup has the writes of all these groups or of
+         * none.
          */
         public List<GroupId> writersBeside(TxnPart part) {
             return parts.stream()
@@ -137,8 +142,8 @@ public sealed interface Command {
     record Close(TxnId id, Optional<Outcome> response) implements TxnStep {}
 
     /**
-     * Removes a participant's parts of closed transactions. A part that still has locks was
-     * aborted.
+     * Removes a participant's records of transactions that the coordinator has closed. If one still
+     * holds locks, it was aborted.
      */
     record Release(GroupId coordinator, OpenTxns txns) implements TxnStep {}
 
@@ -255,8 +260,9 @@ public sealed interface Command {
     record Clock(long nanos) implements Command {}
 
     /**
-     * Advances the time of the log like {@link Clock}, and expires due leases, up to the limit of
-     * one entry. Leases that clients hold end first. Exists since cluster version 2.
+     * Advances the time of the log like {@link Clock}, and expires as many due leases as one entry
+     * may. Leases that clients hold end before the private leases of keys with a TTL. Exists since
+     * cluster version 2.
      *
      * @param nanos as in {@link Clock}
      */
@@ -276,9 +282,9 @@ public sealed interface Command {
     record CompareDigests(DigestReports reports) implements Command {}
 
     /**
-     * Records which member's state the operator chose to keep after a divergence. The choice lasts
-     * until the divergence ends, and is ignored if there is none. From {@link
-     * ClusterVersion#WITH_REPAIRS} on.
+     * Records which member's state the operator chose to keep after the replicas' states diverged.
+     * It holds until the divergence ends, and is ignored if the states have not diverged. From
+     * {@link ClusterVersion#WITH_REPAIRS} on.
      */
     record KeepState(NodeId member) implements Command {}
 

@@ -131,9 +131,9 @@ public final class Limits {
     public static final int RESERVE_FOR_OTHERS = 20_000;
 
     /**
-     * The highest revision that {@code SkipRevisions} may reach. A restore or failover jumps
-     * further, so it lands above any skip that it lost. Changing the limit would make replicas
-     * diverge.
+     * The highest revision that {@code SkipRevisions} may reach. A restore or failover raises the
+     * revision by more than this, so the new revision is above that of any lost {@code
+     * SkipRevisions}. Changing the limit would make replicas diverge.
      */
     public static final long SKIPPED_REVISION_MAX = 1L << 32;
 

@@ -110,9 +110,10 @@ public sealed interface Rejection {
     record UnknownClient(long client) implements Rejection {}
 
     /**
-     * A change of an ordered client arrived before an earlier one that has not taken effect yet.
+     * A client that registered for in-order writes sent a change while one with a lower sequence
+     * number has not taken effect yet.
      *
-     * @param next the sequence that must come next
+     * @param next the sequence number that must come next
      */
     record SequenceSkipped(long next) implements Rejection {}
 

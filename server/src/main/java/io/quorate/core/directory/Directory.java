@@ -32,7 +32,7 @@ public record Directory(
     /** The most locations: what a node can hold with its default memory and file limits. */
     public static final int LOCATIONS_MAX = 100;
 
-    /** Group numbers that a new epoch skips, because lost writes may have assigned them. */
+    /** How many group numbers a new epoch skips, because lost writes may have assigned them. */
     private static final int RESTORE_JUMP = 1_000;
 
     /** The directory of a cluster with group 1 alone. */
@@ -100,7 +100,10 @@ public record Directory(
                                 : location);
     }
 
-    /** This directory with new limits and a new target ring for a quorum keyspace. */
+    /**
+     * This directory with new limits for a quorum keyspace and, if given, the quorums and replicas
+     * that its ring should change to.
+     */
     public Directory altered(Keyspace keyspace, Optional<Ring.Target> target) {
         return withEach(
                 location ->
@@ -139,7 +142,8 @@ public record Directory(
     }
 
     /**
-     * The directory after a site promotion, or after recovery from a sole survivor.
+     * The directory after a site promotion, or after recovery from a lost majority ({@code
+     * --sole-survivor}).
      *
      * @param epoch the epoch that ends
      */
@@ -153,8 +157,8 @@ public record Directory(
     }
 
     /**
-     * The second step of a site promotion: replaces each ring that has no complete replica among
-     * the members with an empty one. The version does not change.
+     * Follows {@code inNextEpoch} in a site promotion: replaces each ring that has no complete
+     * replica among the members with an empty one. The directory's version does not change.
      */
     public Directory withoutLostRings(Members members) {
         List<KeyspaceLocation> next = new ArrayList<>(locations);

@@ -87,8 +87,8 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
     }
 
     /**
-     * How many replicas serve after the change. A new one can join only if all others are up, and,
-     * if none serves now, all leaving ones too.
+     * How many replicas serve after the change. A new replica can join only if all other replicas
+     * are up. If no replica serves now, the leaving replicas must be up too.
      */
     private int servingInTheEnd(Ring next, Set<NodeId> present) {
         boolean canJoin =
@@ -104,9 +104,10 @@ public record RingAvailability(Ring ring, SortedSet<NodeId> up, SortedSet<NodeId
     }
 
     /**
-     * The leaving replicas that are down, if writes would be lost with them. A replica that has the
-     * data stops waiting for them, even if it is itself full or down for now. Replicas removed
-     * earlier count as lost too, until their successors have joined.
+     * The leaving replicas that are down, if removing them would lose writes. The ring stops
+     * waiting for them as soon as another replica has the ring's data, even if that replica is full
+     * or down for now. Replicas removed earlier count as lost too, until their successors have
+     * joined.
      */
     private SortedSet<NodeId> lostWith(Ring next, Members cluster) {
         SortedSet<NodeId> silent = without(next.at(Ring.Stage.LEAVING), up);

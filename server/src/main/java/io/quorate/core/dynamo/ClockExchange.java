@@ -32,12 +32,16 @@ final class ClockExchange {
     /** The last report of each member, under the current ring. */
     private final Map<NodeId, ClockReport> reports = new TreeMap<>();
 
-    /** The writes that each peer has reported since it last joined, to detect its data loss. */
+    /**
+     * The writes that each peer has reported since it last joined. If a later report lacks some,
+     * that peer has lost data.
+     */
     private final Map<NodeId, DotSet> reportedDots = new TreeMap<>();
 
     /**
-     * For each member, the ticks since an unanswered request. A pause of this process counts as one
-     * tick. Counting starts once the ring is on disk, because no reports are exchanged earlier.
+     * For each member, how many ticks it has left a request unanswered. A pause of this process
+     * counts as one tick. Counting starts once the ring is on disk, because no reports are
+     * exchanged earlier.
      */
     private final Map<NodeId, Integer> missedTicks = new TreeMap<>();
 
@@ -73,7 +77,10 @@ final class ClockExchange {
                 reportedDots.getOrDefault(to, DotSet.NONE));
     }
 
-    /** Sends this member's report to each peer that disagrees with it, and to all witnesses. */
+    /**
+     * Sends this member's clock report to each peer that disagrees with it, and to all witnesses
+     * (members that must report before a gap in the clock is closed).
+     */
     void tick(List<NodeId> witnesses) {
         if (ctx.is(ReplicaCondition.OUTSIDE)) return;
         Set<NodeId> asked = new TreeSet<>(witnesses);

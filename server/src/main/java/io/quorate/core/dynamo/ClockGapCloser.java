@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Closes the gaps that past incarnations and former replicas leave in this replica's clock, so that
- * it keeps one run of dots per seat (replica slot). A write inside a closed gap would count as
- * deleted. So a gap closes only after every member has reported, for several ticks in a row, that
- * it has no such write.
+ * Closes the gaps that past incarnations (starts of a replica) and former replicas leave in this
+ * replica's version vector, so that it needs only one range of dots (write ids) per replica slot. A
+ * write inside a closed gap would count as seen and deleted. So a gap closes only after every
+ * member has reported, for several ticks in a row, that it has no such write.
  */
 final class ClockGapCloser {
 

@@ -11,14 +11,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Counter CRDTs. Each sibling is a share: the sum that one incarnation of one replica has counted.
- * Only that incarnation replaces its share, so no increment is counted twice.
+ * Counter CRDTs. Each sibling is a share: the sum that one incarnation (start) of one replica has
+ * counted. Only that incarnation replaces its share, so no increment is counted twice.
  */
 final class Counters {
 
     private Counters() {}
 
-    /** Sums shares that are sorted by dot, counting only the latest of each incarnation. */
+    /**
+     * Sums a counter's shares (per-replica subtotals), which are sorted by dot. Only the latest
+     * share of each incarnation (start of a replica) counts.
+     */
     static BigInteger sum(List<Sibling> shares) {
         BigInteger sum = BigInteger.ZERO;
         for (int i = 0; i < shares.size(); i++) {
@@ -48,9 +51,10 @@ final class Counters {
     }
 
     /**
-     * The dots of the counter shares that a write folds into its own. To keep rows small, these
-     * include shares of past incarnations and former seats once all their writes are known. Only
-     * one seat may fold each: its own, or else the lowest one.
+     * The dots (write ids) of the counter shares (per-replica subtotals) that a write folds into
+     * its own share. To keep rows small, these include shares from this replica's earlier starts
+     * and from former replicas, once all their writes are known. Only one replica may fold a share:
+     * its owner or, if the owner is gone, the replica with the lowest slot number.
      *
      * @param seen the clock of the write's coordinator
      */

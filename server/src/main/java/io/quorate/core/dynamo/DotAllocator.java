@@ -7,9 +7,9 @@ import io.quorate.core.dynamo.api.NodeClock;
 import java.util.Optional;
 
 /**
- * Allocates this replica's dots (write ids). An incarnation's number is the second at which it
- * starts, or higher if the replica already knows of one that high. So uniqueness depends on the
- * wall clock only after a disk has lost data.
+ * Allocates this replica's dots (write ids). Each start of the replica is an incarnation. Its
+ * number is the second at which it starts, or higher if the replica already knows of an incarnation
+ * that high. So uniqueness depends on the wall clock only after a disk has lost data.
  */
 final class DotAllocator {
 
@@ -35,7 +35,9 @@ final class DotAllocator {
         return DotSet.before(ctx.seat(), incarnation);
     }
 
-    /** The next dot of this serving replica, unless its seat has none left. */
+    /**
+     * The next dot of this serving replica; empty if its seat (replica slot) has used up all dots.
+     */
     Optional<Dot> next() {
         renew();
         if (incarnation >= Dot.INCARNATIONS - 1) return Optional.empty();
@@ -61,8 +63,8 @@ final class DotAllocator {
     }
 
     /**
-     * Starts a new incarnation, unless the clock's dots of the current one are exactly those that
-     * this process issued.
+     * Starts a new incarnation (series of dots), unless the current one is intact: the replica's
+     * clock holds exactly those of its dots that this process issued.
      */
     private void renew() {
         NodeClock clock = ctx.buffer.clock();

@@ -22,7 +22,7 @@ final class HintedHandoff {
     private final RingContext ctx;
     private final WriteBuffer buffer;
 
-    /** The hints with an edit that the store does not show yet. */
+    /** The hints that have a pending edit, which the store does not show yet. */
     private final Set<Hint.Id> changing = new LinkedHashSet<>();
 
     HintedHandoff(RingContext ctx) {

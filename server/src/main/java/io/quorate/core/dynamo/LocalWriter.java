@@ -40,8 +40,8 @@ final class LocalWriter {
     private static final int SIBLING_OVERHEAD_BYTES = 256;
 
     /**
-     * The most runs in a context returned to a writer. Without a limit, repeated puts next to
-     * another sibling would add one run each.
+     * The most runs (ranges of write ids) in a causal context returned to a writer. Without a
+     * limit, each put to a key that also has a concurrent sibling would add one run.
      */
     private static final int CHAIN_RUNS_MAX = 128;
 
@@ -154,8 +154,8 @@ final class LocalWriter {
     }
 
     /**
-     * For a counter delete: shrinks this replica's share to the increments that the delete has not
-     * seen.
+     * For a counter delete: shrinks this replica's share (its subtotal of the counter) to the
+     * increments that the delete has not seen.
      */
     private Optional<Change> restOfShare(RingMessage.Coordinate delete, Dot dot, Row before) {
         if (ctx.ring().settings().conflict() != RingSettings.Conflict.COUNTER)
@@ -242,8 +242,9 @@ final class LocalWriter {
     }
 
     /**
-     * Whether this coordinator exceeds its share of a row's sibling limits. It is also charged for
-     * former replicas' values, and for what others hold beyond their shares since the ring grew.
+     * Whether this coordinator exceeds its share of a row's sibling limits, which the replicas
+     * split equally. It is also charged for former replicas' values, and for whatever other
+     * replicas hold beyond their shares, which shrink when the ring grows.
      */
     private boolean hasTooManySiblings(Row row, RingMessage.Coordinate write) {
         Ring ring = ctx.ring();

@@ -80,7 +80,10 @@ final class PeerRequestHandler {
         ctx.send(from, new RingMessage.Missing(changes, page, wanted.intersect(clock().closed())));
     }
 
-    /** Serves a page of a full sync. Scrubs first, since a lost row would spread as a delete. */
+    /**
+     * Serves a page of a full sync. First checks the rows for corruption, since the peer would take
+     * a lost row for a deleted key.
+     */
     void onFullSync(NodeId from, RingMessage.FullSyncRequest request) {
         if (!ctx.isHealthy() || !ctx.peers().contains(from)) return;
         if (request.from().isEmpty() && !scrubber.isFresh()) {

@@ -165,8 +165,9 @@ final class ReadRepairer {
     }
 
     /**
-     * The writes that the session's later reads must see. Filling gaps keeps the token small; a
-     * backup avoids it, since a gap may be a write that only a dead replica has.
+     * The writes that the session's later reads must see. Gaps between write ids are filled, which
+     * keeps the token small. A read for a backup leaves the gaps if it can, since a gap may be a
+     * write that only a dead replica has.
      */
     private DotSet floor() {
         if (!isForBackup) return seen.gapless();

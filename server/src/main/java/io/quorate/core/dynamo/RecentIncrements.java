@@ -28,7 +28,10 @@ final class RecentIncrements {
         final Dot dot;
         final long amount;
 
-        /** Whether history stops here, because the share did not simply add to the previous one. */
+        /**
+         * Whether the history cannot be followed back past this increment, because the new share
+         * (this replica's subtotal) was not simply the previous share plus the amount.
+         */
         boolean isBase;
 
         Increment(Bytes key, Dot dot, long amount, boolean isBase) {
@@ -54,7 +57,10 @@ final class RecentIncrements {
             return first.map(_ -> sum);
         }
 
-        /** Records that this remainder is now the share, so a staler delete cannot restore more. */
+        /**
+         * Records that this remainder was written as the replica's share, so a delete that has seen
+         * fewer increments cannot bring the removed ones back.
+         */
         void written() {
             first.ifPresent(its -> its.isBase = true);
         }

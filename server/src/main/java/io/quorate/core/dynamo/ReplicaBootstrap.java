@@ -62,7 +62,8 @@ final class ReplicaBootstrap {
     }
 
     /**
-     * Discards all full sync progress. Needed after data loss, or when this member's seat changes.
+     * Discards all full sync progress. Needed after data loss, or when this member's seat (replica
+     * slot) changes.
      */
     void restart() {
         syncedPeers.clear();

@@ -24,7 +24,10 @@ final class RequestDispatcher {
     static final long TIMEOUT_NANOS_MAX = 5_000_000_000L;
     private static final long TIMEOUT_NANOS = 1_000_000_000;
 
-    /** The most runs of dots in a session token. A real one has about one per replica. */
+    /**
+     * The most runs of dots (ranges of write ids) in a session token. A real token has about one
+     * per replica.
+     */
     private static final int FLOOR_RUNS_MAX = 1_024;
 
     /** The largest value that members accept before {@link ClusterVersion#WITH_HIGHER_LIMITS}. */

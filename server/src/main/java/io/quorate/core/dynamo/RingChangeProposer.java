@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Proposes the next step of a ring's membership change or alteration to the directory, at each tick
- * until it is made.
+ * Proposes to the keyspace directory the next step of a change of a ring's replicas or quorums.
+ * Repeats the proposal at each tick until the step is made.
  */
 final class RingChangeProposer {
 
@@ -53,8 +53,8 @@ final class RingChangeProposer {
     }
 
     /**
-     * The members that an alteration's next step adds. They must be up, as writes will wait for
-     * them.
+     * The members that the next step of an alteration (a change of replicas or quorums) adds. They
+     * must be up, as writes will wait for them.
      */
     List<NodeId> newcomers() {
         Ring ring = ctx.ring();
@@ -69,8 +69,8 @@ final class RingChangeProposer {
     }
 
     /**
-     * Whether the alteration may take its next step. All reports are from this ring version, so
-     * they include every write of earlier ones.
+     * Whether the change of replicas or quorums may take its next step. The replicas' clock reports
+     * are all from this ring version, so they include every write made under earlier versions.
      */
     private boolean mayAdvance() {
         if (!ctx.isRingDurable() || !clockExchange.allReport(ctx.peers(), _ -> true)) return false;

@@ -154,7 +154,7 @@ final class RingContext {
 
     /**
      * A write's remaining timeout after its wait in the queue. Returns 0 if it may have waited more
-     * than half, because its outcome would only be indeterminate.
+     * than half the timeout, because starting it so late would only end in an unknown outcome.
      */
     long nanosLeftOf(long timeoutNanos) {
         return waitedNanos > timeoutNanos / 2 ? 0 : timeoutNanos - waitedNanos;

@@ -171,7 +171,10 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
         if (!ring.settings().equals(before.settings())) readCoordinator.onSettingsChanged();
     }
 
-    /** Frees this member's disk space after an alteration has taken it out of the ring. */
+    /**
+     * Deletes this member's rows, to free disk space, after a change of replicas has taken it out
+     * of the ring.
+     */
     private void dropRowsOfFormerSeat() {
         Ring ring = ctx.ring();
         boolean isDone =
@@ -219,7 +222,8 @@ public final class RingMachine implements Machine<RingInput, RingEffect> {
             case RingMessage.Compare(ClockReport report) -> {
                 onReport(from, report);
                 ctx.send(from, new RingMessage.Compared(clockExchange.ownReport(from)));
-                // A member outside the ring sends a compare only when it coordinates a repair.
+                // A member outside the ring sends its clock report only when it coordinates a
+                // repair, so compare clocks with the peers soon.
                 if (report.condition() == ReplicaCondition.OUTSIDE) clockExchange.exchangeSoon();
             }
             case RingMessage.Compared(ClockReport report) -> {

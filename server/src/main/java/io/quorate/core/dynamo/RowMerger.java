@@ -99,7 +99,10 @@ final class RowMerger {
         return set(key, before, merged, newDots);
     }
 
-    /** Returns the dots, or none if adding them would give the clock too many gaps. */
+    /**
+     * Returns the given dots (write ids), or none if adding them would leave too many gaps in the
+     * replica's version vector.
+     */
     private DotSet withinGapLimit(DotSet dots) {
         DotSet seen = buffer.clock().seen();
         int runsMax = Math.max(seen.runCount(), ctx.limits.gapsMax());
@@ -109,7 +112,8 @@ final class RowMerger {
     /** Prunes the given deletes from a row, and drops the row if the clock makes it redundant. */
     void sweep(Bytes key, DotSet pruned) {
         Row before = buffer.row(key);
-        // Older releases stored deletes next to the values that they beat; drop those values first.
+        // Older releases kept values that had lost to a delete under last-writer-wins. Drop those
+        // values before the delete is pruned.
         Row row = LastWriterWins.withoutDeleted(ctx.ring(), fill(key, before));
         Row swept = row.filter(each -> !each.isDelete() || !pruned.covers(each.dot()));
         set(key, before, swept, DotSet.NONE);

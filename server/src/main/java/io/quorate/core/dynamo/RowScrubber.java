@@ -29,8 +29,8 @@ final class RowScrubber {
     private static final long PERIOD_NANOS = 6 * 3_600_000_000_000L;
 
     /**
-     * How long a finished scrub lets this replica serve full syncs without another. It must last
-     * until a requester returns from trying other peers.
+     * How long after a scrub this replica may serve full syncs without scrubbing again. It must be
+     * long enough for a waiting requester to try other peers and come back.
      */
     private static final long FRESH_NANOS = 60_000_000_000L;
 
@@ -98,8 +98,8 @@ final class RowScrubber {
     }
 
     /**
-     * The delay of the first scrub. Ids start at random, so a node's rings scrub at different
-     * times.
+     * The delay of the first scrub. It is derived from a request id, and those start at a random
+     * value, so a node's rings scrub at different times.
      */
     private long firstDelayNanos() {
         return PERIOD_NANOS - ctx.nextId() % (PERIOD_NANOS / 2);

@@ -15,7 +15,8 @@ final class SyncBarrier {
 
     /**
      * The replicas that still lack some of the awaited writes. Those writes are fixed by the first
-     * call in which all reports are steady.
+     * call in which every report is steady: from a serving replica whose clock shows all that it
+     * stores.
      *
      * @param reports the latest report of every replica
      */

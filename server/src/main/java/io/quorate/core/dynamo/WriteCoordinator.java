@@ -220,7 +220,10 @@ final class WriteCoordinator {
         }
     }
 
-    /** Replicates writes in order up to {@code last}, since a row's context covers earlier dots. */
+    /**
+     * Replicates the waiting writes in order up to {@code last}. Order matters, since a row's
+     * causal context covers the earlier writes too.
+     */
     private void replicateUpTo(UnsyncedWrite last, List<NodeId> have) {
 
         while (!unsynced.isEmpty() && unsynced.element().number <= last.number) {
@@ -268,14 +271,16 @@ final class WriteCoordinator {
                         + " of "
                         + ctx.w(write.w())
                         + " replicas took the write in time";
-        // No receipt if no disk has the write: its context would make readers wait for a lost dot.
+        // Omit the receipt if no replica has the write on disk: the receipt's causal context would
+        // make readers wait for a write that may be lost.
         return new RingReply.Unknown(
                 why, Optional.of(receipt).filter(_ -> !copies.replicas().isEmpty()));
     }
 
     /**
-     * Adds a write's dot to the session. Also adds this seat's earlier incarnations, so that the
-     * token does not grow with each restart, unless that could hide a lost write.
+     * Adds a write's dot (id) to the session. Also adds all dots from this replica's earlier
+     * starts, so that the token holds one range instead of one per restart, unless that could hide
+     * a lost write.
      */
     private RingSession sessionAfter(RingSession session, Dot dot) {
         NodeClock clock = ctx.buffer.durable().clock();

@@ -34,7 +34,10 @@ final class WriteForwarder {
     /** The hedging delay: if the first replica has not responded by then, all are probed. */
     private static final long HEDGE_NANOS = 20_000_000;
 
-    /** How long the delete of a counter waits for each further replica. */
+    /**
+     * How long a counter's delete, which is repeated at every other replica, waits for each of
+     * them.
+     */
     private static final long REPEAT_NANOS_MAX = 400_000_000;
 
     private final RingContext ctx;
@@ -75,9 +78,9 @@ final class WriteForwarder {
     }
 
     /**
-     * Repeats a counter's delete at each other replica, because only the owner of a share can
-     * subtract the increments that the delete has seen ({@link RecentIncrements}). The delete has
-     * already succeeded, so a failed or slow replica is skipped.
+     * Repeats a counter's delete at each other replica, because only the owner of a share (one
+     * replica's subtotal) can subtract the increments that the delete has seen ({@link
+     * RecentIncrements}). The delete has already succeeded, so a failed or slow replica is skipped.
      */
     private void repeatAt(
             List<NodeId> others,

@@ -8,8 +8,8 @@ import java.util.SortedMap;
  * this, because it accepts entries in any order and more than once.
  *
  * @param learned the index of the last {@link JournalRecord.Learned}, or without one, of the last
- *     {@link JournalRecord.Committed}. No entry above a Learned record is among the {@link
- *     SkippedEntries}
+ *     {@link JournalRecord.Committed}. Entries above a Learned record's index are always loaded,
+ *     and never among the {@link SkippedEntries}
  * @param rounds by index, the rounds of later entries that were {@link JournalRecord.Reaccepted}
  */
 public record AcceptedRounds(long learned, SortedMap<Long, Long> rounds) {

@@ -11,8 +11,8 @@ public sealed interface Effect {
     record Send(NodeId to, PeerMessage message) implements Effect {}
 
     /**
-     * Send this message as soon as the ticket, and so every earlier one, is durable. The message
-     * promises that this node will not lose those records.
+     * Send this message as soon as the write with this ticket (sequence number), and so every
+     * earlier write, is durable. The message promises that this node will not lose those records.
      */
     record SendOnceDurable(long ticket, NodeId to, PeerMessage message) implements Effect {}
 
@@ -62,10 +62,13 @@ public sealed interface Effect {
      */
     record RefuseRequest(long request, Refusal refusal) implements Effect {}
 
-    /** The reads under this ticket are linearizable on any state that has applied this index. */
+    /**
+     * The reads with this ticket (request id) are linearizable on any state that has applied this
+     * index.
+     */
     record ServeRead(long ticket, long index) implements Effect {}
 
-    /** The reads under this ticket cannot be served. */
+    /** The reads with this ticket (request id) cannot be served. */
     record RefuseRead(long ticket, Refusal refusal) implements Effect {}
 
     /**

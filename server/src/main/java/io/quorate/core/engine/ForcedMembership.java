@@ -20,7 +20,8 @@ public final class ForcedMembership {
      */
     public static List<JournalRecord> records(
             NodeId self, EngineKind engine, RecoveredState found, Members members, long index) {
-        // Check the log's terms too: a snapshot can be durable before its term is.
+        // Exceed the terms in the log as well as the stored current term: a snapshot can become
+        // durable before the current term is updated on disk.
         long term =
                 1
                         + Stream.of(

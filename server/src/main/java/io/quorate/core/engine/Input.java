@@ -122,11 +122,14 @@ public sealed interface Input {
     record AnnounceCommit() implements Input {}
 
     /**
-     * Sets the slack: extra time after the election timeout before silence counts as a failure. It
-     * applies to running timers too, but not to leases.
+     * Sets the slack: extra time after the election timeout before a peer's silence counts as a
+     * failure. It applies to running timers too, but not to leader leases.
      */
     record TimeoutSlack(long nanos) implements Input {}
 
-    /** The turn has no more inputs. The engine now emits the effects that it gathered. */
+    /**
+     * The turn (one event loop iteration) has no more inputs. The engine now emits the effects that
+     * it gathered.
+     */
     record TurnEnds() implements Input {}
 }

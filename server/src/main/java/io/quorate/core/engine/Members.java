@@ -59,7 +59,7 @@ public record Members(
 
     /**
      * The most removed ids that a membership remembers. Beyond this the oldest is dropped; that
-     * node is still rejected because of its incarnation.
+     * node is still rejected because of its incarnation (data directory id).
      */
     public static final int REMOVED_MAX = 1_024;
 
@@ -298,9 +298,9 @@ public record Members(
     }
 
     /**
-     * This membership, with the given incarnations added for members that have none yet. A known
-     * incarnation never changes, since a node with another data directory is not the same member.
-     * Returns this object if there is nothing to add.
+     * This membership, with the given incarnations (data directory ids) added for members that have
+     * none yet. A known incarnation never changes, since a node with another data directory is not
+     * the same member. Returns this object if there is nothing to add.
      */
     public Members withIncarnations(SortedMap<NodeId, Long> incarnations) {
         if (!hasNewIncarnations(incarnations)) return this;

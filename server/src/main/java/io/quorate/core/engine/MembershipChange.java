@@ -102,7 +102,8 @@ public sealed interface MembershipChange {
                                 ? firstUnknown(members, before, ids)
                                 : Optional.of(new Refusal.ChangeInProgress());
                     }
-                    // Refuse a retry, so that the caller does not take the pending change for done.
+                    // Refuse to set the write quorum that a change under way already aims at.
+                    // Success would make a retrying caller think that the change is complete.
                     case WriteQuorum(int size) ->
                             members.isChanging() && size == before.writeQuorum()
                                     ? Optional.of(new Refusal.ChangeInProgress())
@@ -117,7 +118,8 @@ public sealed interface MembershipChange {
                 };
         if (invalid.isPresent()) return new Result.Invalid(invalid.get());
         int writeQuorum = this instanceof WriteQuorum(int size) ? size : before.writeQuorum();
-        // Demoting a leaving voter counts as a switchover, or other groups would not follow.
+        // Making a voter a learner, even one that was being removed, counts as a switchover: other
+        // groups demote voters only when that counter grows.
         boolean takesVotes =
                 members.voters().stream()
                         .anyMatch(

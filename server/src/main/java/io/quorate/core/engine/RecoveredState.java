@@ -35,12 +35,18 @@ public record RecoveredState(
     public static final RecoveredState NOTHING =
             new RecoveredState(HardState.NONE, LogId.NONE, List.of());
 
-    /** A state whose tail follows its base. {@link #withMembers} adds the members. */
+    /**
+     * A state whose log entries (the tail) continue from the last applied entry (the base). {@link
+     * #withMembers} adds the members.
+     */
     public RecoveredState(HardState hardState, LogId base, List<Entry> tail) {
         this(hardState, base, tail, true);
     }
 
-    /** A state whose tail may not follow its base, because a snapshot was installed. */
+    /**
+     * A state whose log entries (the tail) may not continue from the last applied entry (the base),
+     * because a snapshot was installed.
+     */
     public RecoveredState(HardState hardState, LogId base, List<Entry> tail, boolean tailFollows) {
         this(
                 hardState,
@@ -53,7 +59,7 @@ public record RecoveredState(
                 AcceptedRounds.NONE);
     }
 
-    /** A copy with this membership at the base. */
+    /** A copy with this membership as of the base (the last applied entry). */
     public RecoveredState withMembers(Members atBase) {
         return new RecoveredState(
                 hardState, base, atBase, skipped, tail, tailFollows, hole, acceptedRounds);

@@ -31,13 +31,13 @@ public record TargetMembership(
         learners = Collections.unmodifiableSortedMap(new TreeMap<>(learners));
     }
 
-    /** A target that is no switchover. */
+    /** A target membership that is not a switchover to another site. */
     public TargetMembership(
             SortedMap<NodeId, String> voters, SortedMap<NodeId, String> learners, int writeQuorum) {
         this(voters, learners, writeQuorum, 0);
     }
 
-    /** A target whose voters write to a majority. */
+    /** A target membership whose write quorum is a majority. */
     public TargetMembership(SortedMap<NodeId, String> voters, SortedMap<NodeId, String> learners) {
         this(voters, learners, Members.MAJORITY);
     }
@@ -89,7 +89,10 @@ public record TargetMembership(
                 : Optional.empty();
     }
 
-    /** Requires at least two voters: with a write quorum of one, an election needs them all. */
+    /**
+     * A write quorum must be at least two voters: with a write quorum of one, an election would
+     * need every voter.
+     */
     private boolean hasValidWriteQuorum() {
         return writeQuorum == Members.MAJORITY
                 || (writeQuorum >= 2 && writeQuorum <= voters.size() / 2 + 1);

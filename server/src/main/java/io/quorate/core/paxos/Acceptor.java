@@ -34,13 +34,14 @@ final class Acceptor {
         this.storage = storage;
         this.stickiness = stickiness;
         promised = new Ballot(recovered.hardState().round(), recovered.hardState().node());
-        // The lost records may have promised any round up to the hole's, to any node.
+        // If corruption left a hole in the journal, the lost records may have promised any round up
+        // to the hole's round, to any node.
         long lostRound = recovered.hole().map(JournalHole::round).orElse(-1L);
         if (lostRound >= promised.round()) promised = new Ballot(lostRound, Optional.empty());
         for (Entry value : recovered.tail()) {
             open.put(new StoredValue(value, recovered.acceptedRounds().roundOf(value), 0));
-            // A crash may have lost the record that this value is chosen. It then counts as a vote,
-            // and the promise must be at least as high as every vote.
+            // A crash may have lost the record that this value is chosen. The value then counts as
+            // a vote, so raise the promised round to at least the value's round.
             if (value.index() > recovered.acceptedRounds().learned()
                     && value.term() > promised.round())
                 promised = new Ballot(value.term(), Optional.empty());

@@ -41,7 +41,8 @@ record BallotHandler(Roles roles, Proposer proposer, Follower follower) {
             return;
         }
         if (roles.repair().isUnderWay()) return;
-        // A transfer overrides the lease of the ballot that hands over, but not of a later one.
+        // The target of a leadership transfer may override the old leader's lease, but not the
+        // lease of a later ballot.
         boolean isTransferee =
                 prepare.transferRound() > 0 && prepare.transferRound() >= promised().round();
         if (!ballot.equals(promised()) && !isTransferee && isStickyAgainst(from)) return;

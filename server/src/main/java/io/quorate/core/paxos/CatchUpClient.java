@@ -27,8 +27,8 @@ final class CatchUpClient {
      * A pending request for a chunk.
      *
      * @param sinceNanos when the chunk was first requested, unless that request was lost
-     * @param dueNanos if another message from the source arrives after this time, the chunk counts
-     *     as lost
+     * @param dueNanos if another message from the asked node arrives after this time, the chunk
+     *     counts as lost
      */
     private record Request(NodeId to, long first, long sinceNanos, long dueNanos) {}
 
@@ -53,13 +53,19 @@ final class CatchUpClient {
         learner = roles.learner();
     }
 
-    /** Handles a node's reported commit index. Switches source only if there is no usable one. */
+    /**
+     * Handles a node's reported commit index. Starts catching up from that node only if there is no
+     * usable node to catch up from yet.
+     */
     void learnedReported(NodeId node, long learned) {
         if (isSource(node) || (learned > learner.learned() && !hasSource()))
             source = Optional.of(new Source(node, learned, context.nowNanos()));
     }
 
-    /** Forgets the source and the pending request if the source's connection has closed. */
+    /**
+     * If the closed connection is that of the node being caught up from, forgets that node and the
+     * pending request.
+     */
     void connectionClosed(NodeId node) {
         if (!isSource(node)) return;
         source = Optional.empty();

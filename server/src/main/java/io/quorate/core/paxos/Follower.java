@@ -18,7 +18,10 @@ import java.util.Optional;
  */
 final class Follower {
 
-    /** A lagging node divides its window by this, because it may wait long for a snapshot. */
+    /**
+     * A lagging node divides its limit on buffered values by this, because it may wait long for a
+     * snapshot.
+     */
     private static final int LAGGING_DIVISOR = 16;
 
     final FollowerReads reads;
@@ -50,7 +53,10 @@ final class Follower {
         return leader;
     }
 
-    /** The end of the last gap among the leader's chosen slots, so that one request closes all. */
+    /**
+     * The highest slot that the leader has chosen and this node has not accepted, so that one
+     * catch-up request covers all gaps. Unbounded if this node is not lagging.
+     */
     long lastLacking() {
         return lags() ? accepted.lastMissing(chosen) : Long.MAX_VALUE;
     }
@@ -98,7 +104,10 @@ final class Follower {
         accepted.add(open.first(), open.last());
     }
 
-    /** Whether the window has room. The next slot always fits: only it can drain the window. */
+    /**
+     * Whether the buffer of accepted values has room. The first unlearned slot always fits, because
+     * the buffer cannot drain without it.
+     */
     private boolean hasCapacityFor(SlotRange slots) {
         if (roles.isCongested() || slots.last() - learner.learned() > PaxosConfig.AHEAD_SLOTS_MAX)
             return false;

@@ -49,7 +49,10 @@ final class JournalRepair {
         return hole.isPresent();
     }
 
-    /** Ends the repair, now that all slots up to the leader's opening no-op are learned. */
+    /**
+     * Ends the repair, now that all slots up to the leader's opening no-op (its first own entry)
+     * are learned.
+     */
     void learnedThrough(LogId opening) {
         if (hole.isEmpty() || ticket != 0) return;
         reached = opening;

@@ -50,7 +50,10 @@ final class Leadership {
     private final long opening;
     private final long finishByNanos;
 
-    /** The last slot whose caller may have been told that the outcome is unknown. */
+    /**
+     * The last slot whose command may have been reported to its caller as having an unknown
+     * outcome.
+     */
     private long lastInDoubt;
 
     Leadership(Roles roles, long round, List<Entry> found) {
@@ -84,7 +87,10 @@ final class Leadership {
         return !isOpen() && commander.stopSign().isEmpty();
     }
 
-    /** Whether this node's removal has a slot, after which it would not see slots chosen. */
+    /**
+     * Whether this leader's own removal has been assigned a slot. The leader would not learn
+     * whether later slots are chosen.
+     */
     boolean isLeaving() {
         return !commander.stopSign().orElse(learner.configuration()).allowsLeader(context.self);
     }
@@ -167,7 +173,8 @@ final class Leadership {
 
     /**
      * Serves reads; the leader must have learned all that earlier ballots may have chosen. It
-     * confirms twice: to make room for a new round, and in case that round needs no echo.
+     * checks for confirmed read rounds twice: first to make room for a new round, and again in case
+     * the new round needs no peer's response.
      */
     private void serveReads() {
         reads.confirm(this::isEchoed);

@@ -105,9 +105,9 @@ final class LeadershipTransfer {
     }
 
     /**
-     * Sends TakeOver once the target has caught up, since nobody would lead in between. Unless the
-     * caller named the target, a lagging one is replaced by a better one. That waits a moment,
-     * because a new leader has had no responses yet.
+     * Sends TakeOver only once the transfer target has caught up, since nobody would lead while it
+     * did so. Unless the caller named the target, a lagging target is replaced by a better one. The
+     * replacement waits a moment, because a new leader has had no responses to compare yet.
      */
     void sendTakeOverWhenDue(Leadership leadership) {
         if (stage != Stage.DRAINING) return;

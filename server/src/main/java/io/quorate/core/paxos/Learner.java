@@ -153,8 +153,8 @@ final class Learner {
         supersede(base);
         if (members.isEmpty()) return;
         if (!members.equals(members())) context.note(new Event.MembersChanged(base, members));
-        // Always use the new slot, which voids older promises: the members may have changed and
-        // changed back.
+        // Record the membership at the snapshot's slot even if it looks unchanged. This voids older
+        // promises, since the members may have changed and changed back.
         configuration = new Configuration(base, members);
     }
 

@@ -204,8 +204,8 @@ public final class PaxosEngine implements Engine {
     }
 
     /**
-     * Whether a removed node is refused this message. The others let it learn of its removal and
-     * transfer leadership.
+     * Whether this message is refused if its sender was removed. Other messages are allowed, so
+     * that a removed node can learn of its removal and transfer leadership.
      */
     private static boolean isOnlyForMembers(PaxosMessage message) {
         return message instanceof Poll

@@ -41,7 +41,10 @@ final class PreVoteCampaign {
 
     private long deadlineNanos;
 
-    /** The current wait, to which the timeout slack is scaled; 0 if no slack applies. */
+    /**
+     * The length of the current wait. The slack (extra time before silence counts as a failure) is
+     * scaled in proportion to it; 0 if no slack applies.
+     */
     private long waitNanos;
 
     private String why = "";
@@ -130,7 +133,10 @@ final class PreVoteCampaign {
         promises.put(from, reply.promised());
     }
 
-    /** This node, and the willing voters of its poll that have promised no round above this one. */
+    /**
+     * This node, and the voters that granted its pre-vote and have promised no round above the
+     * given one.
+     */
     Set<NodeId> willingIn(long round) {
         var voters = new TreeSet<>(willing.keySet());
         voters.removeIf(voter -> promises.getOrDefault(voter, round) > round);

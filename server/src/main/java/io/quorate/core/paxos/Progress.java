@@ -60,7 +60,10 @@ final class Progress {
         return context.isRecent(heardAtNanos);
     }
 
-    /** Records the member's pre-vote poll. Without a leader, it repeats within two timeouts. */
+    /**
+     * Records that the member has sent a pre-vote poll. A member that has no leader polls again
+     * within two timeouts.
+     */
     void polled() {
         pollsUntilNanos = context.inTimeouts(2);
     }

@@ -236,8 +236,8 @@ final class Proposer {
     }
 
     /**
-     * Handles a refusal. A deposed leader campaigns at once, as its acceptors may still stick to
-     * it. A proposer in phase 1 backs off, to let its rival finish.
+     * Handles a refusal of this node's ballot. A deposed leader campaigns at once, as its acceptors
+     * may still ignore other proposers. A proposer in phase 1 backs off, to let its rival finish.
      */
     void receive(NodeId from, Refused refused) {
         highestRound = Math.max(highestRound, refused.promised());

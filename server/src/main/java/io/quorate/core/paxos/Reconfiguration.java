@@ -34,10 +34,10 @@ final class Reconfiguration {
     private final ProgressTracker peers;
     private final Commander commander;
 
-    /** The request that waits for its first step. */
+    /** The membership change request whose first log entry is not proposed yet. */
     private Optional<PendingChange> pending = Optional.empty();
 
-    /** The response to send once the request's first step is chosen. */
+    /** The response to send once the first membership entry of the requested change is chosen. */
     private Optional<Effect.Reconfigured> response = Optional.empty();
 
     /** Whether the write quorum is changing, so that the response awaits the whole change. */
@@ -68,7 +68,8 @@ final class Reconfiguration {
         Optional<Refusal> invalid = target.whyNotFrom(learner.members());
         if (invalid.isPresent()) return invalid;
         Members begun = learner.members().towards(target);
-        // The first step may keep dead voters, so only require that it makes nothing worse.
+        // The change's first membership entry may still contain dead voters. So require an election
+        // quorum under it only if there is one now.
         boolean isNoWorse = couldElect(firstStep(begun)) || !couldElect(learner.members());
         boolean keepsQuorum =
                 isNoWorse

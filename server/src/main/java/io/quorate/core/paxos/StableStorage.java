@@ -32,7 +32,10 @@ final class StableStorage {
         this.context = context;
     }
 
-    /** Adds a record to the turn's write, and returns its ticket. */
+    /**
+     * Adds a record to the write of this turn (event loop iteration), and returns that write's
+     * ticket (sequence number).
+     */
     long record(JournalRecord record) {
         records.add(record);
         return ticket();
@@ -44,7 +47,7 @@ final class StableStorage {
         record(new JournalRecord.Written(values));
     }
 
-    /** The ticket that covers everything recorded so far. */
+    /** The ticket (sequence number) of the write that covers everything recorded so far. */
     long ticket() {
         return isWritingThisTurn() ? lastTicket + 1 : lastTicket;
     }

@@ -81,7 +81,8 @@ public record Sites(
     public Optional<Sites> next(
             Map<NodeId, String> wanted, long wantedTimeoutNanos, Predicate<NodeId> hasStored) {
         Set<String> changeable = names();
-        // Count removed nodes as done: they join no promotion, and may never respond again.
+        // Count removed nodes as having stored this version: they take part in no promotion, and
+        // may never respond again.
         changeable.removeIf(
                 site -> !isMajority(site, hasStored.or(node -> !wanted.containsKey(node))));
         Predicate<String> mayChange = site -> changeable.contains(site) || members(site).isEmpty();

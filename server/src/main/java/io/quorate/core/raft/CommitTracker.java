@@ -156,7 +156,7 @@ final class CommitTracker {
         }
         if (isStateDiscarded) state.log.unload(withinShare(state.config.bounds().cacheBytesMax()));
         shareMemory();
-        // Keep the last such entry: a leader needs its term as prevLogTerm.
+        // Keep the last entry that all members hold: a leader needs its term as prevLogTerm.
         if (heldByAll - 1 > releasedIndex) {
             releasedIndex = heldByAll - 1;
             state.effects.add(new Effect.Released(releasedIndex));

@@ -11,8 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Collects effects in their order, and assigns the tickets of persists. Messages that depend on a
- * persist wait here for the end of the turn, and follow it.
+ * Collects effects in their order, and assigns tickets (sequence numbers) to disk writes. Messages
+ * that depend on a write wait here for the end of the turn (event loop iteration), and are emitted
+ * after that write.
  */
 final class EffectBuffer {
 

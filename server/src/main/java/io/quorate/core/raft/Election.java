@@ -50,7 +50,10 @@ final class Election {
     private final TreeSet<NodeId> votes = new TreeSet<>();
     private long deadlineNanos;
 
-    /** The share of the timeout slack that is added to the deadline, in quarters. */
+    /**
+     * How much of the slack (extra time before silence counts as a failure) is added to the
+     * election deadline, in quarters.
+     */
     private int slackQuarters;
 
     private int attempts;
@@ -142,8 +145,9 @@ final class Election {
     }
 
     /**
-     * Whether it is time to campaign. A learner campaigns only if its newer log keeps others from
-     * being elected, and a node whose disk stalls never does.
+     * Whether it is time to campaign. A node whose disk stalls never does. A learner does only if a
+     * candidate still counts it as a voter, and cannot get its vote because the learner's log is
+     * newer.
      */
     boolean isDue() {
         return !state.isLeader()

@@ -23,7 +23,10 @@ final class Follower {
     private final CommitTracker commitTracker;
     private Optional<Acknowledgement> waiting = Optional.empty();
 
-    /** The term and round of the last response, so that each round is acknowledged once. */
+    /**
+     * The term and the read round (ReadIndex confirmation) of the last response, so that each round
+     * is acknowledged once.
+     */
     private long ackedTerm;
 
     private long ackedRound;
@@ -127,7 +130,10 @@ final class Follower {
         return verified;
     }
 
-    /** The commitIndex if the message begins below it, as committed entries match; else 0. */
+    /**
+     * The index up to which the logs are known to match because those entries are committed:
+     * commitIndex if the message begins below it, else 0.
+     */
     private long committedMatch(AppendEntries message) {
         return message.prevLog().index() < state.commitIndex() ? state.commitIndex() : 0;
     }

@@ -35,8 +35,9 @@ final class LeadershipTransfer {
             boolean isTimeoutNowSent) {
 
         /**
-         * Extends the deadline by the slack. A busy target may campaign late; if the leader had
-         * resumed writes by then, the target would depose it and lose the election.
+         * Marks TimeoutNow as sent, and extends the transfer's deadline by {@code slackNanos}. A
+         * busy target may campaign late; if the leader had resumed writes by then, the target would
+         * depose it and, lacking those writes, lose the election.
          */
         ActiveTransfer withTimeoutNowSent(long slackNanos) {
             return new ActiveTransfer(

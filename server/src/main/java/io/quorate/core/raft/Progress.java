@@ -203,8 +203,8 @@ final class Progress {
     }
 
     /**
-     * Treats the messages in flight as lost: repeats the same probe, or probes right after the
-     * match.
+     * Treats the messages in flight as lost: repeats the current probe or, if it was replicating,
+     * probes from matchIndex + 1.
      */
     void lost() {
         switch (mode) {

@@ -34,7 +34,10 @@ final class RaftLog {
     private LogId base;
     private LogId last;
 
-    /** The entries that are neither applied nor in memory. They end with the base. */
+    /**
+     * The entries that are neither applied nor in memory. The last of them is the base, the entry
+     * just before those in memory.
+     */
     private final UnloadedEntries unloaded;
 
     private long durableIndex;
@@ -276,7 +279,10 @@ final class RaftLog {
         unsubmittedFrom = last.index() + 1;
     }
 
-    /** Assigns a ticket to the changes that were taken last. */
+    /**
+     * Records the ticket (write sequence number) of the changes that {@code takeUnsubmitted} last
+     * passed to the disk.
+     */
     void submittedUnder(long ticket) {
         pendingWrites.add(new PendingWrite(ticket, last.index()));
     }

@@ -44,9 +44,10 @@ final class RaftState {
     long slackNanos;
 
     /**
-     * Whether this learner has refused a candidate that needs its vote but has an older log. The
-     * candidate holds a joint membership that was never committed. Only a leader can remove that
-     * entry, and this node may be the only one that the voters can elect.
+     * Whether this learner has refused its vote to a candidate with an older log. The candidate
+     * needs that vote because its log has a joint membership, never committed, in which this node
+     * is a voter. Only a leader can remove that entry, and this node may be the only one that the
+     * voters can elect.
      */
     boolean blocksElection;
 

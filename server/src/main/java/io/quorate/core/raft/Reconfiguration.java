@@ -34,12 +34,15 @@ final class Reconfiguration {
     private Optional<PendingChange> pending = Optional.empty();
 
     /**
-     * A requested change that waits until an entry that only records incarnations is committed.
-     * Such an entry is no reason to refuse the change.
+     * A requested change that waits for the commit of an entry that only records incarnations (data
+     * directory ids). Such an entry is no reason to refuse the change.
      */
     private Optional<DeferredChange> deferred = Optional.empty();
 
-    /** The index of this leader's last entry that recorded incarnations; 0 if none. */
+    /**
+     * The index of this leader's last entry that recorded incarnations (data directory ids); 0 if
+     * none.
+     */
     private long recordIndex;
 
     private long termStartIndex;
@@ -73,8 +76,8 @@ final class Reconfiguration {
     }
 
     /**
-     * Begins a change or refuses it. If an entry with incarnations is not committed yet, this waits
-     * for it.
+     * Begins a change or refuses it. If an entry that records incarnations (data directory ids) is
+     * not committed yet, the change waits for it.
      */
     void propose(long request, TargetMembership target) {
         if (isRecording() && deferred.isEmpty())
@@ -156,9 +159,9 @@ final class Reconfiguration {
     }
 
     /**
-     * Writes the incarnations that the membership lacks into the log. This is a separate entry
-     * under the rules of every other membership, and changes no quorum. It leaves a joint
-     * membership as it is, because another entry will soon settle that one.
+     * Writes the incarnations (data directory ids) that the membership lacks into the log. This is
+     * a separate entry under the rules of every other membership, and changes no quorum. It does
+     * nothing during joint consensus, because another membership entry will soon follow.
      */
     private boolean recordIncarnations() {
         Members members = state.members();

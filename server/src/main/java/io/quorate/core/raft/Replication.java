@@ -290,7 +290,7 @@ final class Replication {
 
     /**
      * When to send the commit index in a message of its own. Clients often write again before then,
-     * and the index is piggybacked, which saves each member two turns.
+     * and the index is piggybacked, which saves each member two event loop iterations.
      */
     private long commitNoticeNanos() {
         return state.committedAtNanos() + state.config.commitNoticeNanos();

@@ -23,7 +23,10 @@ public record Floor(long epoch, long revision) implements Comparable<Floor> {
         return epoch == demanded.epoch && revision >= demanded.revision;
     }
 
-    /** Whether the state was restored after the other floor. That floor's history is then gone. */
+    /**
+     * Whether this position is in a later epoch than the other, as after a restore. The history
+     * that the other position refers to is then gone.
+     */
     public boolean isOfLaterEpochThan(Floor other) {
         return epoch > other.epoch;
     }

@@ -72,7 +72,8 @@ final class Authorizer {
                     request.command() instanceof Command.Once once
                             ? clients.earlierOutcome(once, owner)
                             : Optional.empty();
-            // The outcome of an open transaction is not known yet, so make the client retry.
+            // An earlier attempt began a transaction across groups whose outcome is not known yet,
+            // so make the client retry.
             if (earlier.filter(Outcome.Begun.class::isInstance).isPresent())
                 return new Verdict.Refuse(new Rejection.KeyLocked());
             boolean wasDone = earlier.filter(Authorizer::isDone).isPresent();

@@ -52,7 +52,10 @@ final class CommandExecutor {
         PLAIN,
         /** A dry run that decides a two-phase commit vote. Its changes are dropped. */
         DRY,
-        /** Applies a part that already has a yes vote, so no check may refuse it. */
+        /**
+         * Applies this group's part of a two-phase commit. The group has voted yes, so no check may
+         * refuse it.
+         */
         VOTED
     }
 
@@ -147,7 +150,10 @@ final class CommandExecutor {
         return growth;
     }
 
-    /** Executes a part whose dry run has succeeded, and adds its changes to the batch. */
+    /**
+     * Executes this group's part of a transaction across groups, after its dry run has succeeded,
+     * and adds its changes to the batch.
+     */
     Outcome.Txn commit(TxnPart part, StoreBatch batch) {
         entryChanges.begin();
         budget.beginUnlimited();
@@ -244,7 +250,10 @@ final class CommandExecutor {
         entryChanges.commit(batch);
     }
 
-    /** The keys attached to a lease, as rows of LATEST, up to the entry's budget. */
+    /**
+     * The keys attached to a lease, as rows of LATEST (the table of current versions), as many as
+     * one log entry may read.
+     */
     private record Attached(List<Map.Entry<Bytes, VersionRow>> rows, boolean isComplete) {}
 
     private boolean isLocked(Attached keys) {
@@ -252,8 +261,8 @@ final class CommandExecutor {
     }
 
     /**
-     * Whether a transaction may lock this key. Not if its lease has ended, because overlapping
-     * transactions could then keep the key alive forever.
+     * Whether a transaction across groups may lock this key. It may not if the key's lease has
+     * ended, because overlapping transactions could then keep the key alive forever.
      */
     private boolean mayLock(VersionRow live) {
         if (run != Run.DRY) return true;
@@ -453,7 +462,8 @@ final class CommandExecutor {
 
     private void visit(Keys keys, EntryChanges.Visitor visitor) {
         if (budget.rejection().isPresent()) return;
-        // Skip the check after a yes vote: the keyspace of an empty range may be deleted by now.
+        // Skip the check once this group has voted yes in two-phase commit: a keyspace in which the
+        // transaction found no keys may have been deleted since.
         if (run != Run.VOTED && !keyspaces.isLive(keys.keyspace())) {
             budget.reject(new Rejection.UnknownKeyspace(keys.keyspace()));
             return;

@@ -469,8 +469,9 @@ public final class KeyValueMachine {
     }
 
     /**
-     * Expires copied permissions and skips transaction numbers. A group's only member may be a sole
-     * survivor, which lacks entries that other groups know of.
+     * Expires this group's copy of the permissions, and skips transaction numbers. Needed when a
+     * group is down to one member: after recovery from a lost majority, that member may lack
+     * entries that other groups know of.
      */
     private void allowForLostEntries() {
         if (!isOfFirstGroup()) accounts.expireCopy();
@@ -478,8 +479,9 @@ public final class KeyValueMachine {
     }
 
     /**
-     * Raises the cluster version. A sole survivor that had lost this entry could not skip
-     * transaction numbers earlier, so it skips them now.
+     * Raises the cluster version. If recovery from a lost majority lost this entry, the old version
+     * had no transactions across groups, and their numbers could not be skipped then. So they are
+     * skipped now.
      */
     private Outcome raiseVersion(Command.RaiseVersion raise) {
         boolean bringsTxns =
@@ -542,8 +544,9 @@ public final class KeyValueMachine {
     }
 
     /**
-     * Skips to a power-of-two revision, which keeps jumps few however often clients ask. Also ends
-     * the batch, because the next skip reads this one from the store.
+     * Raises the revision to the next power of two at or above the requested one, which keeps jumps
+     * few however often clients ask. Also ends the batch, because the next jump reads this one from
+     * the store.
      */
     private Outcome skipTo(long revision) {
         long last = pending.revision();
@@ -556,7 +559,10 @@ public final class KeyValueMachine {
         return NOTHING;
     }
 
-    /** Advances log time and expires what is due. The leader writes another entry for any rest. */
+    /**
+     * Advances log time and expires what is due. If more is due than one entry may expire, the
+     * leader writes another entry.
+     */
     private Outcome advanceTime(long nanos, ApplyRules rules) {
         time.advanceTo(nanos);
         clients.expire(time.now(), rules);

@@ -9,10 +9,11 @@ import io.quorate.core.store.Store;
 import io.quorate.core.store.StoreBatch;
 
 /**
- * The start of a new history, after a restore, a promotion or {@code --sole-survivor}. The old
- * history may have issued revisions, ids and numbers that this state does not know, and clients may
- * still present them. So the epoch grows, which ends sessions, and all those counters jump ahead.
- * {@link RestoreEpoch} and {@link PromotionEpoch} add the steps specific to each case.
+ * The start of a new history, after a restore, a site promotion or recovery from a lost majority
+ * ({@code --sole-survivor}). The old history may have issued revisions, ids and numbers that this
+ * state does not know, and clients may still present them. So the epoch grows, which ends sessions,
+ * and all those counters jump ahead. {@link RestoreEpoch} and {@link PromotionEpoch} add the steps
+ * specific to each case.
  *
  * @param number the number of the new epoch
  * @param jump how far revisions, and the ids of leases and clients, jump
@@ -24,7 +25,8 @@ public record NewEpoch(long number, long jump, int keyspacesJump) {
     static final long RESTORE_JUMP_MIN = 100_000_000_000L;
 
     /**
-     * The smallest jump of a failover. It is small enough for a restore to pass several of them.
+     * The smallest revision jump of a failover. It is small enough that a restore's jump exceeds
+     * those of several failovers together.
      */
     static final long FAILOVER_JUMP_MIN = RESTORE_JUMP_MIN / 10;
 
@@ -54,7 +56,7 @@ public record NewEpoch(long number, long jump, int keyspacesJump) {
     /**
      * The epoch after a failover.
      *
-     * @param members the promoted site, or the sole survivor
+     * @param members the promoted site, or the one member left by recovery from a lost majority
      */
     static NewEpoch ofFailover(long ended, Members members) {
         // A group that missed whole epochs must also jump past their revisions.

@@ -16,8 +16,8 @@ import io.quorate.core.store.StoreBatch;
 import java.util.Optional;
 
 /**
- * Begins a {@link NewEpoch} at the membership entry of a promotion or of a sole survivor. The entry
- * has a batch of its own, after which the state is loaded again.
+ * Begins a {@link NewEpoch} at the membership entry that a site promotion, or recovery from a lost
+ * majority, has written. The entry has a batch of its own, after which the state is loaded again.
  */
 record PromotionEpoch(
         Store store,
@@ -53,7 +53,8 @@ record PromotionEpoch(
         accounts.beginEpoch();
         keyspaces.skipNumbers(next.keyspacesJump());
         directory.beginEpoch(members, epoch);
-        // Replace lost rings only after a promotion. A sole survivor leaves that to the operator.
+        // Replace lost rings only after a site promotion. After recovery from a lost majority, the
+        // operator must do that.
         if (members.switchovers() > before.map(Members::switchovers).orElse(0L))
             directory.replaceLostRings(members);
     }

@@ -51,8 +51,9 @@ final class TwoPhaseCommit {
     }
 
     /**
-     * Begins a transaction whose first part is authorized and not blocked by a lock. If that part
-     * fails, no other group learns of the transaction.
+     * Begins a transaction across groups. Its first part (the coordinating group's operations) is
+     * authorized and not blocked by a lock. If that part fails, no other group learns of the
+     * transaction.
      */
     Outcome begin(
             Command.MultiTxn txn,
@@ -85,7 +86,10 @@ final class TwoPhaseCommit {
         return NOTHING;
     }
 
-    /** Votes on a part. If a lock blocks it, no vote is recorded, and the leader retries. */
+    /**
+     * Votes on this group's part of a transaction. If a lock blocks the part, no vote is recorded,
+     * and the leader retries.
+     */
     private Outcome prepare(Command.Prepare prepare) {
         if (txns.hasReleased(prepare.id()) || txns.part(prepare.id()).isPresent()) return NOTHING;
         if (txns.blocks(prepare)) return CommandExecutor.KEY_LOCKED;
@@ -125,8 +129,8 @@ final class TwoPhaseCommit {
             txns.finish(id, prepared.writers(), done.revision(), done.results());
         } else if (!txns.hasReleased(id)
                 && part.filter(PartState.Finished.class::isInstance).isEmpty()) {
-            // A sole survivor lost its vote and its part. Finish anyway, or the coordinator waits
-            // forever.
+            // Recovery from a lost majority has lost this group's vote and prepared operations.
+            // Finish anyway, or the coordinator waits forever.
             txns.finish(id, List.of(), PartState.Finished.LOST, List.of());
         }
     }

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Sends this member's messages. It owns the incarnation, and gives each message its updates and its
- * transport.
+ * Sends this member's SWIM messages. It owns the member's incarnation number, and picks each
+ * message's piggybacked gossip and its transport.
  */
 final class MessageSender {
 
@@ -52,9 +52,9 @@ final class MessageSender {
     }
 
     /**
-     * Sends a message with gossip. It always tells a suspect that it is suspected (Lifeguard,
-     * IV.C), and prober and relay always exchange the target's state, so neither depends on random
-     * gossip.
+     * Sends a message with gossip. A suspected receiver is always told of the suspicion (Lifeguard,
+     * IV.C). In an indirect probe, prober and relay always exchange the probed member's state. So
+     * neither case depends on random gossip.
      */
     void send(NodeId to, Kind kind, Probe probe, SwimTransport transport) {
         var updates = new ArrayList<MemberUpdate>();

@@ -66,7 +66,10 @@ final class Prober {
         else skip(nowNanos, next.get());
     }
 
-    /** Skips a probe. The next period is aligned with the heartbeats, to share their wake-up. */
+    /**
+     * Skips a probe. The next protocol period is aligned with the consensus heartbeats, so that one
+     * timer wake-up serves both.
+     */
     private void skip(long nowNanos, MemberState target) {
         target.probesSkipped++;
         endNanos = OptionalLong.of(Alarm.nextMultiple(nowNanos, timing.periodNanos()));

@@ -76,7 +76,10 @@ final class Suspicions implements Timed {
         setLiveness(peer, MemberLiveness.UNKNOWN);
     }
 
-    /** Repeats the final pings after a pause, in which their acks may have been missed. */
+    /**
+     * Pings each suspect once more before it is declared dead, because this process was paused and
+     * may have missed the ack to its last ping.
+     */
     void repeatFinalPings() {
         byMember.values().forEach(each -> each.finalPingNanos = OptionalLong.empty());
     }

@@ -101,8 +101,8 @@ public final class Swim implements Machine<SwimInput, SwimEffect> {
     }
 
     /**
-     * Acks or relays a ping, even from an unknown node: a new member is probed before its log names
-     * the others.
+     * Acks or relays a ping, even from an unknown node: a new member is probed before it has
+     * learned the other members from its log.
      */
     private void pinged(NodeId from, Probe probe, SwimTransport transport) {
         if (probe.target().equals(self)) {
@@ -121,7 +121,10 @@ public final class Swim implements Machine<SwimInput, SwimEffect> {
         else if (isFirstHand) sender.send(probe.prober(), Kind.ACK, probe);
     }
 
-    /** Sends the refutation to the accusation's sender at once, unless an ack carries it. */
+    /**
+     * After refuting a suspicion of this member, pings the message's sender at once to tell it. If
+     * that message was a ping, its ack carries the refutation instead.
+     */
     private void refuted(SwimMessage accusing) {
         refutations++;
         health.worsen();

@@ -21,7 +21,10 @@ public record SwimMessage(
         PING,
         /** The target's response, which returns along the path of the ping. */
         ACK,
-        /** A relay's receipt. Like Lifeguard's nack, it shows the prober that others hear it. */
+        /**
+         * A relay's confirmation that it got a ping-req. Like Lifeguard's nack, it shows the prober
+         * that its own messages get through.
+         */
         RECEIPT
     }
 }

@@ -49,7 +49,8 @@ public final class DynamoCodec {
     }
 
     /**
-     * Decodes a ring change. Seat numbers need no check: a change to an unknown seat is ignored.
+     * Decodes a ring change. Seat numbers (replicas' positions in the ring) need no check: a change
+     * to an unknown seat is ignored.
      */
     private static RingChange change(RingPetition petition) throws MalformedMessage {
         return switch (petition.getChangeCase()) {

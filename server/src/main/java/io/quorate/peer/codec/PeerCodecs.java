@@ -26,7 +26,10 @@ public final class PeerCodecs {
                                             Payloads.fromWire(wire.getReadBarrier().getFrom()),
                                             Payloads.fromWire(wire.getReadBarrier().getTo()))));
 
-    /** What a leader sends to learners. */
+    /**
+     * The codec for messages that may be relayed to another site: those that a leader sends to
+     * learners.
+     */
     private static final PeerCodec RELAYED =
             new PeerCodec(
                     RaftCodec.KIND,

@@ -33,8 +33,8 @@ public final class SnapshotCodec {
                     wire -> decode(wire.getSnapshot()));
 
     /**
-     * The id of a snapshot that is not taken yet. It lets Busy stand in for Preparing, because
-     * older releases reject a new kind of message.
+     * The all-zero id for a snapshot that is not taken yet. A Preparing message is sent as a Busy
+     * message with this id, because older releases reject new kinds of messages.
      */
     private static final Bytes UNNAMED = Bytes.wrap(new byte[ContentHash.BYTES]);
 

@@ -53,7 +53,11 @@ public interface GroupReplica {
         return true;
     }
 
-    /** Whether the replica is isolated, and has applied and persisted its final commit index. */
+    /**
+     * Whether the replica's log can no longer change, as a site promotion requires: the replica is
+     * cut off from its group, and has applied and persisted everything that it knows to be
+     * committed.
+     */
     default boolean isFrozen() {
         return false;
     }
@@ -72,6 +76,9 @@ public interface GroupReplica {
         return 0;
     }
 
-    /** Extends the replica's election timeout by this slack. A turn follows at once. */
+    /**
+     * Lengthens the replica's election timeout by {@code slackNanos}. The event loop then runs the
+     * replica at once.
+     */
     default void setTimeoutSlack(long now, long slackNanos) {}
 }

@@ -9,8 +9,8 @@ import io.quorate.core.command.Outcome;
 public interface WriteCallback {
 
     /**
-     * The default wait for locks. It is shorter than the last half second before a client's
-     * deadline, in which clients do not retry, so they learn in time that the write failed.
+     * The default wait for locks. Clients stop retrying half a second before their deadline, and
+     * this wait is shorter, so even their last attempt learns in time that it failed.
      */
     long LOCK_WAIT_NANOS = 250_000_000;
 

@@ -121,7 +121,10 @@ public final class CorruptionChecker implements Timed {
     private RowStatus rows = RowStatus.UNREAD;
     private long installedIndex;
 
-    /** The members with the correct state, while this state awaits replacement; else empty. */
+    /**
+     * While this node's corrupt state awaits replacement: the members that have the correct state.
+     * Otherwise empty.
+     */
     private SortedSet<NodeId> majority = NOBODY;
 
     private boolean isRequested;
@@ -147,8 +150,9 @@ public final class CorruptionChecker implements Timed {
         this.confirmThrottle = new Throttle(limits.periodNanos());
         this.scrubber = new Scrubber(state, scrubReads, limits, scrubRate, scans, this::scrubbed);
         this.installedIndex = owner.initialSnapshotIndex();
-        // Only a verdict in the last applied entry counts, since a quarantined state applies no
-        // more. A state that is further along came from a member that was not suspected.
+        // Use a stored corruption verdict only if it is in the last applied entry, because a state
+        // found corrupt applies nothing further. A state that has later entries came from a member
+        // that was not suspected.
         if (state.isJustCompared()) applyVerdict();
     }
 
@@ -306,10 +310,10 @@ public final class CorruptionChecker implements Timed {
     }
 
     /**
-     * Applies the verdict to this node. Reports that arrived inside a snapshot describe the
-     * replaced state, and are ignored. If the verdict calls this node corrupt without a majority
-     * against it, the node reported the corruption itself, perhaps before a restart. It then keeps
-     * reporting it until a scrub has read its rows.
+     * Acts on a digest comparison that found this node corrupt. A comparison that arrived inside a
+     * snapshot describes the state that the snapshot replaced, and is ignored. If no majority
+     * disagrees with this node's digest, the node reported the corruption itself, perhaps before a
+     * restart. It then keeps reporting it until a scrub has read its rows.
      */
     private void applyVerdict() {
         if (!(state.digestVerdict() instanceof DigestVerdict.Corrupt(var nodes, var matching)))

@@ -9,9 +9,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The members from which a corrupt replica may fetch a snapshot: the majority that outvoted it. The
- * replica applies no later verdict, so it never learns of another majority. If all of these members
- * are removed, it uses the leader, as a new member would.
+ * The members from which a corrupt replica may fetch a snapshot: the majority whose digests
+ * differed from its own. The replica applies no further entries, so it never learns of a newer
+ * majority. If all of these members are removed, it uses the leader, as a new member would.
  */
 final class RepairSources {
 

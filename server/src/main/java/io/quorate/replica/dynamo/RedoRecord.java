@@ -122,9 +122,9 @@ public final class RedoRecord {
     }
 
     /**
-     * Deletes hints, by range where possible: hints are read from the front, where RocksDB steps
-     * over each single tombstone but skips a range. No batch both sets and drops a hint, so the
-     * deletes may come last.
+     * Deletes the hints (writes kept for hinted handoff) for one replica, by range where possible:
+     * hints are read from the front, where RocksDB steps over each single tombstone but skips a
+     * range. No batch both sets and drops a hint, so the deletes may come last.
      */
     private void dropHints(int seat, DotSet dots) {
         for (DotSet.Run run : dots.runs()) {
@@ -187,7 +187,10 @@ public final class RedoRecord {
         }
     }
 
-    /** Adds the metadata and its ring to a batch, without an entry. */
+    /**
+     * Adds the replica's metadata and the ring configuration directly to a store batch, without a
+     * journal entry.
+     */
     static void set(StoreBatch batch, RingMetadata metadata) {
         var encoded = new RowWriter(USUAL_BYTES);
         RingMetadataCodec.write(encoded, metadata);

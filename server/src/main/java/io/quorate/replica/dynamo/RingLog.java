@@ -42,7 +42,10 @@ final class RingLog {
     private final ArrayDeque<Entry> unapplied = new ArrayDeque<>();
     private final List<JournalRecord> beforeNext = new ArrayList<>();
 
-    /** The last index written before this process started. The next entry has ticket 1. */
+    /**
+     * The last index written before this process started. Tickets (journal write numbers) count
+     * from 1 at the entry after it.
+     */
     private final long recoveredIndex;
 
     private long lastIndex;
@@ -87,8 +90,8 @@ final class RingLog {
     }
 
     /**
-     * Whether the journal lost entries. The next entry must record the loss, because it marks the
-     * journal as repaired.
+     * Whether the journal lost entries. The next entry written must record that loss in the
+     * replica's state, because writing it also marks the journal as repaired.
      */
     boolean hasHole() {
         return hasHole;

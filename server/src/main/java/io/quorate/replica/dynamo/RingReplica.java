@@ -113,7 +113,8 @@ public final class RingReplica implements GroupReplica {
     public void turn(long now, Queue<ReplicaInput> inputs) {
         nowNanos = now;
         if (machine.isEmpty()) recover();
-        // Read the clock first, so that no write gets a timestamp from after an undetected pause.
+        // Read the clock before checking for a process pause. Otherwise a pause between the two
+        // would go unnoticed, and writes would get timestamps from after it.
         ClockReading time = ports.clock().get();
         long waitedNanos = ports.pausedNanos().getAsLong() + inbox.waitedNanos(now);
         step(new RingInput.TurnBegins(time, waitedNanos));

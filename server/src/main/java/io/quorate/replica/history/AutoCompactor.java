@@ -15,8 +15,8 @@ import java.util.OptionalLong;
 public final class AutoCompactor {
 
     /**
-     * How many time marks are recorded per retention period. History may be kept one mark interval
-     * longer than requested.
+     * How many time marks (pairs of a time and the newest revision then) are recorded per retention
+     * period. History may be kept one mark interval longer than requested.
      */
     private static final int MARKS = 32;
 
@@ -60,8 +60,8 @@ public final class AutoCompactor {
     }
 
     /**
-     * The compaction by age, if due: when some history has expired, or when new revisions need a
-     * time mark because the last mark is old.
+     * The compaction by age, if due: when some history has expired, or when there are new revisions
+     * and the last time mark (a revision with its time) is old.
      */
     private Optional<Command> byAge(long nanos, long now) {
         RevisionTimeMarks marks = state.historyMarks();

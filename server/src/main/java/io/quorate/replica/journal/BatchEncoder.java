@@ -124,7 +124,10 @@ final class BatchEncoder {
         buffer.putLong(index);
     }
 
-    /** Writes a commit index, inside a compaction point record of 0, which releases nothing. */
+    /**
+     * Writes a commit index. It is stored as an extra field of a compaction point record whose own
+     * index is 0, so that no entry is dropped.
+     */
     void committed(GroupId group, long index) {
         header(
                 group.value(),
@@ -139,7 +142,10 @@ final class BatchEncoder {
         buffer.putLong(number);
     }
 
-    /** Writes the record that resumes the logs from a given batch, after a hole (lost batches). */
+    /**
+     * Writes the record that follows a hole (lost batches). It says that the logs continue from the
+     * given batch, the last one before the hole.
+     */
     void resumed(long afterSequence, long round) {
         header(0, JournalFormat.RESUMED, (byte) 0, 16);
         buffer.putLong(afterSequence).putLong(round);

@@ -241,7 +241,8 @@ final class GroupIndex {
     /** Drops all entries, and restarts the log after an index. */
     void rebase(long index) {
         truncateSuffix(0);
-        // After a hole, even committed entries may not connect to the state, and may be replaced.
+        // After the journal has lost batches, even committed entries may be separated from the
+        // state by a gap, and be replaced. So the commit index may move back.
         committed = Math.min(committed, index);
         released = Math.max(released, index);
     }

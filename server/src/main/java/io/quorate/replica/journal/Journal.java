@@ -313,8 +313,8 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Deletes old segments that no group needs. While a hole is unrepaired all are kept, because
-     * they may hold the only copy.
+     * Deletes old segments that no group needs. While a group has not recovered from lost batches,
+     * all segments are kept, because they may hold the only copy of some entries.
      */
     void deleteUnusedSegments() throws IOException {
         long oldest = segments.oldestInUse();

@@ -46,7 +46,8 @@ public final class JournalCorruptException extends Exception {
     }
 
     /**
-     * The journal has a group that the roster lacks. Recreating it could make the node vote twice.
+     * The journal has a group that the roster (the node's stored list of groups) lacks. Recreating
+     * the group could make the node vote twice.
      */
     static JournalCorruptException notInRoster(GroupId group) {
         return because(

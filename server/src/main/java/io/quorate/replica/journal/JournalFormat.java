@@ -174,7 +174,8 @@ final class JournalFormat {
     }
 
     /**
-     * Encodes a time for {@link #RECORD_QUIET}, rounded up.
+     * Encodes how long the node may have promised not to vote, for {@link #RECORD_QUIET}, rounded
+     * up.
      *
      * @param quietNanos at most an hour and a half
      */

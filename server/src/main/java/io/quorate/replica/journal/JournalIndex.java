@@ -35,8 +35,9 @@ final class JournalIndex {
     private Optional<Long> holeAfterSequence = Optional.empty();
 
     /**
-     * The hole, set only while replaying the batch that resumes after it. That batch names every
-     * group that the node hosted, so a group that appears later has lost nothing.
+     * The hole (lost batches), set only while replaying the batch that resumes the logs after it.
+     * That batch names every group that the node hosted, so a group that appears later has lost
+     * nothing.
      */
     private Optional<JournalHole> hole = Optional.empty();
 

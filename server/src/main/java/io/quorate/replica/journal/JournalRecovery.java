@@ -299,8 +299,8 @@ final class JournalRecovery {
     }
 
     /**
-     * Fails if the oldest needed segment is missing. If a hole took even the record that names that
-     * segment, the node counts as having lost everything.
+     * Fails if the oldest needed segment is missing. If even the record that names that segment was
+     * lost, recovery goes on, and the node counts as having lost its whole log.
      */
     private void refuseLostOldest() throws JournalCorruptException {
         if (segments.isEmpty() || groups.oldestSegment() == 0) return;

@@ -72,7 +72,8 @@ public final class CatchUpCheck implements ReadCallback {
         return switch (ring.condition()) {
             case OUTSIDE, LEAVING -> Progress.CAUGHT_UP;
             case SERVING -> {
-                // A row that is too large to merge stays missing until a client resolves it.
+                // A row that is too large to merge stays missing until a client resolves its
+                // siblings, so waiting would not help.
                 boolean isStuck = ring.counts().get(RingStatus.Count.ROWS_TOO_LARGE) > 0;
                 if (peers.stream().anyMatch(RingStatus.Peer::isAhead)) {
                     yield isStuck ? Progress.UNAVAILABLE : Progress.BEHIND;
@@ -80,7 +81,8 @@ public final class CatchUpCheck implements ReadCallback {
                 yield reporting > 0 || peers.isEmpty() ? Progress.CAUGHT_UP : Progress.UNAVAILABLE;
             }
             case JOINING, DAMAGED -> {
-                // A replica lists no peers while it replays its journal.
+                // Treat an empty peer list as having a peer to catch up from: a replica lists none
+                // while it replays its journal.
                 boolean hasSource =
                         peers.isEmpty() || peers.stream().anyMatch(CatchUpCheck::serves);
                 yield hasSource && reporting == peers.size()

@@ -161,8 +161,9 @@ public final class GroupReconciler {
     }
 
     /**
-     * Applies new versions of the keyspace directory to this node. With sites, it waits until a
-     * version's commit index is durable, because a promotion drops all later entries.
+     * Applies new versions of the keyspace directory to this node. In a cluster with sites, it
+     * first waits until the disk records that version as committed, because a site promotion drops
+     * all entries after the commit index on disk.
      */
     private void followDirectory() {
         while (directory().version() != directory.version()) {
@@ -237,10 +238,10 @@ public final class GroupReconciler {
     }
 
     /**
-     * Transfers leaderships away if this node has lost contact with group 1: it may have been
-     * removed without knowing, and its groups would then never follow. Groups with open
-     * transactions are transferred if contact with any group is lost, because they may be waiting
-     * for it.
+     * Transfers this node's leaderships away if it has lost contact with group 1: it may have been
+     * removed without knowing, and the groups that it leads would then never adopt the new
+     * membership. A group with open transactions is transferred if contact with any group is lost,
+     * because the transactions may be waiting for that group.
      */
     private void transferIfIsolated(long nowNanos) {
         EngineView cluster = first().engine.view();

@@ -36,7 +36,10 @@ public final class GroupScheduler implements Mailboxes {
     /** The time limit of one pass over the replicas, so that network I/O is not held up. */
     private static final long PASS_NANOS_MAX = 5_000_000;
 
-    /** Each group may always use the node's request limit divided by this, even on overload. */
+    /**
+     * The node's request limit divided by this is how many requests each group may always have in
+     * flight, even on overload.
+     */
     private static final int OWN_SHARE_DIVISOR = 200;
 
     private static final ReplicaInput TICK = new ReplicaInput.Tick();
@@ -120,7 +123,8 @@ public final class GroupScheduler implements Mailboxes {
     }
 
     /**
-     * Enables adaptive election timeouts by a {@link TimeoutSlack}. Call it before the first pass.
+     * Enables election timeouts that grow under load ({@link TimeoutSlack}). Call it before the
+     * scheduler first runs.
      */
     public void adaptTimeouts() {
         slack = Optional.of(new TimeoutSlack());
@@ -359,7 +363,10 @@ public final class GroupScheduler implements Mailboxes {
         requestsElsewhere = waiting;
     }
 
-    /** Schedules a pass, for the work that runs after each pass. Replaces the earlier time. */
+    /**
+     * Schedules a pass over the replicas at this time, so that the tasks that follow each pass run
+     * then. Replaces any time set earlier.
+     */
     void passAt(long nanos) {
         extraPassNanos = nanos;
     }

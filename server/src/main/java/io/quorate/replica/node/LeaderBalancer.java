@@ -11,8 +11,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Balances the leaders over the nodes when a group or a voter has appeared. Once they are even it
- * stops, so an operator's choice of a leader stays. It never moves the leader of group 1.
+ * Spreads the groups' leaders evenly over the nodes after a new group or voter has appeared. Once
+ * they are even it stops, so a leader that an operator picks later stays. It never moves the leader
+ * of group 1.
  */
 final class LeaderBalancer {
 

@@ -104,8 +104,8 @@ public final class RingReconciler {
     }
 
     /**
-     * Moves a ring to the new primary site after a switchover. It uses a keyspace alteration, so
-     * that the old replicas serve until the move is complete.
+     * Moves a ring to the new primary site after a switchover. It does so with the command that
+     * alters a keyspace, so that the old replicas serve until the move is complete.
      */
     private void moveToVoters(GroupId ring) {
         ManagedGroup firstGroup = first.get();
@@ -183,7 +183,8 @@ public final class RingReconciler {
         Directory current = firstGroup.state.directory();
         // Wait until a new member's zone is in the log before placing a replica on it.
         if (!current.zones().equals(zones.get())) return;
-        // The directory must first catch up, or it would give one version to two different rings.
+        // Wait while the local replica's ring is newer than group 1's directory. Otherwise the
+        // directory would give the same version number to two different ring configurations.
         if (aheadOfDirectory(ring).isPresent()) return;
         Directory changed = current.after(command, firstGroup.state.members().orElse(Members.NONE));
         if (firstGroup.engine.view().leads() && changed.version() > current.version())

@@ -65,7 +65,8 @@ public final class StartupGate {
     }
 
     /**
-     * The groups that the gate waits for. Without a majority it may be empty while still closed.
+     * The groups whose catch-up the gate waits for. Without a majority this set may be empty
+     * although the gate is still closed.
      */
     public SortedSet<GroupId> awaited() {
         return Collections.unmodifiableSortedSet(awaited);

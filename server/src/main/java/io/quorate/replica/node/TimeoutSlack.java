@@ -16,15 +16,18 @@ final class TimeoutSlack {
     static final long DELAY_NANOS_MIN = 100_000_000;
 
     /**
-     * The slack as a multiple of an observed delay. Peers are delayed too, and an idle node notices
-     * only some of its own delays.
+     * The election timeout is extended by this multiple of an observed event loop delay. The margin
+     * is needed because peers are delayed too, and an idle node notices only some of its own
+     * delays.
      */
     private static final int DELAYS_PER_SLACK = 4;
 
     /** Two election timeouts within this time mean that the election between them failed. */
     static final long SHORT_TERM_NANOS = 10_000_000_000L;
 
-    /** The slack after the first failed election. Each further one doubles it. */
+    /**
+     * The extra election timeout after the first failed election. Each further failure doubles it.
+     */
     static final long BACKOFF_NANOS_MIN = 250_000_000;
 
     /** Failed elections of several groups within this time share a cause, and count once. */
@@ -40,7 +43,7 @@ final class TimeoutSlack {
     private long sinceNanos;
     private long nextBackoffNanos = Long.MIN_VALUE;
 
-    /** The slack at this time. */
+    /** The slack (extra election timeout) at this time. */
     long at(long nowNanos) {
         while (nanos > 0 && nowNanos - sinceNanos >= HALF_LIFE_NANOS) {
             nanos = nanos / 2 < DELAY_NANOS_MIN ? 0 : nanos / 2;

@@ -69,7 +69,10 @@ final class SessionReads {
         return rounds;
     }
 
-    /** Serves a read if its floor is reached. Otherwise the read waits, if the limit allows. */
+    /**
+     * Serves a read if the state has reached its session's minimum revision. Otherwise the read
+     * waits, unless too many do.
+     */
     void submit(long nowNanos, ReplicaInput.ReadSession read) {
         ReplicaPosition here = server.position();
         if (here.reached().hasReached(read.floor())) {
@@ -93,7 +96,7 @@ final class SessionReads {
         return Optional.of(new Round(lastNumber));
     }
 
-    /** Serves the reads whose floors the state has reached in the meantime. */
+    /** Serves the waiting reads whose minimum revisions the state has now reached. */
     void serveReached() {
         Floor here = server.position().reached();
         while (!waiting.isEmpty() && !isAhead(waiting.first(), here)) {
@@ -145,8 +148,8 @@ final class SessionReads {
     }
 
     /**
-     * Fails the reads up to a number that still wait after their read index is applied. Their
-     * floors cannot be valid.
+     * Fails the reads, up to a sequence number, that still wait after their read index is applied.
+     * The minimum revisions that they ask for cannot have come from this cluster and epoch.
      */
     private void failUnreachable(long lastOfRound) {
         Floor here = server.position().reached();
@@ -166,7 +169,7 @@ final class SessionReads {
 
     /**
      * A request for a read index. If it fails, the reads go on waiting, because the state may still
-     * reach their floors.
+     * reach their minimum revisions.
      */
     private final class Round implements ReadCallback {
 

@@ -11,12 +11,15 @@ import java.util.concurrent.TimeUnit;
  */
 public final class NearbySource {
 
-    /** The wait per rank within the site, in offer intervals, so that members accept one by one. */
+    /**
+     * How many offer intervals a member waits per position in its site's member order, so that
+     * members accept a remote snapshot one by one.
+     */
     private static final int OFFERS_PER_RANK = 4;
 
     /**
-     * The base wait for a neighbor to prepare a snapshot, in silence timeouts. Time per byte is
-     * added.
+     * The base wait for a member of the same site to prepare a snapshot, as a multiple of the
+     * timeout for a silent sender. Time per byte is added.
      */
     private static final int PREPARING_SILENCES = 3;
 
@@ -36,9 +39,10 @@ public final class NearbySource {
     }
 
     /**
-     * Records that a neighbor is preparing a snapshot. After one timeout, this is ignored until the
-     * member commits beyond the remote snapshot. Otherwise a stuck neighbor could delay every
-     * snapshot until the leader has dropped the log that follows it.
+     * Records that a member of this site is preparing a snapshot, which extends the wait for it.
+     * Once a wait has timed out, this is ignored until this node commits beyond the snapshot
+     * offered by the other site. Otherwise a stuck member could delay every snapshot until the
+     * leader has dropped the log that follows it.
      */
     public void preparing(long nowNanos, long commitIndex) {
         if (commitIndex > admittedIndex) preparingNanos = OptionalLong.of(nowNanos);

@@ -63,7 +63,10 @@ public final class SnapshotReceiver {
         }
     }
 
-    /** How many silence timeouts may pass without a chunk before giving up on a live sender. */
+    /**
+     * How long a sender may repeat its offer without sending a chunk before the receiver gives up,
+     * as a multiple of the timeout for a silent sender.
+     */
     private static final int STARVED_SILENCES = 10;
 
     private final SnapshotPort snapshots;

@@ -31,8 +31,9 @@ public final class SnapshotSender {
         void send(NodeId to, SnapshotMessage message);
 
         /**
-         * A transfer has ended. The receiver has everything up to the base, which is empty on
-         * failure.
+         * A snapshot transfer has ended.
+         *
+         * @param base the last entry that the receiver now has; empty on failure
          */
         void ended(NodeId to, Optional<LogId> base);
 
@@ -262,7 +263,8 @@ public final class SnapshotSender {
             case FAILED -> {
                 owner.event(new SnapshotEvent.NotSent(from, "it could not install the snapshot"));
                 owner.ended(from, Optional.empty());
-                // This node's copy may be corrupt, so the next receiver gets a new one.
+                // The receiver failed, perhaps because this node's snapshot is corrupt. Delete it
+                // once unused, so that the next receiver gets a new one.
                 if (transfers.isEmpty()) release();
             }
         }

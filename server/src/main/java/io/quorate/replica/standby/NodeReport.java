@@ -71,8 +71,8 @@ public record NodeReport(
     }
 
     /**
-     * A prepared part of a transaction. On commit, its hash is added to the checksums that this
-     * group shares with the other writing groups.
+     * This group's prepared share of a cross-group transaction. On commit, its hash is added to the
+     * checksums that this group shares with the other writing groups.
      */
     public record Prepared(TxnId id, long hash, List<GroupId> writers) {}
 

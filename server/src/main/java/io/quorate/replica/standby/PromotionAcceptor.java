@@ -155,8 +155,8 @@ final class PromotionAcceptor {
         boolean hasJustFrozen = stored.promised().isEmpty() && now.promised().isPresent();
         stored = now;
         isStoring = false;
-        // A sole voter never steps down, so restart it: a frozen node does not campaign after a
-        // start.
+        // The only voter of a group never steps down as leader, so restart the node: once frozen
+        // for a promotion, it does not campaign after a restart.
         boolean mayLead =
                 hasJustFrozen
                         && context.groups.values().stream()

@@ -27,7 +27,8 @@ final class PromotionCoordinator {
     private static final int STEP_PERIODS_MAX = 20;
 
     /**
-     * The heartbeat periods to wait for the other nodes after a majority. Late ones are removed.
+     * How many heartbeat periods to wait for the remaining nodes once a majority has responded. The
+     * promotion removes nodes that respond later.
      */
     private static final int GRACE_PERIODS = 6;
 
@@ -220,7 +221,10 @@ final class PromotionCoordinator {
                 binding().isPresent());
     }
 
-    /** Fails the request if its plan would keep only parts of transactions without permission. */
+    /**
+     * Fails the request if its plan would keep some cross-group transactions in only some of their
+     * groups, unless the operator allowed that or the plan is already chosen.
+     */
     private boolean isAllowed(PromotionRequest.Result outcome) {
         if (outcome.torn().isEmpty() || request.allowsTorn() || outcome.wasChosen()) return true;
         Directory directory = context.host.directory();

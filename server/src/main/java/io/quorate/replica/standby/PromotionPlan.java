@@ -20,7 +20,8 @@ import java.util.SortedMap;
  * The plan on which the nodes of a standby site agree in order to promote it.
  *
  * @param members the new membership of every group, with the new epoch
- * @param sources for each group, the node whose log survives; empty in a sole-survivor recovery
+ * @param sources for each group, the node whose log survives; empty when a single node recovers
+ *     from a lost majority
  */
 public record PromotionPlan(String site, Members members, SortedMap<GroupId, Source> sources) {
 
@@ -31,7 +32,9 @@ public record PromotionPlan(String site, Members members, SortedMap<GroupId, Sou
         return members.epoch();
     }
 
-    /** The reason given to a node that this plan leaves out, and so fences. */
+    /**
+     * The message for a node that this plan leaves out, on why it now serves only eventual reads.
+     */
     String whyFenced() {
         return sources.isEmpty()
                 ? members.ids().first() + " went on as the sole survivor"
@@ -49,8 +52,9 @@ public record PromotionPlan(String site, Members members, SortedMap<GroupId, Sou
 
     /**
      * Applies the plan to one group's log, before a voter starts that group. Every voter drops the
-     * entries that it does not know to be committed, and the source then appends the new
-     * membership. It is safe to repeat after a crash, until the node exchanges messages.
+     * entries that it does not know to be committed. The source (the node whose log survives) then
+     * appends the new membership. It is safe to repeat after a crash, until the node exchanges
+     * messages.
      *
      * @param applied the last entry that the group's state has durably applied
      * @throws IOException also if this node is the source, and has lost the log that it reported

@@ -41,7 +41,10 @@ public record PromotionState(
         return new PromotionState(Optional.of(chosen), false, Optional.empty(), Optional.empty());
     }
 
-    /** The state of a sole survivor that has written this membership to its journal. */
+    /**
+     * The state of a node that recovers alone from a lost majority, once it has written this
+     * membership to its journal.
+     */
     public static PromotionState ofSurvivor(String site, Members alone) {
         return of(new PromotionPlan(site, alone, new TreeMap<>())).cut();
     }

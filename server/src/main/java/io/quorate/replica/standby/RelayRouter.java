@@ -34,8 +34,8 @@ final class RelayRouter {
     private static final int SILENT_PERIODS_MAX = 2;
 
     /**
-     * The heartbeat periods for which only the relay of a site may be unreachable before it is
-     * dropped.
+     * How many heartbeat periods a site's relay may be unreachable, while other nodes of that site
+     * respond, before the path through it counts as broken.
      */
     private static final int UNREACHED_PERIODS_MAX = 20;
 

@@ -80,7 +80,10 @@ record Reports(String site, SortedMap<NodeId, NodeReport> byNode) {
         return lags;
     }
 
-    /** For each group whose source has reported it: the last revision that a plan keeps. */
+    /**
+     * For each group, the last revision that a plan keeps, if the node whose log survives has
+     * reported it.
+     */
     SortedMap<GroupId, Long> lastRevisions(PromotionPlan plan) {
         SortedMap<GroupId, Long> last = new TreeMap<>();
         plan.sources()
@@ -97,9 +100,9 @@ record Reports(String site, SortedMap<NodeId, NodeReport> byNode) {
     }
 
     /**
-     * The groups in which a plan would tear a transaction: some groups have their part and others
-     * do not. Prepared parts of committed transactions count as finished, and all other open
-     * transactions as aborted.
+     * The groups in which a plan would tear a transaction: keep its writes in some groups and lose
+     * them in others. A committed transaction counts as applied where it is prepared, and all other
+     * open transactions count as aborted.
      *
      * @param hasEnded whether a group was deleted
      */

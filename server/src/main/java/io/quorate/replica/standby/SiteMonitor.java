@@ -14,9 +14,10 @@ import java.util.function.ToLongFunction;
 /**
  * Exchanges heartbeats with the other nodes, to track their lag and liveness.
  *
- * <p>The heartbeats also carry the leases of the standby timeout. By echoing a heartbeat, a node
- * grants its sender a lease, and promises to support no promotion until it expires. A node serves
- * only while it holds leases from a majority of each site.
+ * <p>The heartbeats also carry leases, which last for the configured standby timeout and keep two
+ * sites from serving at once. By echoing a heartbeat, a node grants its sender a lease, and
+ * promises to support no site promotion until it expires. A node serves only while it holds leases
+ * from a majority of each site.
  */
 final class SiteMonitor {
 
@@ -135,7 +136,10 @@ final class SiteMonitor {
         return peers.containsKey(node) ? peers.get(node).leaseEndNanos : Long.MIN_VALUE;
     }
 
-    /** The latest time that a majority of a site has reached. */
+    /**
+     * Given a time for each member of a site, the latest time that a majority of them have reached
+     * or passed.
+     */
     private static long ofMajority(Sites sites, String site, ToLongFunction<NodeId> time) {
         long[] times = sites.members(site).stream().mapToLong(time).sorted().toArray();
         return times[times.length - sites.majority(site)];
@@ -195,8 +199,9 @@ final class SiteMonitor {
 
     /** Whether a node has persisted this version of the site assignments. */
     boolean hasStored(NodeId node, long version) {
-        // The first version lists only this node, so the others store the timeout before they
-        // count.
+        // With no sites recorded yet, only this node qualifies. So the first site assignment lists
+        // only this node, and the others store the standby timeout before they count toward a
+        // majority.
         if (version == Sites.NONE.version()) return node.equals(context.self);
         if (node.equals(context.self))
             return context.host.storedDirectory().sites().version() >= version;

@@ -18,7 +18,10 @@ public record StandbyConfig(
     /** The heartbeat period in production. */
     public static final long PERIOD_NANOS = 500_000_000;
 
-    /** The shortest standby timeout, in heartbeat periods. A lease is up to two old on arrival. */
+    /**
+     * The shortest standby timeout (the length of a lease between sites), in heartbeat periods. A
+     * lease is already up to two periods old when it arrives.
+     */
     public static final int TIMEOUT_PERIODS_MIN = 6;
 
     /** A node that sends no heartbeat for this long counts as down. */

@@ -43,7 +43,10 @@ public final class StandbyDriver {
     private final RelayRouter router;
     private Optional<PromotionCoordinator> promotion = Optional.empty();
 
-    /** The site status while the standby lease is valid, and the status after it expires. */
+    /**
+     * This node's site status in two variants: {@code site} while its lease from the sites is
+     * valid, and {@code expired} afterwards.
+     */
     private SiteStatus site;
 
     private SiteStatus expired;

@@ -65,7 +65,10 @@ public record StandbyStatus(
                 .orElse(Double.NaN);
     }
 
-    /** Why stopping these nodes would trigger the standby timeout; empty if it would not. */
+    /**
+     * Why the cluster would stop serving without these nodes: a site would lose the majority that
+     * the standby timeout requires. Empty if it would go on.
+     */
     public Optional<String> whyStopsWithout(Set<NodeId> stopped) {
         if (timeoutNanos == 0 || sites.size() < 2) return Optional.empty();
         for (Site site : sites) {

@@ -12,7 +12,8 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 
 /**
- * The parts of a snapshot that a backup checks against its other groups.
+ * The data in one group's snapshot that a backup checks for consistency with the snapshots of the
+ * other groups.
  *
  * @param txnChecksums see {@link TxnTable#checksums}
  */

@@ -41,7 +41,8 @@ public final class LockWaitQueue {
     private static final int LEASE_KEYS_MAX = 512;
 
     /**
-     * How long a keyspace deletion waits. Removing the group's transactions takes several rounds.
+     * How long a keyspace deletion may wait. It is long, because the group's transactions must be
+     * removed first, which takes several log entries.
      */
     private static final long DELETE_KEYSPACE_WAIT_NANOS = 1_000_000_000;
 

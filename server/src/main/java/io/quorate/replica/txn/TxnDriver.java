@@ -153,7 +153,8 @@ public final class TxnDriver {
      * Keeps a group from beginning transactions on this node for a time, replacing any earlier
      * pause.
      *
-     * @return how many of its transactions are incomplete. All those not yet applied count as one
+     * @return how many of its transactions are incomplete. Those whose first entry is not applied
+     *     yet count as one in total
      */
     public int pause(GroupId coordinator, long nanos) {
         Group group = groups.get(coordinator);
@@ -232,7 +233,8 @@ public final class TxnDriver {
     }
 
     /**
-     * Removes complete transactions after one tick, so that an earlier leader can still respond.
+     * Removes transactions one tick after they complete, so that a former leader, where the caller
+     * may still wait, has time to respond.
      */
     private void close(Group group) {
         Set<TxnId> earlier = group.complete;
@@ -343,8 +345,8 @@ public final class TxnDriver {
     }
 
     /**
-     * Describes a transaction known only by its locks: its coordinator has aborted it, or lags
-     * here.
+     * Describes a transaction known only by its locks: its coordinator has aborted it, or this
+     * node's replica of the coordinator group lags.
      */
     private TxnStatus describe(long nowNanos, TxnId id, List<GroupId> holders) {
         boolean isAborted =

@@ -57,7 +57,8 @@ final class TxnPlanner {
     }
 
     /**
-     * The next steps of a transaction: a vote, the decision, or finishing its parts.
+     * The next steps of a transaction: a vote, the decision, or applying it in each participating
+     * group.
      *
      * @param isOverdue whether the voting phase has timed out
      */
@@ -85,8 +86,8 @@ final class TxnPlanner {
                 case PartState.Refused(Outcome response) -> {
                     return decide(txn, new Decision.Abort(response));
                 }
-                // A finished part proves a commit: the coordinator lags here, or a recovery lost
-                // its decision.
+                // A participant has applied the transaction, which proves a commit. This node's
+                // replica of the coordinator lags, or a recovery lost the decision.
                 case PartState.Finished _ -> {
                     return decide(txn, Decision.COMMIT);
                 }
@@ -111,8 +112,8 @@ final class TxnPlanner {
     }
 
     /**
-     * Whether a participant is ready to vote. It gets the cluster version and the newest
-     * permissions shortly after group 1.
+     * Whether a participating group is ready to vote. It needs a recent enough cluster version and
+     * permissions, which reach it shortly after they reach group 1.
      */
     private static boolean mayVote(KeyValueMachine participant, Transaction txn) {
         return participant.clusterVersion() >= ClusterVersion.WITH_MULTI_TXNS
@@ -130,8 +131,9 @@ final class TxnPlanner {
     }
 
     /**
-     * Whether a group has finished its part. A released part or a deleted group counts too, because
-     * both happen only after the coordinator has closed the transaction.
+     * Whether a group has applied its share of a transaction. Also true if the group has already
+     * forgotten the transaction or was deleted, because both happen only after the coordinator has
+     * closed the transaction.
      */
     private boolean hasFinished(GroupId group, TxnId id) {
         return part(group, id).filter(PartState.Finished.class::isInstance).isPresent()
@@ -148,8 +150,8 @@ final class TxnPlanner {
     }
 
     /**
-     * The response to a complete transaction. If this node lacks the results of a part, the
-     * response says only that the transaction was done.
+     * The response to a complete transaction. If this node lacks one group's results, the response
+     * says only that the transaction was done.
      */
     Outcome response(Transaction txn) {
         if (txn.decision().orElseThrow() instanceof Decision.Abort(Outcome response))
@@ -183,8 +185,9 @@ final class TxnPlanner {
     }
 
     /**
-     * The entries that remove a participant's parts of closed transactions, one for each
-     * coordinator. A participant never aborts by itself, however long it hears nothing.
+     * The log entries that remove a participant's parts (its shares) of closed transactions, one
+     * entry for each coordinator. A participant never aborts by itself, however long it hears
+     * nothing.
      *
      * @param worthIt selects the parts that justify an entry, which then removes the other parts
      *     too

@@ -19,7 +19,7 @@ public record TxnStatus(
     public enum Stage {
         /** The participating groups are voting. */
         PREPARING,
-        /** The transaction is committed, but some groups have not applied their parts yet. */
+        /** The transaction is committed, but some groups have not applied it yet. */
         COMMITTING,
         /** The transaction is aborted, but some groups have not released its locks yet. */
         ABORTING

@@ -447,7 +447,8 @@ public final class WatchHub {
         }
         if (!events.isEmpty() || watcher.needsProgress) send(watcher, events);
         if (watcher.next.revision() > revision) await(watcher, WaitState.FOR_CHANGES);
-        // Skip the queue, so that this watch keeps sharing pages with the same watches.
+        // The watch is still behind the buffer. Queue it directly for a store read, so that it
+        // keeps sharing pages with the same watches.
         else if (!recent.covers(watcher.next)) await(watcher, WaitState.FOR_A_READ);
         else queue(watcher);
     }

@@ -4,7 +4,7 @@ import io.quorate.core.state.mvcc.FeedPage;
 
 import java.util.List;
 
-/** A signal that reaches a hub between two turns. */
+/** A signal to a group's watch hub, which handles it in the next event loop turn. */
 public sealed interface WatchSignal {
 
     /** A watch's sink is ready again. */

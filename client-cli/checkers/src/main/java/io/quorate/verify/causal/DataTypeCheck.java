@@ -136,9 +136,9 @@ public final class DataTypeCheck {
     }
 
     /**
-     * Whether a counter's delete may have been undone. An increment that is concurrent with the
-     * delete may preserve its replica's earlier count, and so may the state left by a concurrent
-     * delete.
+     * Whether a read may still see the increments that a counter's delete removed. An increment
+     * that is concurrent with the delete may carry its replica's count from before the delete, and
+     * so may the state written by a second, concurrent delete.
      */
     private boolean isOverruled(Access delete, Access read) {
         return isCounter

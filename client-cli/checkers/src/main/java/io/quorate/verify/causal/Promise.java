@@ -12,7 +12,10 @@ public enum Promise {
     EXACT_SIBLINGS,
     /** A read reflects each earlier write whose replicas must overlap with its own. */
     QUORUMS_MEET,
-    /** A majority read reflects each earlier majority read that used no more replicas. */
+    /**
+     * A read from a majority of replicas reflects each earlier majority read from the same number
+     * of replicas or fewer.
+     */
     READS_STAY,
     /** A read reflects the earlier writes of its session. */
     READ_YOUR_WRITES,
@@ -28,10 +31,11 @@ public enum Promise {
     WRITES_FOLLOW_READS;
 
     /**
-     * Whether this promise requires a read to reflect an earlier, completed operation on its key.
+     * Whether this promise requires {@code read} to reflect {@code other}, an earlier, completed
+     * operation on the same key.
      *
-     * @param observedNanos the start of the latest put by the other operation's session that the
-     *     reader's session has seen
+     * @param observedNanos among the puts of {@code other}'s session that the reader's session has
+     *     seen, when the latest one began
      */
     boolean binds(Access read, Access other, int copies, long observedNanos) {
 

@@ -151,7 +151,8 @@ final class Versions {
     }
 
     /**
-     * Whether the first read of a list ends with the appends of the transaction's earlier steps.
+     * Whether a transaction's first read of a list shows elements of other transactions, followed
+     * by exactly its own appends so far.
      */
     private static boolean isOthersAndThen(
             Transaction transaction, String key, List<String> elements, List<String> own) {
@@ -216,8 +217,8 @@ final class Versions {
     }
 
     /**
-     * Reports completed appends that the read lacks. Each element is checked against one read only,
-     * since other checks compare the orders.
+     * Reports appends that completed before the read began, but are missing from it. Each element
+     * is checked against one read only, since other checks compare the reads with each other.
      */
     private void checkDue(
             Operation reader,

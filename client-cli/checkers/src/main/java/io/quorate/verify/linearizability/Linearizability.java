@@ -25,7 +25,10 @@ public final class Linearizability {
      */
     public static final long STEPS_MAX_DEFAULT = 2_000_000;
 
-    /** The factor by which the step limit grows for the second and last search of a key. */
+    /**
+     * If the search of a key reaches the step limit, it is repeated once on narrowed time
+     * intervals, with the limit multiplied by this factor.
+     */
     private static final int NARROWED_STEPS = 4;
 
     /** Chooses the model for a key. */
@@ -99,7 +102,7 @@ public final class Linearizability {
     }
 
     /**
-     * Checks one key, including its part of ranges and transactions.
+     * Checks one key, including the part of each range or transaction that concerns it.
      *
      * @param narrowed shortens an operation's interval between call and response, if more is known
      *     about when it took effect

@@ -47,7 +47,10 @@ final class Readers<S> {
         if (needs[operation] != NONE) left[needs[operation]]--;
     }
 
-    /** Whether this step permanently leaves a state that another operation still needs. */
+    /**
+     * Whether the step from {@code before} to {@code after} moves away for good from a state that a
+     * remaining operation still needs.
+     */
     boolean areLeftBehind(S before, S after) {
         if (before.equals(after)) return false;
         Optional<String> name = model.name(before);

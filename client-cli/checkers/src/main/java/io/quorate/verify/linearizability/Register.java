@@ -181,8 +181,8 @@ public final class Register implements Model<Cell> {
     }
 
     /**
-     * True only for gets and puts: deletes and conditional puts depend on the earlier value without
-     * returning it.
+     * True only if all operations are gets and puts. A delete or a conditional put can reveal that
+     * an earlier write took effect, without returning its value.
      */
     @Override
     public boolean isUnseenWithoutTrace(List<Operation> operations) {

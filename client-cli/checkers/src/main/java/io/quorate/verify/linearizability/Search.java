@@ -134,7 +134,10 @@ final class Search<S> {
         return event % 2 == 1;
     }
 
-    /** For each operation, the equal one before it; -1 if there is none. */
+    /**
+     * For each operation with an unknown outcome, the index of the previous one with an equal
+     * request; -1 if there is none.
+     */
     private static int[] twins(List<Operation> open) {
         Map<Object, Integer> last = new HashMap<>();
         int[] twins = new int[open.size()];

@@ -51,7 +51,10 @@ final class IntervalNarrower {
         for (Operation operation : ordered) times.put(operation.id(), time += 2);
     }
 
-    /** The operation, or its part for one key, with its narrowed interval. */
+    /**
+     * Returns the operation with its narrowed interval. It may also be the one-key part of a range
+     * or transaction.
+     */
     Operation of(Operation operation) {
         Long invoked = times.get(operation.id());
         if (invoked == null) return operation;

@@ -127,9 +127,10 @@ final class Replay {
     }
 
     /**
-     * Whether to leave the step's key to the linearizability search, because it has conditional
-     * puts with unknown outcomes, which one pass cannot resolve. The search skips weak reads, so a
-     * read that no order can explain is never left to it.
+     * Whether the linearizability search must decide the step's key: the key has conditional puts
+     * with unknown outcomes, which a single replay cannot resolve. False for a get whose response
+     * no write can explain: the search ignores non-linearizable reads, and so could miss that
+     * anomaly.
      */
     private boolean isDoubtful(Operation operation, Invocation step, Response response, long upTo) {
         if (step instanceof Invocation.Get get && !mayShow(operation, get, response, upTo)) {
@@ -183,7 +184,10 @@ final class Replay {
         return doubtful;
     }
 
-    /** By id, the revision that each write at an unknown revision must come after. */
+    /**
+     * For each write whose revision is unknown, by operation id: the revision that it must come
+     * after.
+     */
     Map<Integer, Long> floors() {
         return floors;
     }

@@ -146,7 +146,10 @@ public final class SessionGuarantees {
         };
     }
 
-    /** A write makes a new revision, so it must be above the floor. A read may be at the floor. */
+    /**
+     * Whether the operation comes after the revision {@code floor}. A write makes a new revision,
+     * so it must be above it; a read may be equal to it.
+     */
     private static boolean comesAfter(Operation operation, long floor) {
         return operation.mayHaveWritten()
                 ? operation.revision() > floor

@@ -17,8 +17,8 @@ import java.util.Optional;
 final class AddressBook {
 
     /**
-     * The most addresses kept from DNS names. A call without a leader tries them all, and most that
-     * a name ever had are gone.
+     * The most addresses kept from resolving DNS names. It is limited because a call that knows no
+     * leader tries them all, and most of a name's past addresses are dead.
      */
     private static final int ALSO_GIVEN_MAX = Routing.ADDRESSES_MAX / 2;
 
@@ -26,10 +26,16 @@ final class AddressBook {
     private final String[] nodes = new String[Routing.ADDRESSES_MAX];
     private final int configured;
 
-    /** For each endpoint, the count of {@link #mentions} when it last answered or was named. */
+    /**
+     * For each endpoint, the value of the logical clock {@link #mentions} when the endpoint last
+     * answered or a member named it.
+     */
     private final long[] lastMention = new long[Routing.ADDRESSES_MAX];
 
-    /** For each endpoint, the value of {@code mentions} when it was added. */
+    /**
+     * For each endpoint, the value of the logical clock {@code mentions} when the endpoint was
+     * added.
+     */
     private final long[] firstMention = new long[Routing.ADDRESSES_MAX];
 
     private long mentions;

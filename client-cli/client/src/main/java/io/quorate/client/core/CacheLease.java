@@ -10,8 +10,9 @@ import java.util.ArrayDeque;
 public final class CacheLease {
 
     /**
-     * A time by both the monotonic clock, which stops during a suspension, and the wall clock,
-     * which may be set back. Reading the time since boot would cost more than a cache hit.
+     * A reading of two clocks, since neither suffices: the monotonic clock stops while the machine
+     * is suspended, and the wall clock may be set back. The time since boot has neither flaw, but
+     * reading it would cost more than a cache hit.
      */
     public record Moment(long nanos, long wallMillis) {
 

@@ -9,7 +9,10 @@ public enum CallKind {
      * goes to the leader, and the client repeats it until it is answered.
      */
     WRITE_ONCE,
-    /** As {@link #WRITE_ONCE}, but the server answers only when something happens. */
+    /**
+     * As {@link #WRITE_ONCE}, but a long poll: the server may hold the request until an event
+     * occurs.
+     */
     WAIT,
     /** A linearizable read. Any member serves it, the leader in the fewest steps. */
     LINEARIZABLE_READ,

@@ -25,14 +25,15 @@ public final class CallMachine {
     static final long SLOW_READ_TIMEOUT_NANOS = 5_000_000_000L;
 
     /**
-     * Caps the period before the deadline, a tenth of the timeout, in which a rejected write is not
-     * retried. A response could hardly come in time, and "not done" would become "unknown".
+     * A rejected write is not retried in the last tenth of its timeout; this constant caps that
+     * period. The retry's response could hardly come in time, so the outcome "not done" would
+     * become "unknown".
      */
     public static final long LAST_WORDS_NANOS_MAX = 500_000_000L;
 
     private static final int NO_RETRY_FRACTION = 10;
 
-    /** A year, which stands for no deadline while the caller works on a page. */
+    /** One year, used as "no deadline" while the caller processes a page of a range. */
     private static final long NO_DEADLINE_NANOS = 365L * 24 * 3600 * 1_000_000_000L;
 
     private static final List<Effect> NOTHING = List.of();
@@ -144,7 +145,7 @@ public final class CallMachine {
         return sendToNext(now);
     }
 
-    /** How long before its end the client stops repeating a write with this timeout. */
+    /** For a write with this timeout: how long before the deadline the client stops retrying it. */
     static long noRetryNanos(long timeNanos) {
         return Math.min(LAST_WORDS_NANOS_MAX, Math.max(0, timeNanos) / NO_RETRY_FRACTION);
     }
@@ -286,8 +287,9 @@ public final class CallMachine {
     }
 
     /**
-     * Backs off after an overload. The leader is then asked again; after any other member, the
-     * round continues with the rest, because that member may stay overloaded.
+     * Backs off after a member reported overload. If it was the leader, it is asked again.
+     * Otherwise the call continues with the endpoints not yet tried, because that member may stay
+     * overloaded.
      */
     private List<Effect> overloaded(long now, long retryAfterNanos) {
         if (mayNotRetry(now)) return failUndone();
@@ -359,11 +361,11 @@ public final class CallMachine {
     }
 
     /**
-     * Decides whether to abandon a silent attempt. An unconnected one moves to another endpoint.
-     * Once connected, a write waits until its deadline, and a read until its read timeout.
-     * Endpoints already tried count as alternatives only if some member has responded; otherwise
-     * the last one gets the remaining time. An abandoned endpoint keeps connecting in the
-     * background.
+     * Decides whether to abandon an attempt that has no response yet. If it is still unconnected,
+     * the call moves to another endpoint. Once connected, a write waits until its deadline, and a
+     * read until its read timeout. The call returns to endpoints that it has already tried only if
+     * some member has responded; otherwise the last untried endpoint gets all the remaining time.
+     * An abandoned endpoint keeps connecting in the background.
      */
     private List<Effect> stillSilent(long now, Sent sent) {
         if (sent == Sent.MAYBE) noteSilence(sent, Reason.DEADLINE_PASSED);
@@ -385,7 +387,8 @@ public final class CallMachine {
             dueNanos = Math.min(deadlineNanos, timeoutEnds);
             return NOTHING;
         }
-        // Do not double the timeout on first leaving a load balancer: it may pick the same member.
+        // The read timeout doubles with each silent attempt, but not the first time that a load
+        // balancer is reconnected: it may pick the same silent member again.
         if (mayReconnect && !hasLeftBalancer) hasLeftBalancer = true;
         else silences++;
         return abandon();
@@ -411,8 +414,9 @@ public final class CallMachine {
     }
 
     /**
-     * The outcome of a final rejection. An abort is recorded under the transaction's sequence
-     * number, so it proves that no attempt took effect.
+     * The call's outcome after a rejection that is not retried. The cluster records a transaction's
+     * abort under its exactly-once sequence number, which all attempts share, so an abort proves
+     * that none took effect.
      */
     private Outcome finalOutcome(Input.Refused refused) {
         return refused.reason() == Reason.TXN_ABORTED ? Outcome.NOT_DONE : undone();

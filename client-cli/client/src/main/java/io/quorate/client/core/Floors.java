@@ -12,12 +12,12 @@ import java.util.function.BinaryOperator;
  * What a session has read and written, which sets the lower bounds (floors) for its later reads.
  * For each consensus group these are two numbers: the highest revision read, and the highest
  * written. For each quorum keyspace they are two sets of writes. Immutable, and small, because it
- * keeps only the greater of two numbers. Terry and others (1994, section 5.1) keep sets of writes,
- * or vectors where the sets grow.
+ * keeps only the highest revisions. Terry and others (1994, section 5.1) keep sets of writes
+ * instead, or version vectors where the sets grow.
  *
  * @param clusterId the cluster that the revisions belong to; 0 before the first response
- * @param epoch how often that cluster had been restored, promoted or left to a sole survivor. The
- *     same revision in another epoch is a different change
+ * @param epoch the number of restores, site promotions and recoveries from a lost majority in that
+ *     cluster. The same revision in another epoch is a different change
  * @param groups the floors of each group, by its number
  * @param vectors unused, but preserved in tokens
  * @param rings the floors of each quorum keyspace, by the number of its ring
@@ -76,9 +76,9 @@ public record Floors(
     public record RingFloor(List<Long> read, List<Long> written) {
 
         /**
-         * Sorts the runs, and joins those that touch.
+         * Sorts the ranges, and joins those that touch.
          *
-         * @throws IllegalArgumentException if a run has no end
+         * @throws IllegalArgumentException if a range has no end
          */
         public RingFloor {
             read = NumberRanges.union(read, List.of());
@@ -182,8 +182,8 @@ public record Floors(
                     switch (guarantee) {
                         case READ_YOUR_WRITES -> floor.write();
                         case MONOTONIC_READS -> floor.read();
-                        // These two need no floor: every write goes through the log, and gets a
-                        // revision above all that were ever returned.
+                        // These two guarantees set no minimum revision: every write goes through
+                        // the log, and gets a revision above all that were ever returned.
                         case MONOTONIC_WRITES, WRITES_FOLLOW_READS -> 0;
                     };
             demand = Math.max(demand, its);

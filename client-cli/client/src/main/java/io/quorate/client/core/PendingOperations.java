@@ -30,7 +30,10 @@ final class PendingOperations<O> {
         return !sent.isEmpty();
     }
 
-    /** Whether the end of the stream would make the outcome of an awaited write unknown. */
+    /**
+     * Whether a caller waits for a sent write that is not exactly-once. If the stream ended now,
+     * its outcome would be unknown.
+     */
     boolean isPlainWriteAwaited() {
         return plainWritesAwaited > 0;
     }
@@ -119,7 +122,10 @@ final class PendingOperations<O> {
         }
     }
 
-    /** Returns all operations for failing. Those in flight stay queued, to match their results. */
+    /**
+     * Returns all operations, so that the caller can fail them. Those in flight stay queued, so
+     * that arriving results are still matched to the right operations.
+     */
     List<Piped<O>> giveUp() {
         List<Piped<O>> all = new ArrayList<>(rejected);
         all.addAll(sent);

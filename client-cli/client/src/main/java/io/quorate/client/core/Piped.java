@@ -106,7 +106,10 @@ public final class Piped<O> {
         return isLastMoment || nowNanos >= deadlineNanos;
     }
 
-    /** Records a lost attempt: an exactly-once write may have been done, even if later rejected. */
+    /**
+     * Records that an attempt got no response. An exactly-once write may then have taken effect,
+     * even if a later attempt is rejected.
+     */
     void lost() {
         mayBeDone = kind == CallKind.WRITE_ONCE;
     }
@@ -123,8 +126,8 @@ public final class Piped<O> {
     }
 
     /**
-     * Says that the operation needs no order. If its key is locked, it fails, so that it does not
-     * hold up the others.
+     * Marks the operation as needing no order. If a transaction across groups has locked its key,
+     * it then fails instead of holding up the later operations.
      */
     public void markAsIndependent() {
         isIndependent = true;

@@ -9,17 +9,17 @@ import java.util.function.Function;
  * The rules of a pipeline, whose operations take effect in the order of the calls, even if it needs
  * several streams. All operations that wait when the stream can take a batch are sent together.
  * Results come in the order of sending. When a stream ends, the next one begins with the operations
- * that have no result, in their order. The exception is a write without a sequence number that may
- * have been sent: it might be done twice, so its outcome is unknown. A numbered write keeps its
- * number.
+ * that have no result, in their order. The exception is a write without an exactly-once sequence
+ * number that may have been sent: it might be done twice, so its outcome is unknown. A numbered
+ * write keeps its number.
  *
  * <p>The order holds across streams: once a server rejects an operation that another member could
  * do, it does no later operation of that stream. Only a write with an unknown outcome may take
  * effect late or never.
  *
- * <p>A busy stream never ends by itself, so a forwarded one would stay forwarded. The client
- * therefore also tries to connect to the leader directly. Once that works, the stream drains its
- * results, and the next stream goes to the leader.
+ * <p>A follower may forward a stream to the leader. A busy stream never ends by itself, so it would
+ * keep that detour. The client therefore also tries to connect to the leader directly. Once that
+ * works, the stream drains its results, and the next stream goes to the leader.
  *
  * @param <O> an operation
  */
@@ -61,7 +61,10 @@ public final class PipelineMachine<O> {
     private boolean isForwarded;
     private long probedNanos;
 
-    /** Where the next stream goes, once this forwarded one has all its results. */
+    /**
+     * The leader, once a direct connection to it works. The next stream goes there when the current
+     * one, which a follower forwards, has all its results.
+     */
     private Optional<LeaderHint> connectedLeader = Optional.empty();
 
     private boolean isStuck;

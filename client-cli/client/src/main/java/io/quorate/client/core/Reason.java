@@ -44,8 +44,8 @@ public enum Reason {
     /** The session's token belongs to another cluster. */
     FOREIGN_TOKEN(RetryAction.NONE),
     /**
-     * The session's token is from another epoch: a restore, a promotion or a sole survivor came in
-     * between. Begin a new session.
+     * The session's token is from another epoch: a restore, a site promotion or a recovery from a
+     * lost majority came in between. Begin a new session.
      */
     OTHER_EPOCH(RetryAction.NONE),
     /** The session's token contains a revision that the cluster has not reached. */
@@ -57,7 +57,10 @@ public enum Reason {
      * have no response may have taken effect.
      */
     CLIENT_UNKNOWN(RetryAction.NONE),
-    /** An earlier write of this ordered client has not taken effect yet. */
+    /**
+     * The client has registered for its writes to take effect in sequence order, and an earlier one
+     * has not taken effect yet.
+     */
     SEQUENCE_SKIPPED(RetryAction.TIME),
     /** The cluster has answered this write before, and has not kept the result. */
     ANSWER_NOT_KEPT(RetryAction.NONE),
@@ -132,7 +135,9 @@ public enum Reason {
 
     /** Whether this reason is transient, so that the same call can succeed later. */
     public boolean mayPass() {
-        // Waiting cannot undo a cancellation, or fill the sequence gap of an abandoned write.
+        // Besides these final reasons, two more are not transient: waiting cannot undo a
+        // cancellation, or supply an earlier write that the client has abandoned
+        // (SEQUENCE_SKIPPED).
         boolean isFinal = remedy == RetryAction.NONE || remedy == RetryAction.SIGN_IN;
         return this == TXN_ABORTED || (!isFinal && this != CANCELLED && this != SEQUENCE_SKIPPED);
     }

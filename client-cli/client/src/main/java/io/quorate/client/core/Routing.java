@@ -52,8 +52,8 @@ public final class Routing {
     private static final long SILENT_CONNECT_TIMEOUT_NANOS = 50_000_000L;
 
     /**
-     * The backoff grows by its base length for every 16 waiting calls, so that many calls together
-     * retry no more often than a few do.
+     * For every this many waiting calls, the backoff grows by its base length, so that many calls
+     * together retry no more often than a few do.
      */
     private static final int CROWD = 16;
 
@@ -61,15 +61,16 @@ public final class Routing {
     static final long AWAY_NANOS = 10_000_000_000L;
 
     /**
-     * How many fresh tokens in a row a call tries, as its user may be signed out between a sign-in
-     * and the call. The limit stops a loop with a proxy that replaces the token; a wrong password
-     * fails sooner.
+     * The most fresh tokens in a row that a call tries. It needs several, because its user may be
+     * signed out between the sign-in and the call. The limit prevents an endless loop behind a
+     * proxy that overwrites the token. A wrong password fails sooner.
      */
     static final int TOKEN_RETRIES_MAX = 5;
 
     /**
-     * How long members may report no leader before the client also tries all members' own
-     * addresses. An election takes less, but a site fenced by a promotion never has a leader again.
+     * How long members may report no leader before the client also tries the addresses that all
+     * members advertise. An election takes less time. But after a standby site is promoted, the old
+     * primary site never has a leader again.
      */
     static final long LEADERLESS_NANOS_MAX = 3_000_000_000L;
 
@@ -87,12 +88,18 @@ public final class Routing {
     /** When calls go to the nearest member again; empty before the first call. */
     private OptionalLong nextReturnNanos = OptionalLong.empty();
 
-    /** When calls last returned to the nearest member. Older responses must not undo that. */
+    /**
+     * When the client last switched back to preferring the nearest member. A response to a request
+     * sent before then must not change the preferred member.
+     */
     private long lastReturnNanos = Long.MIN_VALUE;
 
     private boolean isRing;
 
-    /** The unresponsive endpoint to try first. It rotates, so a hung one hides no other. */
+    /**
+     * The index of the unresponsive endpoint to try first. It rotates, so that one that hangs does
+     * not keep the others from being tried.
+     */
     private int firstOfSilent;
 
     /** The node that answered the last write; empty if there was none. */
@@ -185,8 +192,9 @@ public final class Routing {
     }
 
     /**
-     * If a configured endpoint is unresponsive, adds the members' own addresses. The new address of
-     * the member that was there becomes that endpoint's alias.
+     * If a configured endpoint is unresponsive, adds the addresses that the members advertise as
+     * endpoints. If that endpoint's member has moved, its new address becomes an alias of the
+     * endpoint.
      */
     private void lookForSilent() {
         for (Endpoint endpoint : configured()) {
@@ -226,7 +234,10 @@ public final class Routing {
         return book.isSilent(endpoint) || !isUntried(endpoint, avoided);
     }
 
-    /** Marks the group as a leaderless ring, whose calls stick to the last writer a while. */
+    /**
+     * Marks the group as a leaderless ring. For a while, its calls keep going to the member that
+     * answered the last write.
+     */
     public void markAsRing() {
         isRing = true;
     }
@@ -275,9 +286,9 @@ public final class Routing {
 
     /**
      * The endpoint that a call tries next. The order is: the leader, if that helps the call; the
-     * configured endpoints, starting with the one that last worked; those from hints; those being
-     * avoided, which local reads do not demote; and last the unresponsive ones, so that one that
-     * hangs does not delay every call.
+     * configured endpoints, starting with the one that last worked; those from leader hints; those
+     * that recently failed to serve a request (for a local read, these keep their normal position);
+     * and last the unresponsive ones, so that one that hangs does not delay every call.
      *
      * @param tried a bit for each endpoint that the call has asked in this round
      */
@@ -358,10 +369,10 @@ public final class Routing {
     }
 
     /**
-     * Whether a member has named a leader that this client cannot reach, because the members'
-     * network has other names and addresses than the client's, or because the leader's address has
-     * led to this member. If so, members forward calls to the leader from now on, until it is time
-     * to try the leader's address again.
+     * Whether a member has named a leader that this client cannot reach: either the members'
+     * network has other names and addresses than the client's, or the leader's address led back to
+     * the member that was asked. If so, members forward calls to the leader from now on, until it
+     * is time to try the leader's address again.
      */
     private boolean isOutOfReach(long nowNanos, Endpoint asked, Input.Refused refused) {
         if (refused.reason() != Reason.NOT_LEADER) return false;

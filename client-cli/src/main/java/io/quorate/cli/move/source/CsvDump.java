@@ -34,8 +34,9 @@ final class CsvDump {
             Pattern.compile("ttl(?!e)|expir|(?<!re)lease$|time.to.live");
 
     /**
-     * Matches a cell that seems to contain whole rows. Many programs write tab-separated text
-     * without quoting, so its opening quote may be data.
+     * Matches a cell that seems to have swallowed the following rows. Many programs write
+     * tab-separated text without quoting, so a quote that seemed to open the cell may just be part
+     * of a value.
      */
     private static final Pattern ROWS_IN_CELL = Pattern.compile("\n[^\t\n]+\t");
 
@@ -78,8 +79,8 @@ final class CsvDump {
                 long before = line;
                 line = row.getStartingLineNumber();
                 if (before < layout.headerLine() && layout.headerLine() < line) {
-                    // No row begins on the supposed header line, so that line is inside a quoted
-                    // cell.
+                    // The parser has passed the line that was taken for the header without starting
+                    // a row there. So that line is inside a quoted cell, and may not be the header.
                     line = layout.headerLine();
                     throw wrong(DOUBTFUL_HEADER);
                 }
@@ -156,7 +157,8 @@ final class CsvDump {
         int at = columns.indexOf("ttl_ms");
         String millis = at < 0 || at >= cells.size() ? "" : cells.get(at).strip();
         if (millis.isEmpty()) return KeyTtl.ENDLESS;
-        // Refuse separators: 30.000 is 30 in one country, and 30000 in another.
+        // Refuse thousands and decimal separators: 30.000 is 30 in one country, and 30000 in
+        // another.
         if (!millis.matches("\\d{1,18}(\\.0)?")) {
             throw wrong("ttl_ms is not a whole number of 0 or more, without separators");
         }

@@ -33,8 +33,8 @@ record CsvLayout(char separator, int headerLine) {
     }
 
     /**
-     * Whether a line above the header has two cells, in a format that may lack a header. The
-     * supposed header may then be data.
+     * Whether the line that was taken for the header may really be data: the format allows a table
+     * without a header, and an earlier line already has two or more cells.
      */
     boolean isBelowAPair(String head, DumpFormat format) {
         if (format == DumpFormat.AUTO || headerLine == 0) return false;

@@ -37,7 +37,7 @@ final class DumpText {
         charset = charset(magic);
     }
 
-    /** What the file is, if it is known not to be text. */
+    /** A description of the file's format, if it is recognized as one that is not text. */
     Optional<String> otherFormat() {
         return UnsupportedFormat.describe(magic);
     }

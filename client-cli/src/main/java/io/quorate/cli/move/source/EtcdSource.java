@@ -16,7 +16,8 @@ import java.util.function.BooleanSupplier;
 public final class EtcdSource implements Source {
 
     /**
-     * The target size of a page. etcd limits only the key count, so that adapts after each page.
+     * The desired bytes per page. etcd can limit only the number of keys, so that number is
+     * adjusted after each page.
      */
     private static final long PAGE_BYTES_AIM = 4 << 20;
 

@@ -9,7 +9,7 @@ public final class ExportMarkers {
     /** The version of the export format. */
     public static final int FORMAT = 1;
 
-    /** The field of a line whose key has another value on the next line. */
+    /** The JSON field that marks an export line whose key has a further value on the next line. */
     public static final String MORE_VALUES = "more_values";
 
     private static final String ON_PURPOSE =

@@ -21,7 +21,8 @@ public interface TtlLookup {
     Optional<KeyValue> latest(Bytes key);
 
     /**
-     * The time to live of a key that is still attached to a lease that the store does not report.
+     * The time to live of a key that is still attached to a lease, although the store says that the
+     * lease is not found.
      */
     default KeyTtl ofHiddenLease(long lease) {
         return new KeyTtl.Left(0, "");

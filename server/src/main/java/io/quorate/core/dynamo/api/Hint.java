@@ -12,7 +12,10 @@ import io.quorate.core.causal.Row;
  */
 public record Hint(Id id, Bytes key, Row row, long storedMillis) {
 
-    /** Identifies a hint: the target replica's seat, and the write that it missed. */
+    /**
+     * Identifies a hint: the seat (replica slot) of the replica that it is for, and the write that
+     * this replica missed.
+     */
     public record Id(int seat, Dot dot) {
 
         public Id {

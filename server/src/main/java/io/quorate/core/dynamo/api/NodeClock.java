@@ -8,12 +8,13 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The node clock: a replica's version vector over all writes of its ring.
+ * The node clock: a replica's version vector over all writes of its ring, as sets of dots (write
+ * ids).
  *
  * @param seen the dots whose effect is in its rows
- * @param listed the seen dots whose keys are still in the change list
+ * @param listed the seen dots whose keys are still in the change list (the index from dots to keys)
  * @param closed the seen dots that no replica had, and that count as never issued. Only the newest
- *     runs are kept
+ *     ranges are kept
  * @param pruned the seen dots for which no repair data is kept for other replicas
  * @param strays covers the dot of every stored sibling that is not in {@code seen}
  */
@@ -22,7 +23,10 @@ public record NodeClock(DotSet seen, DotSet listed, DotSet closed, DotSet pruned
     public static final NodeClock NONE =
             new NodeClock(DotSet.NONE, DotSet.NONE, DotSet.NONE, DotSet.NONE, DotSet.NONE);
 
-    /** The most closed runs kept. Each start of a replica adds one, and every WAL entry has all. */
+    /**
+     * The most ranges kept in {@code closed}, the write ids that count as never issued. Each start
+     * of a replica adds one, and every WAL entry contains them all.
+     */
     private static final int CLOSED_RUNS_MAX = 64;
 
     public NodeClock {
@@ -59,15 +63,18 @@ public record NodeClock(DotSet seen, DotSet listed, DotSet closed, DotSet pruned
         return new NodeClock(seen, listed, closed, pruned, dots);
     }
 
-    /** A clock that has seen nothing. All dots of the existing rows become strays. */
+    /**
+     * A clock that has seen nothing. All dots of the existing rows become strays (stored, but not
+     * counted as seen).
+     */
     public NodeClock reset() {
         return NONE.withStrays(strays.with(seen.gapless()));
     }
 
     /**
-     * The closed dots that must have been issued, and so were lost with a disk: those before a
-     * surviving dot of their incarnation, and those that end a run of the session's dots in {@code
-     * floor}.
+     * The closed dots (write ids that no replica has) that must have been issued, and so were lost
+     * with a disk. These are the ones before a surviving dot from the same start of a replica, and
+     * those that end a range of the session's dots in {@code floor}.
      */
     public DotSet lost(DotSet floor) {
         List<DotSet.Run> lost = new ArrayList<>();

@@ -27,7 +27,10 @@ public final class PageBudget {
         return rows == 1 || (rows <= Math.min(rowsWanted, rowsMax) && bytes <= bytesMax);
     }
 
-    /** Excludes the last row from the wanted count. It still counts toward the page limits. */
+    /**
+     * Stops counting the last row toward the number of rows that the caller wants. It still counts
+     * toward the page limits.
+     */
     public void skipLastRow() {
         rowsWanted++;
     }

@@ -14,13 +14,14 @@ import java.util.SortedMap;
 public sealed interface RingMessage {
 
     /**
-     * A message that is dropped if its sender has an older ring, so former replicas get no quorum.
+     * A message that is dropped if its sender has an older ring version, so former replicas get no
+     * quorum.
      */
     sealed interface Fenced extends RingMessage {}
 
     /**
-     * A message that is dropped unless both sides have the same ring version on disk, and with it
-     * their writes under earlier versions.
+     * A message that is dropped unless sender and receiver have the same ring version on disk. The
+     * writes that each made under earlier versions are then on its disk too.
      */
     sealed interface SameVersion extends RingMessage {}
 
@@ -75,7 +76,8 @@ public sealed interface RingMessage {
         }
 
         /**
-         * This plain write without the fields that members before cluster version 4 cannot decode.
+         * This put or delete without the fields that members before cluster version 4 cannot
+         * decode.
          */
         public Coordinate withoutOptions() {
             return new Coordinate(

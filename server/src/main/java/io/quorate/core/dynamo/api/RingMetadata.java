@@ -13,7 +13,7 @@ public record RingMetadata(
     /** How far the rows can be trusted. */
     public sealed interface DataState {
 
-        /** The rows have every write that was acknowledged for this seat. */
+        /** The rows have every write that was acknowledged for this seat (replica slot). */
         record Joined(int seat) implements DataState {}
 
         /** The rows agree with the clock, but may lack acknowledged writes. */
@@ -23,7 +23,10 @@ public record RingMetadata(
         record Corrupt() implements DataState {}
     }
 
-    /** The sizes of the change list and the hints that the member stores for other replicas. */
+    /**
+     * The sizes of the change list (the index from write ids to keys) and of the hints that the
+     * member stores for other replicas.
+     */
     public record RepairBacklog(long changesBytes, long hints, long hintBytes) {}
 
     /**
@@ -46,7 +49,10 @@ public record RingMetadata(
         return hasJoined(self) ? ReplicaCondition.SERVING : ReplicaCondition.JOINING;
     }
 
-    /** Whether this member finished joining in its current seat, and has lost no data since. */
+    /**
+     * Whether this member finished joining in its current seat (replica slot), and has lost no data
+     * since.
+     */
     public boolean hasJoined(NodeId self) {
         return dataState instanceof DataState.Joined(int seat)
                 && ring.seatOf(self).equals(OptionalInt.of(seat));

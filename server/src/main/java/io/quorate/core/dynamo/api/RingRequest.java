@@ -46,8 +46,8 @@ public sealed interface RingRequest {
         /** Responds as soon as R replicas have answered, and repairs in the background. */
         BACKGROUND,
         /**
-         * Like BACKGROUND, but the session records only writes that those replicas have, with any
-         * gaps.
+         * Like BACKGROUND, but the session records exactly the writes that the R answering replicas
+         * have, and does not fill gaps between write ids.
          */
         BACKGROUND_FOR_BACKUP
     }

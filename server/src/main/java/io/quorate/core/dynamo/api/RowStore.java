@@ -47,7 +47,10 @@ public interface RowStore {
      */
     RowPage page(ScanRange span, DotSet seen);
 
-    /** Looks up the keys of these dots in the change list, up to one page. */
+    /**
+     * Looks up the keys of these dots (write ids) in the change list, the index from dots to keys.
+     * Returns at most one page.
+     */
     SortedMap<Dot, Bytes> changes(DotSet listed);
 
     /**
@@ -71,6 +74,6 @@ public interface RowStore {
 
     Optional<Hint> hint(Hint.Id id);
 
-    /** The first page of hints for the replica in this seat. */
+    /** The first page of hints for the replica in this seat (replica slot). */
     List<Hint> hints(int seat, int countMax);
 }

@@ -23,7 +23,10 @@ public record Configuration(long slot, Members members, Membership quorums) {
         return new Configuration(value.index(), Members.of(value));
     }
 
-    /** Whether the new voters of a change decide already, and the old ones have not left yet. */
+    /**
+     * Whether a change has already switched to the new voters, but has not yet removed the old ones
+     * from the membership.
+     */
     public boolean isSwitched() {
         return members.isChanging() && members.voters().equals(members.nextVoters());
     }

@@ -77,7 +77,7 @@ public final class BatchChanges implements StateTable {
                 .map(VersionRow::whole);
     }
 
-    /** The changed rows of LATEST. */
+    /** The changed rows of LATEST (the table of current versions). */
     ChangedRows rows() {
         return rows;
     }

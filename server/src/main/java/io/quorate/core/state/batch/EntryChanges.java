@@ -28,7 +28,10 @@ public final class EntryChanges {
 
     /** Receives live keys in ascending order. */
     public interface Visitor {
-        /** Receives a live key, as its row in LATEST. Returns whether to continue. */
+        /**
+         * Receives a live key, as its row in LATEST (the table of current versions). Returns
+         * whether to continue.
+         */
         boolean visit(Bytes row, VersionRow live);
     }
 
@@ -108,7 +111,7 @@ public final class EntryChanges {
         return live;
     }
 
-    /** Visits the live rows of a range of LATEST. */
+    /** Visits the live rows of a range of LATEST (the table of current versions). */
     public void scan(StoreView view, Bytes from, Bytes to, Visitor visitor) {
         liveRows.visit(view, new EmptyRanges.Span(from, to), visitor);
     }
@@ -134,7 +137,10 @@ public final class EntryChanges {
         return new Change(row, id, Optional.of(live), Optional.empty(), head, 0);
     }
 
-    /** Writes only the history rows of a delete. The key stays in LATEST. */
+    /**
+     * Writes only the history rows of a delete. The key stays in LATEST (the table of current
+     * versions).
+     */
     public static void writeHistoryOfDelete(
             StoreBatch batch, Bytes row, ChangeId id, VersionRow live) {
         supersede(batch, deletion(row, id, live), live.deleted(), new LinkedHashSet<>());
@@ -185,9 +191,9 @@ public final class EntryChanges {
     }
 
     /**
-     * Stores a superseded version, and, if one is due, an index row in HISTORY that points to it.
-     * If an entry changes a key several times, only the first is indexed, as only it leads to all
-     * earlier versions.
+     * Stores a superseded version and, if one is due, a row in HISTORY (the sparse index of old
+     * versions) that points to it. If an entry changes a key several times, only the first change
+     * is indexed, as only it leads to all earlier versions.
      */
     private static void supersede(
             StoreBatch batch, Change change, VersionRow ended, Set<Bytes> indexed) {

@@ -62,7 +62,8 @@ final class LiveRows {
     }
 
     private List<ScanLayer> layers(StoreView view, Span range) {
-        // The entry's own layer can still gain rows, so its empty ranges are not remembered.
+        // The current entry can still change more rows, so ranges found empty among its changes are
+        // not remembered.
         var discarded = new EmptyRanges(ColumnFamily.LATEST);
         Predicate<Bytes> isChanged = row -> ofBatch.has(row) || ofEntry.has(row);
         return List.of(

@@ -12,12 +12,12 @@ import io.quorate.core.store.StoreView;
 import java.util.Arrays;
 
 /**
- * Defines which rows the digest (state hash) covers. It covers all of LATEST. In META it covers the
- * rows that log entries alone determine and that later outcomes depend on: members, epoch, log
- * time, clients with their cached outcomes, leases with their attached keys, keyspaces, the
- * directory, users and roles, transactions across groups, and the cluster version. It does not
- * cover history, because each node removes old history at its own pace. Nor does it cover the
- * applied index, which is reported separately.
+ * Defines which rows the digest (state hash) covers. It covers all of LATEST, the table of current
+ * versions. In META, the metadata table, it covers the rows that log entries alone determine and
+ * that later outcomes depend on: members, epoch, log time, clients with their cached outcomes,
+ * leases with their attached keys, keyspaces, the directory, users and roles, transactions across
+ * groups, and the cluster version. It does not cover history, because each node removes old history
+ * at its own pace. Nor does it cover the applied index, which is reported separately.
  */
 public final class DigestCoverage {
 

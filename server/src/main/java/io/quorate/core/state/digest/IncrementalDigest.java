@@ -16,8 +16,8 @@ import java.util.Optional;
 
 /**
  * The digest of the live state, updated incrementally with every change, to detect corruption and
- * divergence. It is a row of META, written in the same batch as the rows that it counts. {@link
- * DigestCoverage} says which rows these are.
+ * divergence. It is a row of META (the metadata table), written in the same batch as the rows that
+ * it counts. {@link DigestCoverage} says which rows these are.
  */
 public final class IncrementalDigest implements StateTable {
 

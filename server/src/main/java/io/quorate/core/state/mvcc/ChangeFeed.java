@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads past changes for watches, in the order in which they were made. A row of CHANGES has the
- * key and the version that the change superseded. {@link VersionChain#madeBy} finds the new
- * version.
+ * Reads past changes for watches, in the order in which they were made. A row of CHANGES (the table
+ * of changes by revision) has the key and the version that the change superseded. {@link
+ * VersionChain#madeBy} finds the new version.
  */
 final class ChangeFeed {
 

@@ -13,9 +13,10 @@ import io.quorate.core.store.StoreView;
 import java.util.Optional;
 
 /**
- * Iterates over the keys of a range that were live at a past revision, by merging LATEST and
- * HISTORY in key order. If the latest version of a key is old enough, it is the result. Otherwise
- * the search begins at the nearest row of HISTORY ({@link VersionChain}).
+ * Iterates over the keys of a range that were live at a past revision, by merging LATEST (the
+ * current versions) and HISTORY (the index of old versions) in key order. If the latest version of
+ * a key is old enough, it is the result. Otherwise the search begins at the nearest row of HISTORY
+ * ({@link VersionChain}).
  */
 final class HistoricalKeys implements RangeCursor.Keys {
 
@@ -62,7 +63,10 @@ final class HistoricalKeys implements RangeCursor.Keys {
         return live.compareTo(past) <= 0 ? live : past;
     }
 
-    /** Moves past the key in LATEST, and returns its row there. */
+    /**
+     * Moves the cursor over LATEST (the current versions) past the key, and returns the key's row
+     * there.
+     */
     private Optional<Bytes> advanceLatest(Bytes key) {
         if (!latest.isValid() || !latest.key().equals(key)) return Optional.empty();
         Bytes row = latest.value();
@@ -70,7 +74,10 @@ final class HistoricalKeys implements RangeCursor.Keys {
         return Optional.of(row);
     }
 
-    /** Moves past the key in HISTORY, and returns its first change there after the revision. */
+    /**
+     * Moves the cursor over HISTORY (the index of old versions) past the key, and returns the key's
+     * first indexed change after the revision being read.
+     */
     private Optional<ChangeId> advanceHistory(Bytes key) {
         if (!isInHistory(key)) return Optional.empty();
         if (RowLayout.supersedingRevision(history.key()) <= revision) {

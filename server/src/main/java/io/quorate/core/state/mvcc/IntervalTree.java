@@ -113,7 +113,10 @@ public final class IntervalTree<T> {
         return up;
     }
 
-    /** Finds the values of all spans that contain a key, which is given as its row in LATEST. */
+    /**
+     * Finds the values of all spans that contain a key, which is given in its stored form (its row
+     * key).
+     */
     public void find(Bytes row, Consumer<T> found) {
         find(root, row, found);
     }

@@ -17,9 +17,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.ObjIntConsumer;
 
 /**
- * Counts the keys of a range in one view. A scan caches the counts of its segments in {@link
- * RangeCounts}. A later count updates them from CHANGES, and scans only what they do not cover. So
- * writes do no work for this index.
+ * Counts the keys of a range in one view. A scan caches the counts of its segments (subranges) in
+ * {@link RangeCounts}. A later count updates them from CHANGES (the table of changes by revision),
+ * and scans only what they do not cover. So writes do no work for this index.
  *
  * @param revision the view's revision
  * @param compacted the first revision whose changes the view has
@@ -34,7 +34,10 @@ record KeyCounter(
 
     static final int SEGMENT_KEYS = 1_024;
 
-    /** The segment count and the key size below together limit the index to half a megabyte. */
+    /**
+     * The most subranges whose key counts are cached. With the key size limit below, this keeps the
+     * cache within half a megabyte.
+     */
     private static final int SEGMENTS_MAX = 1_024;
 
     private static final int BOUND_BYTES_MAX = 256;

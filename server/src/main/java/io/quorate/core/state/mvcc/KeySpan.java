@@ -5,8 +5,8 @@ import io.quorate.core.command.Keys;
 import io.quorate.core.state.row.RowLayout;
 
 /**
- * One key or a range of keys in one keyspace. Spans are ordered by the keys' rows in LATEST, across
- * all keyspaces.
+ * One key or a range of keys in one keyspace. Spans are ordered by the keys' rows in LATEST (the
+ * table of current versions), across all keyspaces.
  *
  * @param from the first row of the span
  * @param to the first row after the span
@@ -18,7 +18,7 @@ public record KeySpan(Bytes from, Bytes to) {
         return ofRow(RowLayout.latest(keyspace, key));
     }
 
-    /** One key, given as its row in LATEST. */
+    /** One key, given in its stored form (its row key). */
     public static KeySpan ofRow(Bytes row) {
         return new KeySpan(row, row.successor());
     }
@@ -50,7 +50,7 @@ public record KeySpan(Bytes from, Bytes to) {
         return RowLayout.keyspace(from);
     }
 
-    /** Whether the span contains a key, given as its row in LATEST. */
+    /** Whether the span contains a key, given in its stored form (its row key). */
     public boolean contains(Bytes row) {
         return from.compareTo(row) <= 0 && row.compareTo(to) < 0;
     }

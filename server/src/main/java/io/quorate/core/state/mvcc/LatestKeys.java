@@ -7,7 +7,7 @@ import io.quorate.core.store.StoreCursor;
 
 import java.util.Optional;
 
-/** The live keys of a range: a scan of LATEST. */
+/** The live keys of a range, from a scan of LATEST (the table of current versions). */
 final class LatestKeys implements RangeCursor.Keys {
 
     private final StoreCursor latest;

@@ -8,7 +8,8 @@ import io.quorate.core.store.StoreBatch;
 import java.util.List;
 
 /**
- * A page of HISTORY index rows that point to compacted changes, and so must be removed before them.
+ * A page of rows of HISTORY (the index of old versions) that point to compacted changes, and so
+ * must be removed before those changes.
  *
  * @param next the change after the last one of the page
  * @param indexRows the rows of HISTORY that point to the changes of the page

@@ -6,7 +6,8 @@ import io.quorate.core.store.ColumnFamily;
 import io.quorate.core.store.StoreBatch;
 
 /**
- * A range of compacted changes that can be deleted, as no row of HISTORY points to them.
+ * A range of compacted changes that can be deleted, as no row of HISTORY (the index of old
+ * versions) points to them.
  *
  * @param from the first change
  * @param to the change after the last one

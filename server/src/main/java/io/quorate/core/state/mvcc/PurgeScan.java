@@ -17,12 +17,12 @@ import java.util.Optional;
  * bounded number at a time. No request can reach these rows, so each replica removes them at its
  * own pace.
  *
- * <p>The walk over CHANGES finds the rows of HISTORY that lead to each change. It removes those
- * first, page by page. Then it removes many pages of CHANGES as one range. So the first row that is
- * left in CHANGES records the progress, even after a crash and in a snapshot, and it does no harm
- * to remove a page twice. The changes of the floor itself stay, because a watch may begin there.
- * Reads at or above the floor follow chains of versions ({@link VersionChain}) that never lead
- * below it.
+ * <p>It walks CHANGES (the table of changes by revision) and finds the rows of HISTORY (the index
+ * by key) that lead to each change. It removes those first, page by page. Then it removes many
+ * pages of CHANGES as one range. So the first row that is left in CHANGES records the progress,
+ * even after a crash and in a snapshot, and it does no harm to remove a page twice. The changes of
+ * the floor itself stay, because a watch may begin there. Reads at or above the floor follow chains
+ * of versions ({@link VersionChain}) that never lead below it.
  */
 public final class PurgeScan {
 

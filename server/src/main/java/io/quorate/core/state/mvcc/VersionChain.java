@@ -13,10 +13,11 @@ import io.quorate.core.store.StoreView;
 import java.util.Optional;
 
 /**
- * Finds the version that a key had at a past revision (MVCC). A row of CHANGES has the version that
- * the change superseded, and each version names the change that made it. So there is a chain from a
- * key's latest version back to its creation. HISTORY indexes the chain at every {@link #STRIDE}th
- * version and at each delete, so no walk is longer than the stride.
+ * Finds the version that a key had at a past revision (MVCC). A row of CHANGES (the table of
+ * changes by revision) has the version that the change superseded, and each version names the
+ * change that made it. So there is a chain from a key's latest version back to its creation. The
+ * table HISTORY indexes the chain at every {@link #STRIDE}th version and at each delete, so no walk
+ * is longer than the stride.
  *
  * <p>The index is sparse because its rows are expensive. Rows of CHANGES are always appended at the
  * end. Rows of HISTORY arrive in random key order, and each costs a search through cold memory and
@@ -29,7 +30,10 @@ public final class VersionChain {
 
     private VersionChain() {}
 
-    /** Whether HISTORY has a row for a version that is being superseded. */
+    /**
+     * Whether HISTORY (the sparse index of old versions) gets a row for a version that is being
+     * superseded.
+     */
     public static boolean isIndexed(VersionRow.Head superseded) {
         return superseded.deleted() || superseded.version() % STRIDE == 0;
     }

@@ -39,7 +39,10 @@ public record WatchSelector(KeySpan span, Kinds kinds, Previous previous) {
         return matchesKind(event.isDelete()) && span.contains(event.row());
     }
 
-    /** Whether a change of a key matches. The key is given as its row in LATEST. */
+    /**
+     * Whether a change of a key matches. The key is given as its row key in LATEST, the column
+     * family of current versions.
+     */
     boolean matches(Bytes row, boolean isDelete) {
         return matchesKind(isDelete) && span.contains(row);
     }

@@ -1,8 +1,8 @@
 package io.quorate.core.state.row;
 
 /**
- * Identifies a change by the revision of its entry and its position among the entry's changes. It
- * is the row's key in CHANGES.
+ * Identifies a change by the revision of its log entry and its position among that entry's changes.
+ * It is the row key in CHANGES, the column family that logs all changes.
  *
  * @param revision the entry's revision
  * @param ordinal from 0, in the order of operations

@@ -5,8 +5,9 @@ import io.quorate.core.Bytes;
 import java.util.Optional;
 
 /**
- * Caches rows of LATEST that were recently written or read, so that a write need not read the
- * version that it supersedes. It is write-through, so it always agrees with the store.
+ * Caches recently written or read rows of LATEST (the column family of current versions), so that a
+ * write need not read the version that it supersedes from the store. The cache is write-through, so
+ * it always agrees with the store.
  *
  * <p>The caches of a node share their memory, and new rows evict the oldest of any group. One event
  * loop owns them all, but any thread may call {@link #newSharedCache}.
@@ -40,7 +41,7 @@ public final class LatestCache {
         return rows.get(owner(), key);
     }
 
-    /** Caches a key's row, given as a head and a tail. */
+    /** Caches a key's row, given in two pieces that the cache concatenates. */
     public void put(Bytes key, Bytes rowHead, Bytes rowTail) {
         rows.put(owner(), key, rowHead, rowTail);
     }

@@ -88,15 +88,18 @@ public final class RowLayout {
     /** The row of {@link ColumnFamily#META} with the epoch, as eight bytes. */
     public static final Bytes EPOCH_KEY = Bytes.utf8("e");
 
-    /** The row of {@link ColumnFamily#META} with the time of the log, as eight bytes. */
+    /**
+     * The row of {@link ColumnFamily#META} with the log time (the replicated clock), as eight
+     * bytes.
+     */
     public static final Bytes TIME_KEY = Bytes.utf8("t");
 
     /** The row of {@link ColumnFamily#META} with the revision before which history is compacted. */
     public static final Bytes COMPACTED_KEY = Bytes.utf8("p");
 
     /**
-     * The row of {@link ColumnFamily#META} that says which revision was the newest at which times
-     * of the log.
+     * The row of {@link ColumnFamily#META} with the time marks, which pair a time of the replicated
+     * clock with the newest revision at that time.
      */
     public static final Bytes MARKS_KEY = Bytes.utf8("pm");
 
@@ -223,12 +226,15 @@ public final class RowLayout {
         return map;
     }
 
-    /** Encodes a key as its row key in LATEST. */
+    /** Encodes a client's key as its row key in LATEST, the column family of current versions. */
     public static Bytes latest(int keyspace, Bytes key) {
         return Bytes.wrap(encodeKey(keyspace, key));
     }
 
-    /** Converts a row key of LATEST to one of HISTORY, by appending the revision. */
+    /**
+     * Converts a row key of the LATEST column family to one of HISTORY (the index of old versions),
+     * by appending the revision that superseded the version.
+     */
     public static Bytes historyKeyOf(Bytes latest, long supersedingRevision) {
         int size = latest.size();
         byte[] to = new byte[size + Long.BYTES];
@@ -237,17 +243,23 @@ public final class RowLayout {
         return Bytes.wrap(to);
     }
 
-    /** Converts a row key of HISTORY to that of LATEST, by dropping the revision. */
+    /**
+     * Converts a row key of the HISTORY column family (the index of old versions) to that of LATEST
+     * (current versions), by dropping the revision.
+     */
     public static Bytes latestOf(Bytes history) {
         return history.slice(0, history.size() - Long.BYTES);
     }
 
-    /** The superseding revision of a row in HISTORY. */
+    /**
+     * The revision at which an old version was overwritten or deleted, from its row key in the
+     * HISTORY column family.
+     */
     public static long supersedingRevision(Bytes history) {
         return BigEndian.getLong(history, history.size() - Long.BYTES);
     }
 
-    /** Encodes a change's row key in CHANGES. */
+    /** Encodes a change's row key in CHANGES, the column family that logs all changes. */
     public static Bytes change(ChangeId change) {
         byte[] to = new byte[Long.BYTES + ORDINAL_BYTES];
         BigEndian.putLong(to, 0, change.revision());
@@ -255,19 +267,25 @@ public final class RowLayout {
         return Bytes.wrap(to);
     }
 
-    /** Decodes a row key of CHANGES. */
+    /** Decodes a row key of CHANGES, the column family that logs all changes. */
     public static ChangeId changeId(Bytes key) {
         return new ChangeId(
                 BigEndian.getLong(key, 0),
                 BigEndian.getInt(key.array(), key.arrayOffset() + Long.BYTES));
     }
 
-    /** Extracts the changed key, as a row key of LATEST, from a value of CHANGES. */
+    /**
+     * Extracts the changed key from a value of the change log (column family CHANGES), encoded as a
+     * row key of LATEST.
+     */
     public static Bytes changedKey(Bytes change) {
         return change.slice(0, keyEnd(change));
     }
 
-    /** Extracts the superseded version from a value of CHANGES; empty if there is none. */
+    /**
+     * Extracts the overwritten or deleted version from a value of the change log (column family
+     * CHANGES); empty if there is none.
+     */
     public static Bytes supersededVersion(Bytes change) {
         return change.slice(keyEnd(change), change.size());
     }
@@ -281,7 +299,7 @@ public final class RowLayout {
         throw new InvariantViolation("a change has a key without an end: " + change);
     }
 
-    /** Encodes a change's ordinal as the value of a row in HISTORY. */
+    /** Encodes a change's position within its revision, as a value of the HISTORY column family. */
     public static Bytes ordinal(int ordinal) {
         if (ordinal == 0) return Bytes.EMPTY;
         byte[] to = new byte[Varints.bytes(ordinal)];
@@ -289,7 +307,7 @@ public final class RowLayout {
         return Bytes.wrap(to);
     }
 
-    /** The change that a row in HISTORY points to. */
+    /** The change that a row of HISTORY (the index of old versions) points to. */
     public static ChangeId changeOf(Bytes history, Bytes value) {
         int ordinal =
                 value.isEmpty() ? 0 : new RowReader(value, "a row of the history").intVarint();

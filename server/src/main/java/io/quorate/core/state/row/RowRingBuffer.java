@@ -87,7 +87,7 @@ final class RowRingBuffer {
         return Optional.of(Bytes.wrap(segment(at), offset(from), intAt(at + ROW_LENGTH)));
     }
 
-    /** Caches a key's row, given as a head and a tail. */
+    /** Caches a key's row, given in two pieces that the cache concatenates. */
     void put(int owner, Bytes key, Bytes rowHead, Bytes rowTail) {
         int hash = hash(owner, key);
         int slot = find(key, hash);

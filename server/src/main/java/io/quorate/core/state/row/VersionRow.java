@@ -6,10 +6,10 @@ import io.quorate.core.store.RowReader;
 import io.quorate.core.store.Varints;
 
 /**
- * A version as a row's value: {@code flags, mod revision, (ordinal), mod - create revision,
- * version, (lease), value}. The flags are one byte, and say which of the parts in brackets exist.
- * The numbers are {@link Varints}. LATEST has these bytes, and CHANGES has the same ones after the
- * version is superseded.
+ * One version of a key, encoded as a row's value: {@code flags, mod revision, (ordinal), mod -
+ * create revision, version, (lease), value}. The flags are one byte, and say which of the fields in
+ * brackets exist. The numbers are {@link Varints}. The same bytes are stored in column family
+ * LATEST while the version is current, and in CHANGES once it is superseded.
  *
  * @param head everything except the value; or the whole row, with an empty tail
  * @param tail the value
@@ -18,7 +18,9 @@ public record VersionRow(Bytes head, Bytes tail) {
 
     private static final int LEASE = 1;
 
-    /** A flag: the row has an ordinal, because its change is not the first of its revision. */
+    /**
+     * A flag: the row stores its change's position within the revision. The first change omits it.
+     */
     private static final int ORDINAL = 2;
 
     /** A flag: the version was superseded by a delete. */

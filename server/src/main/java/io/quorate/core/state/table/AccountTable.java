@@ -83,9 +83,9 @@ public final class AccountTable implements StateTable {
     }
 
     /**
-     * Marks this copy as outdated, so that any new copy replaces it; it stays in use until then. A
-     * sole survivor's group 1 may have lost changes that the copy has, and will reuse their
-     * revisions.
+     * Marks this group's copy of the accounts as outdated, so that any new copy replaces it; it
+     * stays in use until then. After recovery from a lost majority, group 1 may lack changes that
+     * the copy has, and will reuse their revisions.
      */
     public void expireCopy() {
         if (pending.version() > 0) set(pending.withoutVersion());
@@ -117,7 +117,8 @@ public final class AccountTable implements StateTable {
     }
 
     /**
-     * Ends the batch at a permission change, so that watches can be canceled before later events.
+     * Ends the apply batch at a permission change, so that watches that lost their permission are
+     * canceled before they see later events.
      */
     private void endBatch() {
         cost.countRow(Limits.APPLY_WORK_BYTES_MAX);

@@ -211,7 +211,8 @@ public final class ClientTable implements StateTable {
     }
 
     /**
-     * Caches the final outcome of a transaction across groups, unless its entry is already gone.
+     * Replaces the cached outcome of a cross-group transaction with its final one, unless the
+     * cached outcome was already removed.
      */
     public void replaceOutcome(long client, long sequence, Outcome outcome) {
         Optional<ClientRows.CachedOutcome> begun = cachedOutcome(client, sequence);

@@ -60,8 +60,8 @@ public final class ClusterVersionTable implements StateTable {
     }
 
     /**
-     * Each version raises the format by one, so releases that do not know it refuse to open the
-     * store.
+     * Writes the cluster version and the store format. Each version raises the format by one, so
+     * older releases refuse to open the store.
      */
     @Override
     public void write(StoreBatch batch) {

@@ -25,8 +25,8 @@ import java.util.TreeMap;
 public final class CompactionTable implements StateTable {
 
     /**
-     * The greatest number of marks. If there are more, some are dropped, and history is then kept
-     * longer, not shorter.
+     * The most time marks (pairs of a time and the newest revision then) that are kept. Dropping
+     * the excess can only delay compaction.
      */
     static final int MARKS_MAX = 256;
 
@@ -60,7 +60,10 @@ public final class CompactionTable implements StateTable {
         return floor;
     }
 
-    /** Summarizes the time marks, given the newest revision. */
+    /**
+     * Summarizes the time marks (pairs of a time and the newest revision then), given the current
+     * revision.
+     */
     public RevisionTimeMarks marks(long revision) {
         boolean hasUnmarkedRevision = revision > markedRevision(marks, floor);
         if (marks.isEmpty()) {
@@ -90,7 +93,10 @@ public final class CompactionTable implements StateTable {
         return new Outcome.Refused(objection);
     }
 
-    /** Compacts the history that is known to be old enough, and marks the current revision. */
+    /**
+     * Compacts the history that is known to be old enough, and records the current revision with
+     * its time for later compactions.
+     */
     public Outcome compact(Command.CompactOlder older, long nowNanos, long newest) {
         NavigableMap<Long, Long> left = new TreeMap<>(pendingMarks);
         Map.Entry<Long, Long> old = left.floorEntry(nowNanos - older.retentionNanos());
@@ -105,7 +111,8 @@ public final class CompactionTable implements StateTable {
     }
 
     /**
-     * Drops every second mark, but not the newest. That only delays compaction to the next mark.
+     * Drops every second time mark (a time and its revision), but not the newest. That only delays
+     * compaction until the next mark is old enough.
      */
     private static void thinOut(NavigableMap<Long, Long> marks) {
         boolean isDropped = false;

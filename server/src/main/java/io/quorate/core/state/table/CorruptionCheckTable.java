@@ -107,7 +107,10 @@ public final class CorruptionCheckTable implements StateTable {
         return committedChosen;
     }
 
-    /** Records the operator's choice, unless the divergence has ended meanwhile. */
+    /**
+     * Records which member's state the operator chose to keep, unless the replicas no longer
+     * diverge.
+     */
     public Outcome keep(Command.KeepState keep, StoreBatch batch) {
         if (pending.isDiverged()) {
             pendingChosen = Optional.of(keep.member());

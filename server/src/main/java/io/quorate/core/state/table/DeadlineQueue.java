@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeSet;
 
-/** A queue of ids that is ordered by their deadlines, in log time. */
+/** A queue of ids, ordered by their deadlines on the replicated clock (log time). */
 public final class DeadlineQueue {
 
     /** An id and its deadline. The earliest sorts first. */

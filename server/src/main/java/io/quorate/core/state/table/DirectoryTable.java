@@ -15,9 +15,9 @@ import io.quorate.core.store.StoreBatch;
 import java.util.function.LongSupplier;
 
 /**
- * The {@link Directory} of group 1. It has a row in META once a member has a zone, or a keyspace
- * lives outside group 1. Such a keyspace is in the {@link KeyspaceTable} too, without keys, so that
- * names and numbers stay unique.
+ * The {@link Directory}: group 1's list of the other groups and rings. It has a row in META once a
+ * member has a zone, or a keyspace lives outside group 1. Such a keyspace is in the {@link
+ * KeyspaceTable} too, without keys, so that names and numbers stay unique.
  */
 public final class DirectoryTable implements StateTable {
 

@@ -48,8 +48,8 @@ public final class InitialState {
         long range = 1L + location.group().value() % RANGES;
         digest.put(batch, ID_BASE_KEY, RowLayout.index(range * IDS_PER_GROUP));
         digest.put(batch, RowLayout.EPOCH_KEY, RowLayout.epoch(epoch));
-        // Start at a fixed version, as members create a group at different times. Its log raises
-        // it.
+        // Members create a group at different times, so all start at the same fixed cluster
+        // version. An entry in the group's log raises it later.
         var version = new ClusterVersionTable(store, digest);
         version.raise(new Command.RaiseVersion(ClusterVersion.WITH_GROUPS));
         version.write(batch);

@@ -79,7 +79,10 @@ public final class KeyspaceTable implements StateTable {
         begin();
     }
 
-    /** Computes a keyspace's usage by scanning its keys. Needed until it has a metadata row. */
+    /**
+     * Computes a keyspace's usage by scanning its keys. Needed only while no metadata row stores
+     * that usage.
+     */
     private static Usage countUsage(StoreView view, int keyspace) {
         Usage usage = Usage.NONE;
         Bytes from = RowLayout.begin(keyspace, Bytes.EMPTY);

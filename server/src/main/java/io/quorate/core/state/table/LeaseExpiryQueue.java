@@ -11,7 +11,10 @@ import java.util.OptionalLong;
  */
 final class LeaseExpiryQueue {
 
-    /** Leases that clients hold. They end first, because another client may wait for a lock. */
+    /**
+     * Leases that clients hold. They are expired before other kinds, because another client may be
+     * waiting for a lock that depends on one.
+     */
     private final DeadlineQueue held = new DeadlineQueue();
 
     /** Leases that have ended, but still have keys to remove. */

@@ -186,8 +186,8 @@ public final class LeaseTable implements StateTable {
     }
 
     /**
-     * The id of the lease for a key with a time to live. The number is that of the put within the
-     * entry.
+     * The id of the lease for a key with a time to live, from the log entry's index and the put's
+     * position within that entry.
      */
     public static long ttlLeaseId(long index, int number) {
         return TTL_LEASE_ID_MIN + index * TTL_LEASES_PER_ENTRY + number;

@@ -12,8 +12,8 @@ import java.util.TreeMap;
 /**
  * The revisions that this history skipped. A cluster may have continued after a backup, so a
  * restored cluster begins far above the backup's last revision ({@code RestoreEpoch}). Only the old
- * cluster can have used the revisions in between. A promotion, a sole survivor and an import from
- * etcd skip revisions for the same reason.
+ * cluster can have used the revisions in between. A site promotion, a recovery from a lost majority
+ * and an import from etcd skip revisions for the same reason.
  */
 public final class RevisionJumps {
 
@@ -36,7 +36,10 @@ public final class RevisionJumps {
         return new RevisionJumps(RowLayout.longMap(row));
     }
 
-    /** Encodes these jumps plus a new one, from revision {@code last} to {@code first}. */
+    /**
+     * Encodes the skipped revision ranges plus a new jump: {@code last} is the revision before it,
+     * and {@code first} the one after it.
+     */
     public Bytes encodeWith(long last, long first) {
         NavigableMap<Long, Long> all = new TreeMap<>(jumps);
         all.put(last, first);
@@ -50,8 +53,9 @@ public final class RevisionJumps {
     }
 
     /**
-     * The first revision whose changes a watch needs after it has seen everything before this one.
-     * A watch that has seen the last revision before a jump has missed nothing.
+     * The revision at which a watch continues, given that it has seen everything before {@code
+     * revision}. A watch that has seen the last revision before a jump (a range of skipped
+     * revisions) has missed nothing.
      */
     public long watchableFrom(long revision) {
         return jumps.containsKey(revision - 1) ? revision : readableFrom(revision);

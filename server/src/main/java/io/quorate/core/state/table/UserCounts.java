@@ -13,8 +13,9 @@ public final class UserCounts {
     private int total;
 
     /**
-     * Whether a user may add rows. Up to the limit, anybody may. Beyond it, a user may own no more
-     * rows than remain free in the reserve, so no user takes more than half of what is left.
+     * Whether a user may add rows. Up to {@code limit} rows in total, anybody may. Beyond that,
+     * rows come from an extra {@code reserve}, and the user must end up owning no more rows than
+     * remain free in it. So no user takes more than half of what is left.
      */
     public static boolean admits(long total, long ofUser, long more, long limit, long reserve) {
         return total + more <= limit || ofUser + more <= limit + reserve - total - more;

@@ -8,7 +8,10 @@ import io.quorate.core.engine.GroupId;
 import java.util.List;
 import java.util.SortedMap;
 
-/** The two-phase commit state of one group's part of a transaction. */
+/**
+ * The two-phase commit state of a part: the operations of a cross-group transaction that one group
+ * executes.
+ */
 public sealed interface PartState {
 
     /**
@@ -32,10 +35,16 @@ public sealed interface PartState {
      */
     record Refused(Outcome response) implements PartState {}
 
-    /** The part was applied. Its results may be large, so they are kept only in its stored row. */
+    /**
+     * The group has applied its share of the transaction. The results may be large, so they are
+     * kept only in the stored row.
+     */
     record Finished(long revision) implements PartState {
 
-        /** The placeholder revision of a part that was lost in a sole-survivor recovery. */
+        /**
+         * The placeholder revision for a group's share of a transaction, if that share was lost in
+         * a recovery from a lost majority.
+         */
         public static final long LOST = Long.MAX_VALUE;
     }
 }

@@ -41,7 +41,7 @@ public record Transaction(
         return decision.isPresent() && decision.get() instanceof Decision.Abort;
     }
 
-    /** The parts of the other groups. */
+    /** The operations that each group other than the coordinator executes. */
     public List<TxnPart> participants() {
         return txn.parts().subList(1, txn.parts().size());
     }

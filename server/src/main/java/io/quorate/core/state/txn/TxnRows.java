@@ -95,7 +95,7 @@ public final class TxnRows {
     }
 
     /**
-     * Encodes the row of a part.
+     * Encodes the row of a part (one group's share of a transaction).
      *
      * @param results the part's results, stored only if it is finished
      */
@@ -145,7 +145,7 @@ public final class TxnRows {
         return reserved;
     }
 
-    /** The results in the row of a finished part. */
+    /** Decodes the results from the row of a finished part (one group's share of a transaction). */
     static List<Outcome> results(Bytes row) {
         var from = new RowReader(row, "a part");
         part(from);

@@ -33,16 +33,19 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * The transactions across groups that one group coordinates or takes part in. Locks and quota
- * reservations are derived from the prepared parts. Between batches the table shows the applied
- * state.
+ * The cross-group transactions that one group coordinates or participates in. Locks and quota
+ * reservations are derived from the group's prepared parts (its shares of those transactions).
+ * Between batches the table shows the applied state.
  */
 public final class TxnTable implements StateTable {
 
-    /** How far transaction numbers jump after a failover: more than a member can have missed. */
+    /**
+     * How many transaction numbers are skipped after a recovery that may have lost the end of the
+     * log: more than the lost entries can have used.
+     */
     private static final long NUMBERS_JUMP = 1L << 32;
 
-    /** The results of a part, and the size of their row. */
+    /** The results of this group's share of a transaction, and the size of their row. */
     public record Results(List<Outcome> outcomes, int bytes) {}
 
     private final StagedRows rows;
@@ -102,8 +105,8 @@ public final class TxnTable implements StateTable {
     }
 
     /**
-     * Whether a command must wait: for a lock, or because it would delete this group while others
-     * may need its vote or decision.
+     * Whether a command must wait: for a lock, or because it would delete this group while other
+     * groups may still need this one's vote or decision on a transaction.
      */
     public boolean blocks(Footprint keys) {
         return (keys.deletesKeyspace() && endsWithItsKeyspace && !isIdle())
@@ -129,7 +132,7 @@ public final class TxnTable implements StateTable {
         return !locks.isEmpty();
     }
 
-    /** How much the prepared parts will add to a keyspace. */
+    /** How much the prepared transactions will add to a keyspace if they commit. */
     public Usage reserved(int keyspace) {
         return reserved.getOrDefault(keyspace, Usage.NONE);
     }
@@ -185,17 +188,19 @@ public final class TxnTable implements StateTable {
     }
 
     /**
-     * Skips the transaction numbers that a sole survivor may have lost with the end of its log.
-     * Participants then treat those transactions as closed, and no new one reuses a number.
+     * Skips the transaction numbers that may have been lost with the end of the log, in a recovery
+     * from a lost majority. Participants then treat those transactions as closed, and no new one
+     * reuses a number.
      */
     public void skipNumbers() {
         setLastNumber(lastNumber + NUMBERS_JUMP);
     }
 
     /**
-     * Handles a promotion, which has cut each group's log at a different point. Undecided
-     * transactions are aborted, and committed ones continue. The checksums restart without them, so
-     * that a partly applied transaction does not invalidate later backups.
+     * Handles a site promotion, which has cut each group's log at a different point. Undecided
+     * transactions are aborted, and committed ones continue. The checksums of shared transactions
+     * restart without these open ones, so that a partly applied transaction does not make later
+     * backups look inconsistent.
      */
     public void beginEpoch() {
         for (Transaction txn : List.copyOf(coordinated.values())) {
@@ -248,7 +253,7 @@ public final class TxnTable implements StateTable {
         drop(id);
     }
 
-    /** This group's parts, by their transactions. */
+    /** The state of this group's share of each transaction, by transaction id. */
     public SortedMap<TxnId, PartState> parts() {
         return Collections.unmodifiableSortedMap(parts);
     }
@@ -268,7 +273,7 @@ public final class TxnTable implements StateTable {
     }
 
     /**
-     * Records that a part is done, and unlocks its keys.
+     * Records that this group has applied its share of a transaction, and unlocks the keys.
      *
      * @param writers see {@link Command.MultiTxn#writersBeside}
      */
@@ -282,7 +287,10 @@ public final class TxnTable implements StateTable {
         }
     }
 
-    /** Reads the results of a finished part from the store. Not to be called during a batch. */
+    /**
+     * Reads from the store the results of this group's finished share of a transaction. Not to be
+     * called during a batch.
+     */
     public Results results(TxnId id) {
         Bytes row = rows.stored(TxnRows.key(TxnRows.PART, id)).orElseThrow();
         return new Results(TxnRows.results(row), row.size());
@@ -333,7 +341,7 @@ public final class TxnTable implements StateTable {
         }
     }
 
-    /** Removes a part, with its locks if it has any. */
+    /** Removes this group's share of a transaction, with its locks if it has any. */
     public void drop(TxnId id) {
         rows.delete(TxnRows.key(TxnRows.PART, id));
         part(id).ifPresent(
@@ -343,7 +351,10 @@ public final class TxnTable implements StateTable {
                         });
     }
 
-    /** Stores a part. Keeps a copy decoded from its row, so that it pins no log batch in memory. */
+    /**
+     * Stores this group's share of a transaction. The in-memory copy is decoded from the new row,
+     * so that it does not keep the log's buffer alive.
+     */
     private void set(TxnId id, PartState part, List<Outcome> results) {
         drop(id);
         Bytes row = TxnRows.part(part, results);

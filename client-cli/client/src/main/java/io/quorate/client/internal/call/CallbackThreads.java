@@ -30,7 +30,10 @@ public final class CallbackThreads implements Executor {
     private final AtomicBoolean isWatched = new AtomicBoolean();
     private volatile long endedBefore;
 
-    /** Checks for stalls on the JDK's timer: the event loop may stop before the callbacks. */
+    /**
+     * Uses the JDK's timer to check for stalled callbacks, because the event loop may stop while
+     * callbacks still run.
+     */
     public CallbackThreads() {
         this(CompletableFuture.delayedExecutor(STALL_MS, TimeUnit.MILLISECONDS, Runnable::run));
     }
@@ -72,7 +75,10 @@ public final class CallbackThreads implements Executor {
         scheduleCheck();
     }
 
-    /** Adds a thread. Blocked threads outlive a shrink, so the pool may exceed its core size. */
+    /**
+     * Adds a thread. Counts from the actual pool size if that exceeds the core size, as it does
+     * when blocked threads remain after the pool was shrunk.
+     */
     private void addThread() {
         int threads = Math.max(pool.getCorePoolSize(), pool.getPoolSize());
         pool.setCorePoolSize(Math.min(THREADS_MAX, threads + 1));

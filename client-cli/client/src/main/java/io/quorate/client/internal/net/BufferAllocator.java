@@ -13,10 +13,16 @@ public final class BufferAllocator extends PooledByteBufAllocator {
 
     private static final int SMALL_BYTES_MAX = 1 << 10;
 
-    /** The initial size for a call's headers, for which Netty gives none. Most take one byte. */
+    /**
+     * The initial buffer size for a call's HTTP/2 headers, for which Netty requests no size. Most
+     * headers take one byte.
+     */
     private static final int HEADERS_BYTES = 64;
 
-    /** The pool's chunk size as a power of two, in pages: it grows by 2 MiB at a time. */
+    /**
+     * The pool's chunk size, as the base-2 logarithm of its number of pages. The pool grows by one
+     * chunk, 2 MiB, at a time.
+     */
     private static final int PIECE_ORDER = 8;
 
     public static final BufferAllocator BUFFERS = new BufferAllocator();

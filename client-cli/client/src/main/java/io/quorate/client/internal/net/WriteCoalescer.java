@@ -13,9 +13,10 @@ import java.util.List;
 
 /**
  * Coalesces the small buffers between two flushes into one, because HTTP/2 writes several for each
- * request. The server has its own copy, because its Netty is in other packages.
+ * request. The server has its own copy of this class, because the client uses gRPC's shaded Netty,
+ * which has other package names.
  *
- * <p>The promise of a write completes when the buffer with its copy was written.
+ * <p>The promise of a write completes when the coalesced buffer that contains it has been written.
  */
 public final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
 

@@ -5,7 +5,10 @@ import io.quorate.cli.bench.Target;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** A client that answers on several threads. A lock stands for the one thread of a target. */
+/**
+ * Adapts a client that responds on several threads to a benchmark target, which expects one thread.
+ * A lock serializes the responses.
+ */
 final class LockedTarget implements Target {
     /** One kind of request. */
     interface Request {

@@ -40,7 +40,8 @@ public final class RheaKvStore {
         var node = NodeArguments.of(words);
         var raft = new NodeOptions();
         raft.setElectionTimeoutMs(ELECTION_MILLIS);
-        // The log is synced. The state is not, as in the other stores.
+        // The Raft log is fsynced, but the state machine is not, as in the other stores being
+        // compared.
         var rocks =
                 RocksDBOptionsConfigured.newConfigured()
                         .withDbPath(node.directory().resolve("state").toString())
@@ -67,7 +68,7 @@ public final class RheaKvStore {
         Thread.currentThread().join();
     }
 
-    /** Connects, and returns the targets by the names of their loads. */
+    /** Connects, and returns a benchmark target for each workload, by the workload's name. */
     public static Map<String, Target> loads(List<String> endpoints, int valueBytes)
             throws InterruptedException {
         var routes =

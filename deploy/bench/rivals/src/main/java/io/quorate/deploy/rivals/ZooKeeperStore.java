@@ -32,7 +32,10 @@ public final class ZooKeeperStore {
     private final ZooKeeper client;
     private final List<byte[]> values;
 
-    /** A session's requests are served in order, so a key counts from the moment it is sent. */
+    /**
+     * The keys that exist. ZooKeeper serves a session's requests in order, so a key counts as
+     * created once its create is sent.
+     */
     private final BitSet created = new BitSet();
 
     private ZooKeeperStore(ZooKeeper client, int valueBytes) {
@@ -66,7 +69,7 @@ public final class ZooKeeperStore {
         QuorumPeerMain.main(new String[] {file.toString()});
     }
 
-    /** Connects, and returns the targets by the names of their loads. */
+    /** Connects, and returns a benchmark target for each workload, by the workload's name. */
     public static Map<String, Target> loads(List<String> endpoints, int valueBytes)
             throws IOException, InterruptedException, KeeperException {
         var client = new ZooKeeper(awaitLeader(endpoints), SESSION_MILLIS, _ -> {});
