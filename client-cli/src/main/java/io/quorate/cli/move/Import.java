@@ -5,6 +5,7 @@ import io.quorate.cli.move.source.KeyTtl;
 import io.quorate.cli.move.source.MoveException;
 import io.quorate.cli.move.source.Source;
 import io.quorate.client.Bytes;
+import io.quorate.client.Header;
 import io.quorate.client.Keyspace;
 import io.quorate.client.KvClient;
 import io.quorate.client.KvException;
@@ -23,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /** One run of an import. Other threads may only ask for its {@link #progress}. */
 public final class Import {
@@ -101,16 +103,18 @@ public final class Import {
     /**
      * Stores the keys, and returns warnings.
      *
-     * @param cluster the id of the client's cluster
+     * @param target the header of a response about the target keyspace
      * @param file the checkpoint, which is deleted when the import is complete
      */
-    public List<String> run(Source source, KvClient client, long cluster, Optional<Path> file)
+    public List<String> run(Source source, KvClient client, Header target, Optional<Path> file)
             throws IOException {
         Source.Checked checked = source.check(isInterrupted);
         revision = checked.revision();
-        checkpoint = file.map(path -> new ImportCheckpoint(path, task(checked, cluster)));
+        String task = task(checked, target.clusterId());
+        checkpoint = file.map(path -> new ImportCheckpoint(path, task, target.epoch()));
         if (checkpoint.isPresent()) {
-            revision = checkpoint.get().restore(stats, client).orElse(revision);
+            Predicate<Bytes> exists = key -> !client.siblings(key).values().isEmpty();
+            revision = checkpoint.get().restore(stats, exists).orElse(revision);
         }
         save();
         batcher = Optional.of(new ImportBatcher(client, policy, this::settle));

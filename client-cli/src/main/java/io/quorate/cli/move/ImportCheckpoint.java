@@ -9,7 +9,6 @@ import io.quorate.cli.move.source.JsonFields;
 import io.quorate.cli.move.source.JsonInput;
 import io.quorate.cli.move.source.MoveException;
 import io.quorate.client.Bytes;
-import io.quorate.client.Kv;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -19,16 +18,18 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 
 /**
  * The file that records an import's progress. It may lag behind the cluster, but is never ahead.
  *
  * @param task names the source, the target and the options; another task cannot use the file
+ * @param epoch the cluster's epoch now. A new epoch may lack writes that an earlier run counted
  */
-record ImportCheckpoint(Path file, String task) {
+record ImportCheckpoint(Path file, String task, long epoch) {
 
     /** Restores the stats, and returns the source's revision. Empty if the import is new. */
-    OptionalLong restore(ImportStats stats, Kv target) throws IOException {
+    OptionalLong restore(ImportStats stats, Predicate<Bytes> exists) throws IOException {
         if (Files.notExists(file)) return OptionalLong.empty();
         if (!Files.isRegularFile(file)) throw invalid("is not a regular file");
         try (JsonParser json = JsonInput.of(Files.newBufferedReader(file))) {
@@ -38,9 +39,15 @@ record ImportCheckpoint(Path file, String task) {
                 throw invalid(
                         "is the checkpoint of an import with another source, target or options");
             }
+            // Releases before 0.4.0 wrote no epoch.
+            if (saved.has("epoch") && saved.count("epoch") != epoch) {
+                throw invalid(
+                        "is from before a promotion or a sole survivor, which may have lost its"
+                                + " keys: delete it to begin again");
+            }
             // Check that a key stored earlier still exists: a wiped cluster may have the same id.
             Bytes witness = saved.base64(ImportStats.WITNESS);
-            if (!witness.isEmpty() && target.siblings(witness).values().isEmpty()) {
+            if (!witness.isEmpty() && !exists.test(witness)) {
                 throw invalid(
                         "counts keys that the cluster no longer has: delete it to begin again");
             }
@@ -59,6 +66,7 @@ record ImportCheckpoint(Path file, String task) {
                     JsonGenerator json = new JsonFactory().createGenerator(out)) {
                 json.writeStartObject();
                 json.writeStringField("import", task);
+                json.writeNumberField("epoch", epoch);
                 json.writeNumberField("revision", revision);
                 stats.write(json);
                 json.writeEndObject();

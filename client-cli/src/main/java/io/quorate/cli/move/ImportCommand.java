@@ -100,11 +100,11 @@ public final class ImportCommand extends MoveCommand {
         List<String> warnings;
         try (Source source = from.open(streams, prefix(), globals().timeout());
                 var _ = ProgressLine.show(streams, "import", run::progress)) {
-            long cluster = target.header().clusterId();
+
             warnings =
                     isDry
                             ? run.dryRun(source, client)
-                            : run.run(source, client, cluster, checkpoint);
+                            : run.run(source, client, target.header(), checkpoint);
         } catch (KvException | MoveException | IOException failure) {
             return stopped(
                     streams,
