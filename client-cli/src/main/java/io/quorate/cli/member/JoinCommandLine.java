@@ -26,6 +26,9 @@ final class JoinCommandLine {
 
     private static final int PORT_MAX = 65_535;
 
+    /** The site of nodes that name none. A sole survivor records it even without other sites. */
+    private static final String DEFAULT_SITE = "default";
+
     private JoinCommandLine() {}
 
     /**
@@ -59,7 +62,7 @@ final class JoinCommandLine {
      * stop the cluster.
      */
     static String siteFlag(List<Standby.Site> sites, Predicate<Standby.Site> isOfNode) {
-        if (sites.isEmpty()) return "";
+        if (sites.stream().allMatch(site -> site.name().equals(DEFAULT_SITE))) return "";
         return " --site "
                 + sites.stream()
                         .filter(isOfNode)

@@ -32,7 +32,9 @@ final class ClusterTtlLookup implements TtlLookup {
                     new KeyTtl.Left(
                             millis, lease < Limits.OWN_LEASE_MIN ? Long.toString(lease) : ""));
         } catch (KvException why) {
-            if (why.reason() == Reason.LEASE_NOT_FOUND) return Optional.empty();
+            // To a user without the right lease, every lease is hidden.
+            if (why.reason() == Reason.LEASE_NOT_FOUND || why.reason() == Reason.PERMISSION_DENIED)
+                return Optional.empty();
             throw why;
         }
     }
