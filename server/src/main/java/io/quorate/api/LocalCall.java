@@ -60,6 +60,10 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
 
     private final Queue<Q> requests = new ArrayDeque<>(1);
     private Optional<Listener<Q>> service = Optional.empty();
+
+    /** The status of a call that has ended, while its caller still holds unread responses. */
+    private Optional<Status> unreadEnd = Optional.empty();
+
     private long requested;
     private boolean isDelivering;
     private boolean isEnded;
@@ -139,10 +143,17 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
     /** The caller takes responses again. */
     public void ready() {
         if (!isEnded) toService(Listener::onReady);
+        else if (caller.isReady()) completeUnread();
+    }
+
+    private void completeUnread() {
+        unreadEnd.ifPresent(status -> end(status, Listener::onComplete));
+        unreadEnd = Optional.empty();
     }
 
     /** Ends the call, because its caller has left. */
     public void cancel() {
+        completeUnread();
         if (isEnded) return;
         isCancelled = true;
         end(Status.CANCELLED, Listener::onCancel);
@@ -198,7 +209,10 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
             return;
         }
         if (isEnded) return;
-        end(status, Listener::onComplete);
+        isEnded = true;
+        // As in gRPC, a counted call stays counted until its client has taken the responses.
+        if (tracers.isEmpty() || caller.isReady()) end(status, Listener::onComplete);
+        else unreadEnd = Optional.of(status);
         caller.ended(
                 status.isOk()
                         ? Optional.empty()

@@ -86,7 +86,8 @@ public final class LocalClient {
                 new LocalCall<>(
                         loop, context, connection, method.getMethodDescriptor(), tracers, caller);
         context.addListener(_ -> call.timeOut(), loop);
-        call.start(method.getServerCallHandler(), request.headers(), request.messages());
+        if (context.isCancelled()) call.timeOut();
+        else call.start(method.getServerCallHandler(), request.headers(), request.messages());
         call.ready();
         return call;
     }

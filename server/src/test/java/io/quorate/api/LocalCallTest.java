@@ -12,6 +12,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCalls;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.quorate.transport.Responses;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.PutResponse;
@@ -27,8 +28,9 @@ final class LocalCallTest {
     private final EmbeddedChannel loop = new EmbeddedChannel();
     private final List<String> events = new ArrayList<>();
 
-    @Test
-    void aServiceThatThrowsEndsItsCall() {
+    private boolean isReady = true;
+
+    private LocalCall<PutRequest, PutResponse> newCall() {
         var tracer =
                 new ServerStreamTracer() {
                     @Override
@@ -44,18 +46,49 @@ final class LocalCallTest {
                     }
 
                     @Override
+                    public boolean isReady() {
+                        return isReady;
+                    }
+
+                    @Override
                     public void ended(Optional<StatusRuntimeException> failure) {
-                        events.add("ended " + failure.orElseThrow().getStatus().getCode());
+                        events.add(
+                                "ended "
+                                        + failure.map(Status::fromThrowable)
+                                                .orElse(Status.OK)
+                                                .getCode());
                     }
                 };
-        var call =
-                new LocalCall<>(
-                        loop.eventLoop(),
-                        Context.ROOT,
-                        Attributes.EMPTY,
-                        KvGrpc.getPutMethod(),
-                        List.of(tracer),
-                        caller);
+        return new LocalCall<>(
+                loop.eventLoop(),
+                Context.ROOT,
+                Attributes.EMPTY,
+                KvGrpc.getPutMethod(),
+                List.of(tracer),
+                caller);
+    }
+
+    @Test
+    void aCallCountsUntilItsResponsesAreRead() {
+        var call = newCall();
+        isReady = false;
+        call.start(
+                ServerCalls.asyncUnaryCall(
+                        (_, to) -> Responses.send(to, PutResponse.getDefaultInstance())),
+                new Metadata(),
+                List.of(PutRequest.getDefaultInstance()));
+        loop.runPendingTasks();
+        assertEquals(List.of("received", "ended OK"), events);
+
+        isReady = true;
+        call.ready();
+        loop.runPendingTasks();
+        assertEquals(List.of("received", "ended OK", "closed OK"), events);
+    }
+
+    @Test
+    void aServiceThatThrowsEndsItsCall() {
+        var call = newCall();
         ServerCallHandler<PutRequest, PutResponse> broken =
                 ServerCalls.asyncUnaryCall(
                         (_, _) -> {

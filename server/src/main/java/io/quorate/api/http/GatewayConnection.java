@@ -38,6 +38,9 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     private static final long IDLE_SECONDS = 60;
 
+    /** How long a stopping node waits for a request that may be on its way, to refuse it. */
+    private static final long STOPPING_IDLE_SECONDS = 1;
+
     private static final int PIECE_BYTES = 1 << 10;
 
     private final LocalClient client;
@@ -64,6 +67,9 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
      * and lose the error response.
      */
     private boolean isDraining;
+
+    /** Whether the node is stopping, so that new requests are refused as not done. */
+    private boolean isStopping;
 
     GatewayConnection(
             LocalClient client,
@@ -145,6 +151,7 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     private void admit(HttpRequest request) {
+        if (isStopping) throw stopping();
         HttpHeaders headers = request.headers();
         if (headers.contains("origin") || !"none".equals(headers.get("sec-fetch-site", "none")))
             throw new HttpRefusal(
@@ -215,7 +222,7 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
     private void afterResponse() {
         exchange = Optional.empty();
         if (!isClosing) {
-            setTimer(IDLE_SECONDS);
+            awaitNextRequest();
         } else if (!isDraining) {
             var _ = context.close();
         }
@@ -231,16 +238,18 @@ final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     private void stop() {
-        isClosing = true;
-        setTimer(REQUEST_SECONDS);
-        if (exchange.isPresent()) return;
-        if (reading.isPresent())
-            refuse(
-                    new HttpRefusal(
-                            HttpResponseStatus.SERVICE_UNAVAILABLE,
-                            "this member is stopping; not done"),
-                    false);
-        else afterResponse();
+        isStopping = true;
+        if (reading.isPresent()) refuse(stopping(), true);
+        else if (exchange.isEmpty()) awaitNextRequest();
+    }
+
+    private static HttpRefusal stopping() {
+        return new HttpRefusal(
+                HttpResponseStatus.SERVICE_UNAVAILABLE, "this member is stopping; not done");
+    }
+
+    private void awaitNextRequest() {
+        setTimer(isStopping ? STOPPING_IDLE_SECONDS : IDLE_SECONDS);
     }
 
     @Override
