@@ -32,7 +32,7 @@ import java.util.function.Consumer;
 /**
  * Does for each call what all calls need, in this order: check the headers, authenticate, route,
  * authorize, limit, and then serve or forward. The audit log follows the call throughout. Quorate's
- * gRPC, etcd's API, the HTTP routes and the console all come through here. On the loop.
+ * gRPC, etcd's API, the HTTP routes and the console all come through here. Runs on the event loop.
  */
 public record Dispatcher(HeaderChecks checks, AccessControl access, Router router) {
 

@@ -6,7 +6,7 @@ import io.quorate.api.forward.LeaderForwarder;
 import java.util.List;
 import java.util.Optional;
 
-/** How one group or ring serves clients at this node. On the loop. */
+/** How one group or ring serves clients at this node. Runs on the event loop. */
 public interface GroupCalls {
 
     /** Its services. The node refuses the methods that they lack. */

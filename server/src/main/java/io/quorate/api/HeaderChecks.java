@@ -18,7 +18,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The checks that refuse a call by its headers alone, before its caller is known. On the loop.
+ * The checks that refuse a call by its headers alone, before its caller is known. Runs on the event
+ * loop.
  *
  * @param lostDisk the refusal of a node that has lost its disk. In a restored cluster such a node
  *     also has the wrong cluster id, but its callers should be told the real cause

@@ -28,7 +28,7 @@ import java.util.function.Consumer;
  */
 public final class LocalCall<Q, A> extends ServerCall<Q, A> {
 
-    /** Receives the responses. On the loop. */
+    /** Receives the responses. Runs on the event loop. */
     public interface Caller<A> {
 
         /** Called when the last request has been passed to the service. */

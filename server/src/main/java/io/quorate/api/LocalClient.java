@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Starts the calls of the HTTP routes and of the console. They meet the same memory limits, metrics
- * and dispatcher as gRPC calls at the client port. On the loop.
+ * and dispatcher as gRPC calls at the client port. Runs on the event loop.
  */
 public final class LocalClient {
 

@@ -31,7 +31,7 @@ import java.util.function.Supplier;
 
 /**
  * Decides where a call is served: in which group, and at which member. This is the only place that
- * routes calls. On the loop.
+ * routes calls. Runs on the event loop.
  */
 public final class Router {
 

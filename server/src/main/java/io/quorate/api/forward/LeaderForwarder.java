@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 
 /**
  * Forwards calls to the leader of one group. So clients can use the cluster through any member,
- * even if they cannot reach the leader. On the loop.
+ * even if they cannot reach the leader. Runs on the event loop.
  */
 public final class LeaderForwarder {
 

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 
 /**
  * Forwards a call that names another member to that member's peer address. So a client with one
- * address can ask each member for its status or its snapshots. On the loop.
+ * address can ask each member for its status or its snapshots. Runs on the event loop.
  */
 public record MemberForwarder(
         EventLoop loop,

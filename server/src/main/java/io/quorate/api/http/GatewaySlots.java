@@ -4,7 +4,7 @@ import io.netty.channel.Channel;
 
 /**
  * Limits the connections of the HTTP routes, and their streams over HTTP/2, by the heap. A watch
- * keeps its connection for days. On the loop.
+ * keeps its connection for days. Runs on the event loop.
  */
 final class GatewaySlots {
 

@@ -21,7 +21,7 @@ import java.util.Optional;
 
 /**
  * Passes the frames of one gRPC call between a client's stream and a {@link GrpcTunnel}. Each side
- * may send more once the other has taken its last bytes. On the loop.
+ * may send more once the other has taken its last bytes. Runs on the event loop.
  */
 final class GrpcRelay extends ChannelInboundHandlerAdapter {
 

@@ -21,7 +21,8 @@ import java.util.Map;
 
 /**
  * Carries the gRPC calls of a {@link MixedConnection} to the gRPC server. It is an HTTP/2 client in
- * the connection's pipeline, which the server takes for the other end of the socket. On the loop.
+ * the connection's pipeline, which the server takes for the other end of the socket. Runs on the
+ * event loop.
  */
 final class GrpcTunnel extends ChannelOutboundHandlerAdapter {
 

@@ -36,7 +36,7 @@ import java.util.function.Supplier;
 
 /**
  * Serves the HTTP routes at the client port, and leaves the connections of gRPC to the gRPC server.
- * On the loop.
+ * Runs on the event loop.
  */
 public final class HttpGateway {
 
