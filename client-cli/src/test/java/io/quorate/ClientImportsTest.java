@@ -38,6 +38,10 @@ final class ClientImportsTest {
                         "io.quorate.replica..",
                         "io.quorate.adapter..",
                         "io.quorate.boot..",
+                        "io.quorate.api..",
+                        "io.quorate.auth..",
+                        "io.quorate.call..",
+                        "io.quorate.transport..",
                         "io.quorate.peer..")
                 .check(CLASSES);
     }

@@ -9,11 +9,19 @@ import ch.qos.logback.core.UnsynchronizedAppenderBase;
 
 import java.io.OutputStream;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /** Formats events and queues their lines, without ever waiting. Any thread may use it. */
 final class LogAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
+
+    /** The packages that handle input from outside the process. */
+    private static final List<String> EXPOSED_PACKAGES =
+            Stream.of("adapter", "transport", "peer", "call", "auth", "api")
+                    .map(name -> Logging.PROJECT_PACKAGE + "." + name + ".")
+                    .toList();
 
     /** The log queue's size: a few thousand lines, more than a full node logs at startup. */
     static final int QUEUE_BYTES_MAX = 512 << 10;
@@ -49,16 +57,16 @@ final class LogAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
     }
 
     /**
-     * The rate limit key of an event; empty if it is not limited. Library lines and adapter
-     * warnings are limited, because any caller can trigger them. Library messages vary freely, so
-     * their key is just the logger.
+     * The rate limit key of an event; empty if it is not limited. Lines of libraries and warnings
+     * of exposed packages are limited, because any caller can trigger them. Library messages vary
+     * freely, so their key is just the logger.
      */
     private static Optional<String> limitedKind(ILoggingEvent event) {
         String logger = event.getLoggerName();
         if (!logger.startsWith(Logging.PROJECT_PACKAGE)) return Optional.of(logger);
         boolean isLimited =
-                logger.startsWith(Logging.PROJECT_PACKAGE + ".adapter.")
-                        && event.getLevel().isGreaterOrEqual(Level.WARN);
+                event.getLevel().isGreaterOrEqual(Level.WARN)
+                        && EXPOSED_PACKAGES.stream().anyMatch(logger::startsWith);
         return isLimited ? Optional.of(logger + " " + event.getMessage()) : Optional.empty();
     }
 
