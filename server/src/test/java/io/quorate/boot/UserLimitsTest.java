@@ -11,6 +11,8 @@ import static io.quorate.v1.Right.RIGHT_WRITE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.protobuf.ByteString;
 
 import io.grpc.Channel;
@@ -39,12 +41,15 @@ import io.quorate.v1.Txn;
 import io.quorate.v1.TxnRequest;
 import io.quorate.v1.WatchGrpc;
 import io.quorate.v1.WatchRequest;
+import io.quorate.wire.Address;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -194,12 +199,7 @@ final class UserLimitsTest {
             second.shutdownNow();
             awaitServed(() -> read(third));
 
-            var root = KvGrpc.newBlockingV2Stub(node.as(node.rootKey()));
-            for (int i = 0; i < 4; i++)
-                root.put(
-                        put("", "large" + i)
-                                .setValue(ByteString.copyFrom(new byte[1_000_000]))
-                                .build());
+            putLargeValues(node, 4);
             var pages = KvGrpc.newBlockingV2Stub(third).range(RangeRequest.getDefaultInstance());
             while (pages.hasNext()) pages.read();
             assertOverloaded("bytes a second", () -> read(third));
@@ -210,12 +210,7 @@ final class UserLimitsTest {
     void unreadResponsesHoldTheShareOfTheirUserAlone() throws Exception {
         try (var node = new NodeWithUsers(directory, "--user-memory-percent=1")) {
             String lazy = add(node, "lazy");
-            var root = KvGrpc.newBlockingV2Stub(node.as(node.rootKey()));
-            for (int i = 0; i < 8; i++)
-                root.put(
-                        put("", "large" + i)
-                                .setValue(ByteString.copyFrom(new byte[1_000_000]))
-                                .build());
+            putLargeValues(node, 8);
             ManagedChannel connection = node.connect();
             Await.until(
                     "the share is used up",
@@ -230,5 +225,36 @@ final class UserLimitsTest {
             connection.shutdownNow();
             awaitServed(() -> read(node.as(lazy)));
         }
+    }
+
+    @Test
+    void unreadResponsesOfEtcdsApiHoldTheShareOfTheirUser() throws Exception {
+        try (var node = new NodeWithUsers(directory, "--user-memory-percent=1")) {
+            String lazy = add(node, "lazy");
+            putLargeValues(node, 20);
+            Address to = Address.parse(node.address());
+            try (var socket = new Socket()) {
+                socket.setReceiveBufferSize(4096);
+                socket.connect(new InetSocketAddress(to.host(), to.port()));
+                String allKeys = "{\"key\":\"AA==\",\"range_end\":\"AA==\"}";
+                String head =
+                        "POST /v3/kv/range HTTP/1.1\r\nhost: localhost\r\nauthorization: %s\r\n"
+                                + "content-length: %d\r\n\r\n";
+                socket.getOutputStream()
+                        .write((head.formatted(lazy, allKeys.length()) + allKeys).getBytes(UTF_8));
+                assertEquals(
+                        "HTTP/1.1 200", new String(socket.getInputStream().readNBytes(12), UTF_8));
+
+                assertOverloaded("bytes of unread responses", () -> read(node.as(lazy)));
+                read(node.as(add(node, "keen")));
+            }
+            awaitServed(() -> read(node.as(lazy)));
+        }
+    }
+
+    private static void putLargeValues(NodeWithUsers node, int count) throws Exception {
+        var root = KvGrpc.newBlockingV2Stub(node.as(node.rootKey()));
+        var value = ByteString.copyFrom(new byte[1_000_000]);
+        for (int i = 0; i < count; i++) root.put(put("", "large" + i).setValue(value).build());
     }
 }

@@ -2,6 +2,8 @@ package io.quorate.api.etcd;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.google.protobuf.Message;
+
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -307,7 +309,7 @@ public final class EtcdApi {
                 .asRuntimeException();
     }
 
-    private <Q, A> void ofData(
+    private <Q, A extends Message> void ofData(
             MethodDescriptor<Q, A> method, BiFunction<EtcdCall, Q, CompletableFuture<A>> serve) {
         unary(
                 method,
@@ -317,7 +319,7 @@ public final class EtcdApi {
     /**
      * Registers a method that changes users or roles, and may first have to turn authentication on.
      */
-    private <Q, A> void ofAccounts(
+    private <Q, A extends Message> void ofAccounts(
             MethodDescriptor<Q, A> method,
             BiPredicate<Accounts, Q> canSucceed,
             BiFunction<EtcdCall, Q, CompletableFuture<A>> serve) {
@@ -331,7 +333,7 @@ public final class EtcdApi {
     /**
      * @param serve may throw a gRPC error, which fails the call
      */
-    private <Q, A> void unary(
+    private <Q, A extends Message> void unary(
             MethodDescriptor<Q, A> method, BiFunction<EtcdCall, Q, CompletableFuture<A>> serve) {
         add(
                 method,
@@ -343,7 +345,7 @@ public final class EtcdApi {
                                                 completedFuture(request)
                                                         .thenCompose(its -> serve.apply(call, its)),
                                                 responses,
-                                                response -> Responses.send(responses, response))));
+                                                response -> call.respond(responses, response))));
     }
 
     private <Q, A> void add(

@@ -11,6 +11,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
 import io.quorate.api.LocalCall;
 import io.quorate.api.MethodSpecs;
 import io.quorate.call.ApiError;
@@ -22,6 +23,7 @@ import io.quorate.etcd.Etcd;
 import io.quorate.replica.api.ReadCallback;
 import io.quorate.replica.api.ReplicaInput;
 import io.quorate.transport.RemoteEnd;
+import io.quorate.transport.Responses;
 import io.quorate.v1.AddUserRequest;
 import io.quorate.v1.AlterKeyspaceRequest;
 import io.quorate.v1.CampaignRequest;
@@ -126,6 +128,12 @@ final class EtcdCall {
             exchange.cancel();
             exchange.caller.ended(Optional.of(Status.CANCELLED.asRuntimeException()));
         }
+    }
+
+    /** Sends the response of a unary call. It counts toward the user's limit until it is read. */
+    <A extends Message> void respond(StreamObserver<A> responses, A response) {
+        context.run(() -> CallMeter.ofCall().holdResponse(response));
+        Responses.send(responses, response);
     }
 
     /** Sets what {@link #end} does first. */

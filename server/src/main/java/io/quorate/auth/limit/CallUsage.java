@@ -47,6 +47,7 @@ public final class CallUsage {
             Object request, RequestCost.Kind kind, CallMeter meter) {
         RequestCost cost = RequestCost.of(kind, request, meter);
         long now = limiter.nowNanos();
+        meter.setUserResponseBytes(this::addResponseBytes);
         synchronized (user) {
             Optional<UserUsage.Excess> excess = user.excess(cost, connection, now);
             if (excess.isPresent()) return excess.map(limiter::refusal);
@@ -59,6 +60,12 @@ public final class CallUsage {
             unanswered.add(cost);
             user.addRequestBytes(cost.memoryBytes());
             return Optional.empty();
+        }
+    }
+
+    private void addResponseBytes(long change) {
+        synchronized (user) {
+            user.addResponseBytes(change);
         }
     }
 

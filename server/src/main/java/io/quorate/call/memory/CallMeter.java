@@ -12,6 +12,7 @@ import io.quorate.v1.PipelineRequest;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
  * Charges the memory of one call to the budgets. A request is charged from its first byte on. If
@@ -38,6 +39,8 @@ public final class CallMeter extends ServerStreamTracer {
     private final AtomicLong held = new AtomicLong();
     private Runnable onOverload = () -> {};
     private Consumer<Status> onMalformed = _ -> {};
+    private LongConsumer userResponseBytes = _ -> {};
+    private long unreadBytes;
     private int parsedBytes;
     private boolean isUnauthenticated;
     private boolean isOverloaded;
@@ -190,6 +193,21 @@ public final class CallMeter extends ServerStreamTracer {
         held.addAndGet(more);
     }
 
+    /** Sets the counter of unread response bytes of this call's user. Call on the event loop. */
+    public void setUserResponseBytes(LongConsumer counter) {
+        userResponseBytes = counter;
+    }
+
+    /**
+     * Charges a response to this call's user until the client has read it. etcd's API needs this,
+     * because it responds only after its calls of the dispatcher have ended.
+     */
+    public void holdResponse(MessageLite response) {
+        if (isClosed) return;
+        unreadBytes += response.getSerializedSize();
+        userResponseBytes.accept(response.getSerializedSize());
+    }
+
     /** Releases the request bytes, because they are answered or charged elsewhere. */
     void release() {
         budget().release(held.getAndSet(0));
@@ -222,5 +240,6 @@ public final class CallMeter extends ServerStreamTracer {
         setUnauthenticated(false);
         isClosed = true;
         memory.calls().decrementAndGet();
+        if (unreadBytes > 0) userResponseBytes.accept(-unreadBytes);
     }
 }
