@@ -241,7 +241,7 @@ public final class SnapshotReceiver {
         if (phase != Phase.FETCHING || !result.snapshot().equals(id)) return;
         writing--;
         int file = result.file();
-        if (result.received() < received[file]) {
+        if (result.received() == 0) {
             corruptFiles++;
             String name = manifest.files().get(file).name();
             owner.event(new SnapshotEvent.CorruptFile(source, name));
@@ -249,7 +249,7 @@ public final class SnapshotReceiver {
                 abort("its files arrived damaged");
                 return;
             }
-            requested[file] = result.received();
+            requested[file] = 0;
         }
         received[file] = result.received();
         requestMore(nowNanos);

@@ -97,6 +97,21 @@ final class SnapshotReceiverTest {
         assertEquals(1, dropped);
     }
 
+    @Test
+    void aCorruptFileOfOneChunkIsRequestedAgain() {
+        var file = new SnapshotFile("DATA", 10, Bytes.wrap(new byte[ContentHash.BYTES]));
+        var manifest = new Manifest(new LogId(1, 10), 10, List.of(file));
+        Bytes id = manifest.id();
+        offer(OLD, manifest);
+        receiving.begun(nowNanos, new SnapshotResult.Begun(id, List.of(0L)));
+        receiving.receive(nowNanos, SnapshotMessage.Chunk.of(id, 0, 0, Bytes.wrap(new byte[10])));
+        sent.clear();
+        receiving.written(nowNanos, new SnapshotResult.Written(id, 0, 0));
+
+        assertEquals(List.of(new SnapshotMessage.ChunkRequest(id, 0, 0, 10)), sent);
+        assertEquals(new SnapshotEvent.CorruptFile(OLD, "DATA"), events.getLast());
+    }
+
     private void offer(NodeId from, Manifest manifest) {
         receiving.receive(nowNanos, from, new SnapshotMessage.Offer(manifest));
     }
