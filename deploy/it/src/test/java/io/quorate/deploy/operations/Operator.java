@@ -8,6 +8,7 @@ import io.quorate.client.Bytes;
 import io.quorate.client.GroupStatus;
 import io.quorate.client.KeyValue;
 import io.quorate.client.RangeQuery;
+import io.quorate.client.Ring;
 import io.quorate.deploy.harness.ProgramResult;
 import io.quorate.deploy.harness.TestCertificates;
 
@@ -46,15 +47,19 @@ final class Operator {
         if (TestCertificates.isOn()) cluster.users.turnOn();
     }
 
-    /** A new cluster refuses groups until its version has risen. */
     private static void create(BalancedCluster cluster, KeyspaceKind kind) {
-        String create = "keyspace create " + kind.keyspace() + " " + kind.options;
+        create(cluster, kind.keyspace(), kind.options);
+        configure(cluster, kind);
+    }
+
+    /** A new cluster refuses groups until its version has risen. */
+    private static void create(BalancedCluster cluster, String name, String options) {
+        String create = "keyspace create " + name + " " + options;
         Eventually.holds(
                 () -> {
                     ProgramResult ended = cluster.kvctl(create + " -o json");
                     if (!ended.err().contains("KEYSPACE_EXISTS")) ended.expect(0);
                 });
-        configure(cluster, kind);
     }
 
     private static void configure(BalancedCluster cluster, KeyspaceKind kind) {
@@ -185,6 +190,16 @@ final class Operator {
                 ring -> "--r 2 --w 2 --replicas " + String.join(",", replicas(ring).subList(1, 4)));
         cluster.change("keyspace rebalance --apply");
         for (KeyspaceKind ring : rings) cluster.query("keyspace repair " + ring.keyspace());
+        createOnGivenMembers();
+    }
+
+    private void createOnGivenMembers() {
+        List<String> chosen = cluster.ids().stream().sorted().skip(2).toList();
+        create(cluster, "placed", "--replication quorum --replicas " + String.join(",", chosen));
+        cluster.change("put key value --keyspace placed --w " + chosen.size());
+        Ring ring = cluster.client.keyspaces().describe("placed").keyspace().ring().orElseThrow();
+        assertEquals(chosen, ring.replicas().stream().sorted().toList());
+        cluster.change("keyspace delete placed");
     }
 
     private void alterAll(List<KeyspaceKind> rings, Function<KeyspaceKind, String> options) {
