@@ -71,11 +71,12 @@ final class CommandErrors {
         boolean json = subcommand instanceof Subcommand sub && sub.wantsJson();
         return switch (failure) {
             case KvException why -> {
+                Set<String> options = command.getCommandSpec().optionsMap().keySet();
                 streams.err()
                         .println(
                                 json
                                         ? ErrorMessages.json(verb, why)
-                                        : ErrorMessages.message(verb, why));
+                                        : ErrorMessages.message(verb, options, why));
                 boolean interrupted = subcommand instanceof Subcommand sub && sub.wasInterrupted();
                 int code = ErrorMessages.exitCode(why);
                 yield interrupted && code != ExitCode.OUTCOME_UNKNOWN

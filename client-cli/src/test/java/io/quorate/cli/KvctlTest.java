@@ -231,6 +231,13 @@ final class KvctlTest {
         assertEquals(0, cluster.member(1).requests());
     }
 
+    @Test
+    void anEmptyListOfReplicasIsRefused() {
+        String expected = "--replicas names nothing";
+        assertUsage(expected, "keyspace", "create", "x", "--replication=quorum", "--replicas=,");
+        assertUsage(expected, "keyspace", "alter", "x", "--replicas=,");
+    }
+
     private static void assertUsage(String expected, String... args) {
         KvctlRun ran = KvctlRun.kvctl(args);
         assertEquals(2, ran.code(), ran.err());

@@ -252,8 +252,8 @@ public final class GrpcErrors {
                         + ofToken
                         + ", and the cluster is in epoch "
                         + here
-                        + ", because it was restored from a snapshot, or a standby site"
-                        + " was promoted: begin a new session");
+                        + ", because it was restored from a snapshot or recovered from a sole"
+                        + " survivor, or a standby site was promoted: begin a new session");
     }
 
     /**

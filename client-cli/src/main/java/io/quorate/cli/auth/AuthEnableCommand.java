@@ -33,7 +33,8 @@ final class AuthEnableCommand extends AccountsCommand {
             calls without a credential may still read, write and operate. Next:
               1. Give each program a user, with 'kvctl role' and 'kvctl user'.
               2. Wait until quorate_anonymous_calls_total stands still on every member.
-              3. As root, run 'kvctl user revoke-role anonymous unrestricted'.\
+              3. As root, run 'kvctl user revoke-role anonymous unrestricted'.
+            Members with --require-users on refuse such calls already.\
             """;
 
     @Mixin private NewPasswordOptions password;

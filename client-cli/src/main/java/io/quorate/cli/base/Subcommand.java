@@ -16,6 +16,7 @@ import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -109,6 +110,11 @@ public abstract class Subcommand implements Callable<Integer>, SharedOption.User
     protected final void checkRange(String option, long value, long min, long max) {
         if (value >= min && value <= max) return;
         throw usageError(option + " must be " + min + " to " + max + ", not " + value);
+    }
+
+    /** Refuses a list option that is given without an element, such as {@code --replicas ,}. */
+    protected final void rejectEmpty(String option, List<String> values) {
+        if (values.isEmpty() && isGiven(option)) throw usageError(option + " names nothing");
     }
 
     /** Refuses options that have no effect on what the command is asked to do. */

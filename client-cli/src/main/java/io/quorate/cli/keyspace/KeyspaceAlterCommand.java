@@ -71,6 +71,7 @@ final class KeyspaceAlterCommand extends Subcommand {
 
     @Override
     protected int run(KvClient client, Streams streams) throws IOException {
+        rejectEmpty("--replicas", replicas);
         var ring =
                 new RingAlteration(
                         RingOptions.number(copies),

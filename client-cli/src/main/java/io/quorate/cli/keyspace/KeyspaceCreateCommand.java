@@ -86,6 +86,7 @@ final class KeyspaceCreateCommand extends Subcommand {
     private KeyspaceResult create(Keyspaces keyspaces) {
         if (replication == Replication.quorum) {
             rejectOptions("with '--replication quorum'", "--group", "--engine");
+            rejectEmpty("--replicas", replicas);
             return keyspaces.createQuorum(name, options.limits(), ring.settings(), replicas);
         }
         rejectOptions(

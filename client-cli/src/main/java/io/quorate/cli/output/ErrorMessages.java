@@ -5,6 +5,8 @@ import io.quorate.client.core.LeaderHint;
 import io.quorate.client.core.Outcome;
 import io.quorate.client.core.Reason;
 
+import java.util.Set;
+
 /**
  * Describes a failure in one line: what went wrong, why, what became of the command, and what to do
  * next.
@@ -85,9 +87,10 @@ public final class ErrorMessages {
      * The error message as text.
      *
      * @param verb the subcommand
+     * @param options the names of the subcommand's options. The advice names no others
      */
-    public static String message(String verb, KvException why) {
-        return "kvctl " + verb + ": " + cause(why) + "; " + outcome(verb, why) + ".";
+    public static String message(String verb, Set<String> options, KvException why) {
+        return "kvctl " + verb + ": " + cause(why) + "; " + outcome(verb, options, why) + ".";
     }
 
     /** What went wrong and why, without what became of the command. */
@@ -196,7 +199,7 @@ public final class ErrorMessages {
     }
 
     /** What became of the command, and what to do now. */
-    private static String outcome(String verb, KvException why) {
+    private static String outcome(String verb, Set<String> options, KvException why) {
         return switch (why.outcome()) {
             case DONE -> "the " + verb + " took effect all the same";
             case UNKNOWN ->
@@ -208,7 +211,7 @@ public final class ErrorMessages {
                     "nothing was changed. "
                             + SpecialErrorMessage.of(why)
                                     .map(SpecialErrorMessage::advice)
-                                    .orElse(advice(why.reason()));
+                                    .orElse(advice(why.reason(), options));
         };
     }
 
@@ -231,7 +234,7 @@ public final class ErrorMessages {
         };
     }
 
-    private static String advice(Reason reason) {
+    static String advice(Reason reason, Set<String> options) {
         return switch (reason) {
             case UNREACHABLE, CONNECTION_LOST ->
                     "Check that kvd runs there, or name other members with --endpoints";
@@ -274,7 +277,11 @@ public final class ErrorMessages {
                     "Check --endpoints, and the addresses that the members announce (kvd"
                             + " --advertise-client). A restored cluster is another one too:"
                             + " begin again";
-            case TOO_FEW_REPLICAS -> "See 'kvctl member list', or ask for fewer with --r or --w";
+
+            case TOO_FEW_REPLICAS ->
+                    options.contains("--r") || options.contains("--w")
+                            ? "See 'kvctl member list', or ask for fewer with --r or --w"
+                            : "See 'kvctl member list'";
             case KEY_LOCKED -> "See 'kvctl transactions list', and try again";
             case TXN_ABORTED -> "See 'kvctl group list', and try again";
             case SIBLINGS_FULL, CONFLICT ->
