@@ -19,7 +19,6 @@ import io.quorate.auth.RightsSync;
 import io.quorate.auth.limit.RequestCost;
 import io.quorate.call.AccessErrors;
 import io.quorate.call.memory.CallMeter;
-import io.quorate.core.engine.GroupId;
 import io.quorate.transport.RemoteEnd;
 import io.quorate.transport.Responses;
 import io.quorate.v1.WatchRequest;
@@ -32,7 +31,10 @@ import java.util.function.Consumer;
 /**
  * Does for each call what all calls need, in this order: check the headers, authenticate, route,
  * authorize, limit, and then serve or forward. The audit log follows the call throughout. Quorate's
- * gRPC, etcd's API, the HTTP routes and the console all come through here. Runs on the event loop.
+ * gRPC, etcd's API, the HTTP routes and the console all come through here.
+ *
+ * <p>Each call ends at the method of the same name in a service of its group: a put at {@code
+ * api.kv.KvService.put}. Runs on the event loop.
  */
 public record Dispatcher(HeaderChecks checks, AccessControl access, Router router) {
 
@@ -152,11 +154,9 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
 
         @Override
         public void onMessage(Q request) {
-            enqueue(
-                    () ->
-                            route(
-                                    request,
-                                    () -> authorize(Optional.of(request), () -> limit(request))));
+            Runnable authorizeAndLimit =
+                    () -> authorize(Optional.of(request), () -> limit(request));
+            enqueue(() -> route(request, authorizeAndLimit));
         }
 
         private void route(Q request, Runnable then) {
@@ -208,14 +208,14 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
         private void limit(Q request) {
             authorizer
                     .chargeOwnChange()
-                    .or(
-                            () ->
-                                    call.usage(() -> authorizer.openUsage(call))
-                                            .flatMap(
-                                                    usage ->
-                                                            usage.admit(
-                                                                    request, spec.cost(), meter)))
+                    .or(() -> chargeUser(request))
                     .ifPresentOrElse(this::refuse, () -> accept(request));
+        }
+
+        /** Counts a request toward its user's limits. Returns the refusal if one is reached. */
+        private Optional<StatusRuntimeException> chargeUser(Q request) {
+            return call.usage(() -> authorizer.openUsage(call))
+                    .flatMap(usage -> usage.admit(request, spec.cost(), meter));
         }
 
         /**
@@ -254,19 +254,25 @@ public record Dispatcher(HeaderChecks checks, AccessControl access, Router route
             call.toService(ServerCall.Listener::onHalfClose);
         }
 
-        /** Starts the service or the forwarding, once. A forwarded call is not forwarded again. */
+        /** Forwards the call or starts its service, once, and passes on the first request. */
         private void serve() {
             if (call.isStarted()) return;
-            GroupId group = authorizer.group();
             Optional<Q> request = first;
             if (type != MethodType.SERVER_STREAMING) first = Optional.empty();
-            call.start(
-                    () ->
-                            port == Port.CLIENTS
-                                    ? router.forwardOrServe(spec, group, call, headers, request)
-                                    : router.handler(group, call.getMethodDescriptor())
-                                            .startCall(call, headers));
+            call.start(() -> forward(request).orElseGet(this::startService));
             request.ifPresent(its -> call.toService(service -> service.onMessage(its)));
+        }
+
+        /** Forwards the call if another member must serve it. A call is forwarded only once. */
+        private Optional<ServerCall.Listener<Q>> forward(Optional<Q> request) {
+            if (port != Port.CLIENTS) return Optional.empty();
+            return router.forward(spec, authorizer.group(), call, headers, request);
+        }
+
+        /** Starts the method's handler in the call's group, such as {@code KvService.put}. */
+        private ServerCall.Listener<Q> startService() {
+            return router.handler(authorizer.group(), call.getMethodDescriptor())
+                    .startCall(call, headers);
         }
 
         /**

@@ -48,7 +48,7 @@ public record HeaderChecks(
         long epoch = EpochHeader.of(headers);
         if (epoch > 0 && isBeforeEpoch.test(epoch)) throw GrpcErrors.epochNotReached(epoch);
 
-        if (spec.needsLeader() && mayHaveExpired()) throw expired();
+        if (spec.is(MethodSpec.Trait.AT_LEADER) && mayHaveExpired()) throw expired();
     }
 
     /**

@@ -1,6 +1,6 @@
 package io.quorate.api;
 
-import com.google.protobuf.MessageLite;
+import static io.quorate.auth.limit.RequestCost.bytesOf;
 
 import io.grpc.Attributes;
 import io.grpc.Context;
@@ -119,10 +119,6 @@ public final class LocalCall<Q, A> extends ServerCall<Q, A> {
         if (tracers.isEmpty()) return request;
         tracers.forEach(tracer -> tracer.inboundWireSize(bytesOf(request)));
         return method.parseRequest(method.streamRequest(request));
-    }
-
-    private static int bytesOf(Object message) {
-        return ((MessageLite) message).getSerializedSize();
     }
 
     private void toService(Consumer<Listener<Q>> event) {

@@ -18,8 +18,9 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Starts the calls of the HTTP routes and of the console. They meet the same memory limits, metrics
- * and dispatcher as gRPC calls at the client port. Runs on the event loop.
+ * Starts the calls of the HTTP routes and of the console. A call passes the client port's metrics
+ * and memory limits, as a gRPC call does, and then reaches {@link Dispatcher} (or, for etcd's JSON,
+ * {@code EtcdApi}). Runs on the event loop.
  */
 public final class LocalClient {
 

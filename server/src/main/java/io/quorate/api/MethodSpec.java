@@ -9,8 +9,10 @@ import io.quorate.v1.AccessOptions;
 import io.quorate.v1.AccessPolicy;
 import io.quorate.v1.RequestContext;
 
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 
@@ -20,8 +22,6 @@ import java.util.function.Function;
  * @param policy who may call the method: the option {@code access} in its proto file
  * @param permissions checks a request, if the policy depends on the keys or the user that it names
  * @param target finds the keyspaces of a request; empty if only a header can name its group
- * @param needsLeader whether only the leader serves the method, so that followers forward it
- * @param isRepeatable whether a call may be sent again after an unknown outcome
  * @param cost which per-user limit a request counts toward
  */
 public record MethodSpec<Q>(
@@ -29,9 +29,17 @@ public record MethodSpec<Q>(
         AccessPolicy policy,
         BiPredicate<RequestPermissions, Q> permissions,
         Optional<Function<Q, Target>> target,
-        boolean needsLeader,
-        boolean isRepeatable,
+        Set<Trait> traits,
         RequestCost.Kind cost) {
+
+    public enum Trait {
+        /** Only the leader serves the method, so followers forward its calls. */
+        AT_LEADER,
+        /** A call may be sent again after an unknown outcome. */
+        REPEATABLE,
+        /** The method changes no data, so a call whose response is dropped counts as not done. */
+        READ_ONLY
+    }
 
     /**
      * The keyspaces that a request names, by which it is routed. It goes to the lowest-numbered of
@@ -69,8 +77,7 @@ public record MethodSpec<Q>(
                 policyOf(method),
                 (_, _) -> false,
                 Optional.empty(),
-                false,
-                false,
+                EnumSet.noneOf(Trait.class),
                 RequestCost.Kind.ORDINARY);
     }
 
@@ -89,31 +96,25 @@ public record MethodSpec<Q>(
         throw new IllegalStateException(method.getFullMethodName() + " has no option (access)");
     }
 
+    public boolean is(Trait trait) {
+        return traits.contains(trait);
+    }
+
+    MethodSpec<Q> with(Trait trait) {
+        Set<Trait> more = EnumSet.of(trait);
+        more.addAll(traits);
+        return new MethodSpec<>(method, policy, permissions, target, more, cost);
+    }
+
     MethodSpec<Q> requires(BiPredicate<RequestPermissions, Q> check) {
-        return new MethodSpec<>(method, policy, check, target, needsLeader, isRepeatable, cost);
+        return new MethodSpec<>(method, policy, check, target, traits, cost);
     }
 
     MethodSpec<Q> routedBy(Function<Q, Target> keyspaces) {
-        return new MethodSpec<>(
-                method,
-                policy,
-                permissions,
-                Optional.of(keyspaces),
-                needsLeader,
-                isRepeatable,
-                cost);
-    }
-
-    MethodSpec<Q> atLeader() {
-        return new MethodSpec<>(method, policy, permissions, target, true, isRepeatable, cost);
-    }
-
-    MethodSpec<Q> repeatable() {
-        return new MethodSpec<>(method, policy, permissions, target, needsLeader, true, cost);
+        return new MethodSpec<>(method, policy, permissions, Optional.of(keyspaces), traits, cost);
     }
 
     MethodSpec<Q> countsAs(RequestCost.Kind kind) {
-        return new MethodSpec<>(
-                method, policy, permissions, target, needsLeader, isRepeatable, kind);
+        return new MethodSpec<>(method, policy, permissions, target, traits, kind);
     }
 }

@@ -1,8 +1,11 @@
 package io.quorate.api;
 
+import static java.util.stream.Collectors.toUnmodifiableMap;
+
 import io.grpc.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
 import io.quorate.api.MethodSpec.Target;
+import io.quorate.api.MethodSpec.Trait;
 import io.quorate.auth.RequestPermissions;
 import io.quorate.auth.limit.RequestCost.Kind;
 import io.quorate.core.command.Limits;
@@ -32,7 +35,6 @@ import io.quorate.v1.WatchGrpc;
 
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -62,12 +64,14 @@ public final class MethodSpecs {
                     UsersGrpc.getServiceDescriptor(),
                     RolesGrpc.getServiceDescriptor());
 
+    private static final RequestContext NO_CONTEXT = RequestContext.getDefaultInstance();
+
     private static final Map<String, MethodSpec<?>> BY_NAME =
             byName(
-                    anyMember(KvGrpc.getGetMethod())
+                    read(KvGrpc.getGetMethod())
                             .requires(RequestPermissions::mayGet)
                             .routedBy(its -> Target.of(its.getContext())),
-                    anyMember(KvGrpc.getRangeMethod())
+                    read(KvGrpc.getRangeMethod())
                             .requires(RequestPermissions::mayRange)
                             .routedBy(its -> Target.of(its.getContext())),
                     leader(KvGrpc.getPutMethod())
@@ -88,22 +92,16 @@ public final class MethodSpecs {
                     leader(KvGrpc.getPipelineMethod()).requires(RequestPermissions::mayRunBatch),
                     leader(KeyspacesGrpc.getCreateMethod()),
                     leader(KeyspacesGrpc.getCreateInNewGroupMethod()),
-                    anyMember(KeyspacesGrpc.getListMethod()),
-                    anyMember(KeyspacesGrpc.getDescribeMethod())
+                    read(KeyspacesGrpc.getListMethod()),
+                    read(KeyspacesGrpc.getDescribeMethod())
                             .requires((user, its) -> user.sees(its.getName()))
                             .routedBy(its -> Target.of(its.getName(), its.getContext())),
                     leader(KeyspacesGrpc.getAlterMethod())
-                            .routedBy(
-                                    its -> Target.of(its.getName(), its.getContext()).neverRing()),
+                            .routedBy(its -> inGroup(its.getName(), its.getContext())),
                     leader(KeyspacesGrpc.getDeleteMethod())
-                            .routedBy(
-                                    its -> Target.of(its.getName(), its.getContext()).neverRing()),
-                    anyMember(KeyspacesGrpc.getRepairMethod())
-                            .routedBy(
-                                    its ->
-                                            Target.of(
-                                                    its.getName(),
-                                                    RequestContext.getDefaultInstance())),
+                            .routedBy(its -> inGroup(its.getName(), its.getContext())),
+                    read(KeyspacesGrpc.getRepairMethod())
+                            .routedBy(its -> Target.of(its.getName(), NO_CONTEXT)),
                     leader(KeyspacesGrpc.getRecoverMethod()),
                     leader(ClientsGrpc.getRegisterMethod()),
                     leader(ClientsGrpc.getKeepAliveMethod()).countsAs(Kind.RENEWAL),
@@ -114,61 +112,65 @@ public final class MethodSpecs {
                             .countsAs(Kind.WATCH),
                     leader(LeasesGrpc.getGrantMethod()),
                     leader(LeasesGrpc.getKeepAliveMethod()).countsAs(Kind.RENEWAL),
-                    leader(LeasesGrpc.getKeepOnceMethod()).countsAs(Kind.RENEWAL).repeatable(),
+                    leader(LeasesGrpc.getKeepOnceMethod())
+                            .countsAs(Kind.RENEWAL)
+                            .with(Trait.REPEATABLE),
                     leader(LeasesGrpc.getRevokeMethod()),
-                    leader(LeasesGrpc.getTimeToLiveMethod()).repeatable(),
-                    anyMember(LeasesGrpc.getListMethod()),
+                    leader(LeasesGrpc.getTimeToLiveMethod())
+                            .with(Trait.READ_ONLY)
+                            .with(Trait.REPEATABLE),
+                    read(LeasesGrpc.getListMethod()),
                     leader(HistoryGrpc.getCompactMethod()),
                     leader(HistoryGrpc.getSkipRevisionsMethod())
                             .requires((user, _) -> user.mayWriteSomewhere()),
-                    anyMember(TransactionsGrpc.getListMethod()),
+                    read(TransactionsGrpc.getListMethod()),
                     leader(TransactionsGrpc.getPauseMethod()),
                     leader(LocksGrpc.getLockMethod())
                             .requires((user, its) -> user.mayLock(its.getContext(), its.getName()))
-                            .repeatable(),
+                            .with(Trait.REPEATABLE),
                     leader(LocksGrpc.getUnlockMethod())
                             .requires((user, its) -> user.mayUse(its.getFence())),
                     leader(ElectionsGrpc.getCampaignMethod())
                             .requires((user, its) -> user.mayLock(its.getContext(), its.getName()))
-                            .repeatable(),
+                            .with(Trait.REPEATABLE),
                     leader(ElectionsGrpc.getProclaimMethod())
                             .requires((user, its) -> user.mayUse(its.getFence())),
                     leader(ElectionsGrpc.getResignMethod())
                             .requires((user, its) -> user.mayUse(its.getFence())),
-                    anyMember(ElectionsGrpc.getLeaderMethod())
+                    read(ElectionsGrpc.getLeaderMethod())
                             .requires(RequestPermissions::maySeeLeader)
                             .routedBy(its -> Target.of(its.getContext())),
                     anyMember(ElectionsGrpc.getObserveMethod())
                             .requires(RequestPermissions::maySeeLeader)
                             .routedBy(its -> Target.of(its.getContext()))
                             .countsAs(Kind.WATCH),
-                    anyMember(ClusterGrpc.getStatusMethod()),
+                    read(ClusterGrpc.getStatusMethod()),
                     leader(ClusterGrpc.getAddMembersMethod()),
                     leader(ClusterGrpc.getRemoveMembersMethod()),
                     leader(ClusterGrpc.getReplaceMemberMethod()),
                     leader(ClusterGrpc.getPromoteMembersMethod()),
                     leader(ClusterGrpc.getUpdateMembersMethod()),
                     leader(ClusterGrpc.getSetWriteQuorumMethod()),
-                    leader(ClusterGrpc.getCheckChangeMethod()),
-                    anyMember(ClusterGrpc.getCheckStopMethod()),
+                    read(ClusterGrpc.getCheckChangeMethod()).with(Trait.AT_LEADER),
+                    read(ClusterGrpc.getCheckStopMethod()),
                     leader(ClusterGrpc.getTransferLeadershipMethod()),
-                    anyMember(GroupsGrpc.getListMethod()),
-                    anyMember(StandbyGrpc.getStatusMethod()),
+                    read(GroupsGrpc.getListMethod()),
+                    read(StandbyGrpc.getStatusMethod()),
                     leader(StandbyGrpc.getSwitchoverMethod()),
                     anyMember(StandbyGrpc.getPromoteMethod()),
-                    anyMember(MaintenanceGrpc.getTakeSnapshotMethod()),
-                    anyMember(MaintenanceGrpc.getReadSnapshotMethod()),
+                    read(MaintenanceGrpc.getTakeSnapshotMethod()),
+                    read(MaintenanceGrpc.getReadSnapshotMethod()),
                     anyMember(MaintenanceGrpc.getReleaseSnapshotMethod()),
-                    anyMember(DigestsGrpc.getCompareMethod()),
-                    anyMember(AuthGrpc.getSignInMethod()),
-                    anyMember(AuthGrpc.getStatusMethod()),
+                    read(DigestsGrpc.getCompareMethod()),
+                    read(AuthGrpc.getSignInMethod()),
+                    read(AuthGrpc.getStatusMethod()),
                     leader(AuthGrpc.getEnableMethod()),
                     leader(AuthGrpc.getDisableMethod()),
                     anyMember(AuthGrpc.getPublishKeyMethod()),
                     anyMember(AuthGrpc.getResetRootMethod()),
                     leader(UsersGrpc.getAddMethod()),
                     leader(UsersGrpc.getDeleteMethod()),
-                    anyMember(UsersGrpc.getListMethod()),
+                    read(UsersGrpc.getListMethod()),
                     leader(UsersGrpc.getSetPasswordMethod())
                             .requires((user, its) -> user.isRootOr(its.getName())),
                     leader(UsersGrpc.getSignOutMethod())
@@ -180,7 +182,7 @@ public final class MethodSpecs {
                     leader(UsersGrpc.getRevokeCertificateMethod()),
                     leader(RolesGrpc.getAddMethod()),
                     leader(RolesGrpc.getDeleteMethod()),
-                    anyMember(RolesGrpc.getListMethod()),
+                    read(RolesGrpc.getListMethod()),
                     leader(RolesGrpc.getGrantMethod()),
                     leader(RolesGrpc.getRevokeMethod()));
 
@@ -194,25 +196,35 @@ public final class MethodSpecs {
     @SuppressWarnings("unchecked") // Methods with the same name have the same types.
     public static <Q> MethodSpec<Q> of(MethodDescriptor<Q, ?> method) {
         String name = method.getFullMethodName();
-        if (name.startsWith("grpc.")) return MethodSpec.of(method);
+        if (name.startsWith("grpc.")) return read(method);
         var row = (MethodSpec<Q>) BY_NAME.get(name);
         if (row == null) throw new IllegalStateException(name + " has no row in MethodSpecs");
         return row;
     }
 
+    public static boolean isReadOnly(MethodDescriptor<?, ?> method) {
+        return of(method).is(Trait.READ_ONLY);
+    }
+
     private static Map<String, MethodSpec<?>> byName(MethodSpec<?>... rows) {
         return Stream.of(rows)
-                .collect(
-                        Collectors.toUnmodifiableMap(
-                                row -> row.method().getFullMethodName(), row -> row));
+                .collect(toUnmodifiableMap(row -> row.method().getFullMethodName(), row -> row));
     }
 
     private static <Q> MethodSpec<Q> anyMember(MethodDescriptor<Q, ?> method) {
         return MethodSpec.of(method);
     }
 
+    private static <Q> MethodSpec<Q> read(MethodDescriptor<Q, ?> method) {
+        return MethodSpec.of(method).with(Trait.READ_ONLY);
+    }
+
     private static <Q> MethodSpec<Q> leader(MethodDescriptor<Q, ?> method) {
-        return MethodSpec.of(method).atLeader();
+        return MethodSpec.of(method).with(Trait.AT_LEADER);
+    }
+
+    private static Target inGroup(String keyspace, RequestContext context) {
+        return Target.of(keyspace, context).neverRing();
     }
 
     /** A lease belongs to one group, so a write with a lease is not routed by its keyspace. */

@@ -62,7 +62,7 @@ public final class Router {
     }
 
     /** The handlers of services, by the full names of their methods. */
-    public static Map<String, ServerCallHandler<?, ?>> handlers(
+    private static Map<String, ServerCallHandler<?, ?>> handlers(
             List<ServerServiceDefinition> services) {
         Map<String, ServerCallHandler<?, ?>> handlers = new HashMap<>();
         for (ServerServiceDefinition service : services) {
@@ -152,43 +152,46 @@ public final class Router {
      */
     private Optional<String> lowest(Target target) {
         List<String> names = target.keyspaces();
+        if (names.isEmpty()) return Optional.empty();
         if (names.size() == 1) return Optional.of(names.getFirst());
-        Directory now = directory.get();
-        return names.stream()
-                .min(
-                        Comparator.comparing(
-                                name ->
-                                        now.named(name)
-                                                .map(KeyspaceLocation::group)
-                                                .orElse(GroupId.FIRST)));
+        return names.stream().min(Comparator.comparing(this::groupOf));
+    }
+
+    private GroupId groupOf(String keyspace) {
+        return directory.get().named(keyspace).map(KeyspaceLocation::group).orElse(GroupId.FIRST);
     }
 
     /** The forwarder for a client's call, if the call needs a leader and another member leads. */
     Optional<LeaderForwarder> forwarder(MethodSpec<?> spec, GroupId group, Metadata headers) {
-        if (!spec.needsLeader() || RedirectHeader.isIn(headers) || members.isForOther(headers))
-            return Optional.empty();
+        if (!spec.is(MethodSpec.Trait.AT_LEADER)
+                || RedirectHeader.isIn(headers)
+                || members.isForOther(headers)) return Optional.empty();
         return Optional.ofNullable(groups.get(group))
                 .flatMap(its -> its.calls().forwarder())
                 .filter(LeaderForwarder::hasOtherLeader);
     }
 
     /**
-     * Starts a client's call where it belongs: at the member that it names, at the leader, or here.
-     * Throws the call's status if none of them can take it.
+     * Forwards a client's call to the member that it names, or to the leader. Empty if this node is
+     * to serve it. Throws the call's status if the named member cannot take it.
      *
      * @param first the call's first request, if that has arrived
      */
-    <Q, A> ServerCall.Listener<Q> forwardOrServe(
+    <Q, A> Optional<ServerCall.Listener<Q>> forward(
             MethodSpec<Q> spec,
             GroupId group,
             ServerCall<Q, A> call,
             Metadata headers,
             Optional<Q> first) {
-        if (members.isForOther(headers)) return members.forward(call, headers, errors(group));
-        ServerCallHandler<Q, A> here = handler(group, call.getMethodDescriptor());
+        if (members.isForOther(headers))
+            return Optional.of(members.forward(call, headers, errors(group)));
         return forwarder(spec, group, headers)
-                .flatMap(leader -> first.flatMap(request -> leader.forward(call, request)))
-                .orElseGet(() -> here.startCall(call, headers));
+                .filter(
+                        _ ->
+                                hosted(group)
+                                        .handlers()
+                                        .containsKey(spec.method().getFullMethodName()))
+                .flatMap(leader -> first.flatMap(request -> leader.forward(call, request)));
     }
 
     /** This node's handler of a method in a group. Throws the call's status if there is none. */

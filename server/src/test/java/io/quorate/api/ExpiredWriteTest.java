@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -45,7 +46,10 @@ final class ExpiredWriteTest {
                         1, Optional::empty, _ -> false, () -> TimeUnit.MINUTES.toNanos(10));
         var dispatcher =
                 TestDispatcher.of(
-                        paused, access, this.new Service().bindService(), Optional.empty());
+                        paused,
+                        access,
+                        List.of(this.new Service().bindService()),
+                        Optional.empty());
         server =
                 NettyServerBuilder.forAddress(
                                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))

@@ -58,7 +58,7 @@ public final class TestDispatcher {
     public static Dispatcher of(
             HeaderChecks checks,
             AccessControl access,
-            ServerServiceDefinition service,
+            List<ServerServiceDefinition> services,
             Optional<LeaderForwarder> forwarder) {
         EventLoop loop = new EmbeddedChannel().eventLoop();
         var channels = new ForwardingChannels(loop, ByteBufAllocator.DEFAULT, TlsDialler.PLAIN);
@@ -70,7 +70,7 @@ public final class TestDispatcher {
                         new PeerDirectory(),
                         members,
                         List.of());
-        router.add(GroupId.FIRST, new Group(List.of(service), forwarder));
+        router.add(GroupId.FIRST, new Group(services, forwarder));
         return new Dispatcher(checks, access, router);
     }
 
@@ -87,7 +87,7 @@ public final class TestDispatcher {
                 ServerServiceDefinition.builder(method.getServiceName())
                         .addMethod(method, handler)
                         .build();
-        return of(checks, access, service, Optional.empty())
+        return of(checks, access, List.of(service), Optional.empty())
                 .handler(port, method)
                 .startCall(call, headers);
     }

@@ -7,7 +7,6 @@ import com.google.protobuf.Message;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
@@ -19,7 +18,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoop;
-import io.quorate.api.Router;
+import io.quorate.api.Dispatcher;
 import io.quorate.api.group.ViewReads;
 import io.quorate.auth.RightsSync;
 import io.quorate.call.EtcdError;
@@ -66,6 +65,19 @@ public final class EtcdApi {
 
     /** The methods for inspecting one member, which it serves even while turning clients away. */
     private static final Set<String> OF_OPERATORS = Set.of("Status", "Alarm", "MemberList");
+
+    private static final Set<String> READ_ONLY =
+            Set.of(
+                    "Range",
+                    "Status",
+                    "Leader",
+                    "LeaseTimeToLive",
+                    "LeaseLeases",
+                    "MemberList",
+                    "UserGet",
+                    "UserList",
+                    "RoleGet",
+                    "RoleList");
 
     private static final List<ServiceDescriptor> SERVICES =
             List.of(
@@ -119,22 +131,21 @@ public final class EtcdApi {
     private volatile Optional<EtcdNode> node = Optional.empty();
 
     /**
-     * @param own the services of Quorate's API, wrapped in authorization
      * @param version the version of etcd that members report
      */
     public EtcdApi(
             EventLoop loop,
             LocalNodeInfo self,
-            List<ServerServiceDefinition> own,
+            Dispatcher dispatcher,
             RightsSync sync,
             ResponseBudget responses,
             String version) {
-        Map<String, ServerCallHandler<?, ?>> byName = Router.handlers(own);
+
         newNode =
                 first ->
                         new EtcdNode(
                                 loop,
-                                byName,
+                                dispatcher,
                                 first,
                                 sync,
                                 new EtcdAvailability(loop, first, sync),
@@ -244,6 +255,11 @@ public final class EtcdApi {
                 EtcdAuth::revoke);
     }
 
+    /** Whether a method of etcd's API changes no data. */
+    public static boolean isReadOnly(MethodDescriptor<?, ?> method) {
+        return READ_ONLY.contains(method.getBareMethodName());
+    }
+
     /** A call's credential, in the form of an authorization header value. */
     public static Optional<String> authorization(Metadata headers) {
         return EtcdCall.authorization(headers);
@@ -291,16 +307,11 @@ public final class EtcdApi {
             ServerServiceDefinition.Builder service, MethodDescriptor<Q, A> method) {
         String instead = INSTEAD.get(method.getBareMethodName());
         ServerCallHandler<Q, A> refusal =
-                (call, _) -> refuse(call, unimplemented("use " + instead).getStatus());
+                (call, _) -> Responses.refuse(call, unimplemented("use " + instead));
         service.addMethod(
                 method,
                 (ServerCallHandler<Q, A>)
                         handlers.getOrDefault(method.getFullMethodName(), refusal));
-    }
-
-    private static <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, Status why) {
-        call.close(why, new Metadata());
-        return new ServerCall.Listener<>() {};
     }
 
     static StatusRuntimeException unimplemented(String advice) {
@@ -356,12 +367,12 @@ public final class EtcdApi {
                     if (node.isEmpty()
                             || (node.get().availability().turnsAway()
                                     && !OF_OPERATORS.contains(method.getBareMethodName())))
-                        return refuse(client, EtcdAvailability.TURNED_AWAY);
+                        return Responses.refuse(client, EtcdAvailability.turnedAway());
                     FirstGroup first = node.get().first();
                     if (EtcdCall.needsLeader(headers)
                             && !first.hasLeader()
                             && !waitsForElection(method, first))
-                        return refuse(client, EtcdError.NO_LEADER.status());
+                        return Responses.refuse(client, EtcdError.NO_LEADER.exception());
                     var call = new EtcdCall(node.get(), client, headers);
                     return new SimpleForwardingServerCallListener<>(
                             handler.apply(call, headers).startCall(client, headers)) {

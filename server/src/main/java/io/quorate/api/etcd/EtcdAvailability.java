@@ -3,6 +3,7 @@ package io.quorate.api.etcd;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.netty.channel.EventLoop;
 import io.quorate.auth.RightsSync;
 
@@ -15,10 +16,6 @@ import java.util.concurrent.TimeUnit;
  * once it is removed. Runs on the event loop.
  */
 final class EtcdAvailability {
-
-    /** The only error after which etcd's Go client retries a write, at its next endpoint. */
-    static final Status TURNED_AWAY =
-            Status.UNAVAILABLE.withDescription("there is no connection available");
 
     /** How long after its start a member without a leader lets calls wait for one. */
     private static final long STARTING_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -45,6 +42,13 @@ final class EtcdAvailability {
         this.loop = loop;
         this.first = first;
         this.sync = sync;
+    }
+
+    /** The only error after which etcd's Go client retries a write, at its next endpoint. */
+    static StatusRuntimeException turnedAway() {
+        return Status.UNAVAILABLE
+                .withDescription("there is no connection available")
+                .asRuntimeException();
     }
 
     /** Checks whether this member has caught up, and reschedules itself until it has. */
@@ -93,12 +97,12 @@ final class EtcdAvailability {
         return first.isRemoved().getAsBoolean() || isBehind();
     }
 
-    /** Completes when a call may read or write keys, or fails as {@link #TURNED_AWAY}. */
+    /** Completes when a call may read or write keys, or fails as {@link #turnedAway}. */
     CompletableFuture<Void> admit() {
         if (hasCaughtUp && !turnsAway()) return completedFuture(null);
         return settled.thenRun(
                 () -> {
-                    if (turnsAway()) throw TURNED_AWAY.asRuntimeException();
+                    if (turnsAway()) throw turnedAway();
                 });
     }
 }

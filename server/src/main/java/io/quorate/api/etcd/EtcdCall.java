@@ -12,8 +12,11 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import io.quorate.api.Dispatcher;
 import io.quorate.api.LocalCall;
+import io.quorate.api.MethodSpec;
 import io.quorate.api.MethodSpecs;
+import io.quorate.auth.AccessControl.Port;
 import io.quorate.call.ApiError;
 import io.quorate.call.EtcdError;
 import io.quorate.call.GrpcErrors;
@@ -51,8 +54,9 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * One call of an etcd client. It makes calls of Quorate's API on that client's behalf, and cancels
- * them when the client leaves. Runs on the event loop, where all its futures complete too.
+ * One call of an etcd client. On that client's behalf it makes calls of Quorate's API, in process
+ * through the {@link Dispatcher}, and cancels them when the client leaves. Runs on the event loop,
+ * where all its futures complete too.
  */
 final class EtcdCall {
 
@@ -156,7 +160,7 @@ final class EtcdCall {
             this.call = new LocalCall<>(node.loop(), its, connection, method, List.of(), this);
         }
 
-        /** Starts the call. The caller may be notified of its end before this returns. */
+        /** Starts the call at the dispatcher. The caller may learn its end before this returns. */
         void start(Q request) {
             if (hasEnded()) {
                 caller.ended(Optional.of(Status.CANCELLED.asRuntimeException()));
@@ -165,7 +169,8 @@ final class EtcdCall {
             var headers = new Metadata();
             authorization.ifPresent(secret -> headers.put(AuthorizationHeader.KEY, secret));
             open.add(this);
-            call.start(node.handler(call.getMethodDescriptor()), headers, List.of(request));
+            var dispatcher = node.dispatcher().handler(Port.CLIENTS, call.getMethodDescriptor());
+            call.start(dispatcher, headers, List.of(request));
         }
 
         void cancel() {
@@ -273,7 +278,7 @@ final class EtcdCall {
         }
 
         private boolean isIdempotent() {
-            return MethodSpecs.of(method).isRepeatable();
+            return MethodSpecs.of(method).is(MethodSpec.Trait.REPEATABLE);
         }
 
         private void timeOut() {
@@ -304,7 +309,7 @@ final class EtcdCall {
             ErrorDetail detail = GrpcErrors.detailOf(failure.get());
             boolean hasTime = mayRetry(waitsInItsPlace() ? System.nanoTime() : startNanos);
             if (!hasResponded && mayPass(detail) && node.first().isRemoved().getAsBoolean()) {
-                result.completeExceptionally(EtcdAvailability.TURNED_AWAY.asRuntimeException());
+                result.completeExceptionally(EtcdAvailability.turnedAway());
                 return;
             }
             if (hasResponded || !hasTime || !mayPass(detail)) {

@@ -2,25 +2,22 @@ package io.quorate.api.etcd;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.grpc.MethodDescriptor;
-import io.grpc.ServerCallHandler;
 import io.netty.channel.EventLoop;
+import io.quorate.api.Dispatcher;
 import io.quorate.auth.RightsSync;
 import io.quorate.call.memory.ResponseBudget;
 import io.quorate.etcd.Etcd;
 
-import java.util.Map;
 import java.util.UUID;
 
 /**
  * What all calls of etcd's API share at this node.
  *
- * @param own the handlers of Quorate's API, wrapped in authorization, by full method name
  * @param first group 1, which holds the default keyspace
  */
 record EtcdNode(
         EventLoop loop,
-        Map<String, ServerCallHandler<?, ?>> own,
+        Dispatcher dispatcher,
         EtcdApi.FirstGroup first,
         RightsSync sync,
         EtcdAvailability availability,
@@ -51,10 +48,5 @@ record EtcdNode(
                 .setRevision(Math.max(1, revision))
                 .setRaftTerm(first.engine().round())
                 .build();
-    }
-
-    @SuppressWarnings("unchecked") // Methods with the same name have the same types.
-    <Q, A> ServerCallHandler<Q, A> handler(MethodDescriptor<Q, A> method) {
-        return (ServerCallHandler<Q, A>) own.get(method.getFullMethodName());
     }
 }

@@ -1,6 +1,7 @@
 package io.quorate.api.grpc;
 
 import io.grpc.Server;
+import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerStreamTracer;
@@ -107,8 +108,6 @@ public final class GrpcServers {
     /** How often calls that wait for the response budget are checked. */
     private static final long BUDGET_RETRY_MILLIS = 2;
 
-    private static final long HANDSHAKE_SECONDS_MAX = 10;
-
     /** Both versions of gRPC reflection, because many tools still ask only for v1alpha. */
     @SuppressWarnings("deprecation")
     private static final List<ServerServiceDefinition> REFLECTION =
@@ -176,29 +175,33 @@ public final class GrpcServers {
         var tracing = new CallTracerFactory(context.calls());
         channels = new ForwardingChannels(loop, memory.buffers(), tls.toPeers());
         peerService = new PeerService(links, mailboxes);
-        var memoryLimiter = new MemoryLimiter(memory, new GrpcErrors(links.directory()));
+        var errors = new GrpcErrors(links.directory());
+        var memoryLimiter = new MemoryLimiter(memory, errors, MethodSpecs::isReadOnly);
         List<ConnectionTracker> ports = List.of(clientConnections, peerConnections);
         var streams = new RequestStreams(ports);
         List<ServerServiceDefinition> ofNode = new ArrayList<>(REFLECTION);
         ofNode.add(health.getHealthService().bindService());
         groups = newRouter(ofNode);
-        var dispatcher = new Dispatcher(newHeaderChecks(), access, groups);
-        List<ServerServiceDefinition> own =
-                MethodSpecs.SERVICES.stream()
-                        .map(service -> dispatcher.bind(AccessControl.Port.CLIENTS, service))
-                        .toList();
-        etcd = new EtcdApi(loop, links.self(), own, access.sync(), memory.responses(), etcdVersion);
+        var dispatcher = new Dispatcher(newHeaderChecks(errors), access, groups);
+        etcd =
+                new EtcdApi(
+                        loop,
+                        links.self(),
+                        dispatcher,
+                        access.sync(),
+                        memory.responses(),
+                        etcdVersion);
 
-        List<ServerServiceDefinition> clientServices = new ArrayList<>(own);
-        ofNode.forEach(
-                its ->
-                        clientServices.add(
-                                dispatcher.bind(
-                                        AccessControl.Port.CLIENTS, its.getServiceDescriptor())));
-        var ofOwnApi = limiterOfOwnApi(access);
-        clientServices.replaceAll(
-                service -> ServerInterceptors.interceptForward(service, ofOwnApi, memoryLimiter));
-        clientServices.addAll(etcd.services(List.of(limiterOfEtcdApi(access), memoryLimiter)));
+        List<ServiceDescriptor> own = new ArrayList<>(MethodSpecs.SERVICES);
+        ofNode.forEach(service -> own.add(service.getServiceDescriptor()));
+        List<ServerInterceptor> limiters = List.of(limiterOfOwnApi(access), memoryLimiter);
+        List<ServerServiceDefinition> clientServices = new ArrayList<>();
+        for (ServiceDescriptor service : own) {
+            var bound = dispatcher.bind(AccessControl.Port.CLIENTS, service);
+            clientServices.add(ServerInterceptors.interceptForward(bound, limiters));
+        }
+        var etcdMemoryLimiter = new MemoryLimiter(memory, errors, EtcdApi::isReadOnly);
+        clientServices.addAll(etcd.services(List.of(limiterOfEtcdApi(access), etcdMemoryLimiter)));
         clientServices.replaceAll(RequestMarshaller::useIn);
         ServerStreamTracer.Factory metering = CallMeter.factory(memory, loop);
         localClient = new LocalClient(loop, clientServices, List.of(tracing, metering));
@@ -268,8 +271,7 @@ public final class GrpcServers {
                 nodeServices);
     }
 
-    private HeaderChecks newHeaderChecks() {
-        var errors = new GrpcErrors(context.links().directory());
+    private HeaderChecks newHeaderChecks(GrpcErrors errors) {
         return new HeaderChecks(
                 context.links().self().clusterId(),
                 () ->
@@ -342,7 +344,7 @@ public final class GrpcServers {
                 .directExecutor()
                 .withChildOption(ChannelOption.ALLOCATOR, memory.buffers())
                 .maxInboundMetadataSize(METADATA_BYTES_MAX)
-                .handshakeTimeout(HANDSHAKE_SECONDS_MAX, TimeUnit.SECONDS);
+                .handshakeTimeout(HttpGateway.HANDSHAKE_SECONDS_MAX, TimeUnit.SECONDS);
     }
 
     /**

@@ -46,8 +46,8 @@ public final class HttpGateway {
     private static final int HEADER_BYTES_MAX = 16 << 10;
     private static final int KEEP_ALIVE_PROBES = 4;
 
-    /** How long a new connection may take to show its protocol. */
-    private static final long HANDSHAKE_SECONDS_MAX = 10;
+    /** How long a new connection may take to show its protocol, and then to begin HTTP/2. */
+    public static final long HANDSHAKE_SECONDS_MAX = 10;
 
     private static final String TOO_MANY =
             """

@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
@@ -20,7 +21,7 @@ import io.quorate.v1.OperationOutcome;
 import io.quorate.v1.ResponseHeader;
 
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Sheds load under overload. If memory is short, it refuses a request before anything handles it,
@@ -33,39 +34,16 @@ public final class MemoryLimiter implements ServerInterceptor {
     private static final Failure TOO_MANY_CALLS = new Failure.Overloaded("calls");
     public static final Failure TOO_MANY_RESPONSES = new Failure.Overloaded("bytes of answers");
 
-    /**
-     * The methods of either API that change no data. A call of any other method is reported as done
-     * if its response is dropped, because its client would otherwise repeat a write.
-     */
-    private static final Set<String> READS =
-            Set.of(
-                    "Get",
-                    "Range",
-                    "List",
-                    "Describe",
-                    "Status",
-                    "TimeToLive",
-                    "Leader",
-                    "Compare",
-                    "Check",
-                    "CheckChange",
-                    "CheckStop",
-                    "Repair",
-                    "SignIn",
-                    "TakeSnapshot",
-                    "ReadSnapshot",
-                    "LeaseTimeToLive",
-                    "LeaseLeases",
-                    "MemberList",
-                    "UserGet",
-                    "UserList",
-                    "RoleGet",
-                    "RoleList");
-
     private final CallMemory memory;
     private final GrpcErrors failures;
+    private final Predicate<MethodDescriptor<?, ?>> isReadOnly;
 
-    public MemoryLimiter(CallMemory memory, GrpcErrors failures) {
+    /**
+     * @param isReadOnly whether a method changes no data
+     */
+    public MemoryLimiter(
+            CallMemory memory, GrpcErrors failures, Predicate<MethodDescriptor<?, ?>> isReadOnly) {
+        this.isReadOnly = isReadOnly;
         this.memory = memory;
         this.failures = failures;
     }
@@ -151,7 +129,7 @@ public final class MemoryLimiter implements ServerInterceptor {
             } else if (response instanceof Message message
                     && !memory.responses().hasCapacityFor(message)) {
                 end(
-                        READS.contains(getMethodDescriptor().getBareMethodName())
+                        isReadOnly.test(getMethodDescriptor())
                                 ? failures.of(TOO_MANY_RESPONSES)
                                 : responseDropped(receipt(message)));
             } else {

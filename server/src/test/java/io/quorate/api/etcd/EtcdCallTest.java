@@ -7,11 +7,13 @@ import com.google.protobuf.ByteString;
 
 import io.grpc.Attributes;
 import io.grpc.Context;
-import io.grpc.ServerCallHandler;
+import io.grpc.Grpc;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.quorate.api.TestDispatcher;
 import io.quorate.api.group.ServiceFixture;
 import io.quorate.auth.RightsSync;
 import io.quorate.call.GrpcErrors;
@@ -24,20 +26,19 @@ import io.quorate.transport.Responses;
 import io.quorate.v1.ErrorReason;
 import io.quorate.v1.Fence;
 import io.quorate.v1.KvGrpc;
-import io.quorate.v1.LockRequest;
 import io.quorate.v1.LockResponse;
 import io.quorate.v1.LocksGrpc;
 import io.quorate.v1.RangeContent;
 import io.quorate.v1.RangeRequest;
 import io.quorate.v1.RangeResponse;
 import io.quorate.v1.ResponseHeader;
-import io.quorate.v1.UnlockRequest;
 
 import org.junit.jupiter.api.Test;
 
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -52,13 +53,19 @@ final class EtcdCallTest {
     private static final EtcdLock.LockRequest LOCK =
             EtcdLock.LockRequest.newBuilder().setLease(1).build();
 
+    private static final Attributes CONNECTION =
+            Attributes.newBuilder()
+                    .set(
+                            Grpc.TRANSPORT_ATTR_REMOTE_ADDR,
+                            new InetSocketAddress(InetAddress.getLoopbackAddress(), 1))
+                    .build();
+
     private final EmbeddedChannel loop = new EmbeddedChannel();
     private final ServiceFixture follower = new ServiceFixture();
     private final List<Fence> unlocked = new ArrayList<>();
     private boolean isFenced;
     private int counts;
-    private final EtcdCall call =
-            new EtcdCall(node(), Attributes.EMPTY, Optional.empty(), Context.ROOT);
+    private final EtcdCall call = new EtcdCall(node(), CONNECTION, Optional.empty(), Context.ROOT);
 
     private EtcdNode node() {
         var engine =
@@ -84,7 +91,11 @@ final class EtcdCallTest {
                         loop.eventLoop(), follower.turns::post, System::nanoTime, Optional.empty());
         return new EtcdNode(
                 loop.eventLoop(),
-                leader(),
+                TestDispatcher.of(
+                        TestDispatcher.NOT_PAUSED,
+                        TestDispatcher.withoutUsers(),
+                        leader(),
+                        Optional.empty()),
                 first,
                 sync,
                 new EtcdAvailability(loop.eventLoop(), first, sync),
@@ -95,17 +106,23 @@ final class EtcdCallTest {
     }
 
     /** It grants each lock at once. A compaction passes the first count of a range. */
-    private Map<String, ServerCallHandler<?, ?>> leader() {
+    private List<ServerServiceDefinition> leader() {
         var held = LockResponse.newBuilder().setHeader(WRITE).setFence(PLACE).setHeld(true).build();
-        return Map.of(
-                LocksGrpc.getLockMethod().getFullMethodName(),
-                ServerCalls.<LockRequest, LockResponse>asyncUnaryCall(
-                        (_, to) -> Responses.send(to, held)),
-                LocksGrpc.getUnlockMethod().getFullMethodName(),
-                ServerCalls.<UnlockRequest, Void>asyncUnaryCall(
-                        (request, _) -> unlocked.add(request.getFence())),
-                KvGrpc.getRangeMethod().getFullMethodName(),
-                ServerCalls.asyncServerStreamingCall(this::range));
+        var locks =
+                ServerServiceDefinition.builder(LocksGrpc.SERVICE_NAME)
+                        .addMethod(
+                                LocksGrpc.getLockMethod(),
+                                ServerCalls.asyncUnaryCall((_, to) -> Responses.send(to, held)))
+                        .addMethod(
+                                LocksGrpc.getUnlockMethod(),
+                                ServerCalls.asyncUnaryCall(
+                                        (request, _) -> unlocked.add(request.getFence())));
+        var kv =
+                ServerServiceDefinition.builder(KvGrpc.SERVICE_NAME)
+                        .addMethod(
+                                KvGrpc.getRangeMethod(),
+                                ServerCalls.asyncServerStreamingCall(this::range));
+        return List.of(locks.build(), kv.build());
     }
 
     private void range(RangeRequest request, StreamObserver<RangeResponse> to) {

@@ -12,6 +12,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.quorate.adapter.tls.TlsDialler;
+import io.quorate.api.MethodSpecs;
 import io.quorate.api.TestDispatcher;
 import io.quorate.auth.AccessControl;
 import io.quorate.call.GrpcErrors;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.BlockingQueue;
@@ -79,7 +81,7 @@ final class LeaderForwarderTest {
                 TestDispatcher.of(
                         TestDispatcher.NOT_PAUSED,
                         access,
-                        new KvGrpc.KvImplBase() {}.bindService(),
+                        List.of(new KvGrpc.KvImplBase() {}.bindService()),
                         Optional.of(forwarding));
         follower =
                 onLoopback()
@@ -89,7 +91,7 @@ final class LeaderForwarderTest {
                         .directExecutor()
                         .maxInboundMessageSize(MESSAGE_BYTES_MAX)
                         .addStreamTracerFactory(CallMeter.factory(memory, loop.loop))
-                        .intercept(new MemoryLimiter(memory, failures))
+                        .intercept(new MemoryLimiter(memory, failures, MethodSpecs::isReadOnly))
                         .addService(
                                 dispatcher.bind(
                                         AccessControl.Port.CLIENTS, KvGrpc.getServiceDescriptor()))

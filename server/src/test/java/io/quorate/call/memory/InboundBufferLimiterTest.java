@@ -9,6 +9,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.quorate.api.MethodSpecs;
 import io.quorate.call.GrpcErrors;
 import io.quorate.peer.PeerDirectory;
 import io.quorate.transport.ConnectionTracker;
@@ -63,7 +64,9 @@ final class InboundBufferLimiterTest {
                                 its.flowControlWindow(64 << 20)
                                         .addStreamTracerFactory(
                                                 CallMeter.factory(memory, loop.loop))
-                                        .intercept(new MemoryLimiter(memory, failures))
+                                        .intercept(
+                                                new MemoryLimiter(
+                                                        memory, failures, MethodSpecs::isReadOnly))
                                         .intercept(streams)
                                         .addService(new Busy()));
         channel = server.dial();

@@ -10,6 +10,7 @@ import com.google.protobuf.UnknownFieldSet;
 import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.Status;
@@ -17,6 +18,8 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
+import io.quorate.api.MethodSpecs;
+import io.quorate.api.etcd.EtcdApi;
 import io.quorate.call.GrpcErrors;
 import io.quorate.peer.PeerDirectory;
 import io.quorate.transport.RecordingServerCall;
@@ -72,7 +75,11 @@ final class MemoryLimiterTest {
                                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                         .directExecutor()
                         .addStreamTracerFactory(CallMeter.factory(memory, Runnable::run))
-                        .intercept(new MemoryLimiter(memory, new GrpcErrors(new PeerDirectory())))
+                        .intercept(
+                                new MemoryLimiter(
+                                        memory,
+                                        new GrpcErrors(new PeerDirectory()),
+                                        MemoryLimiterTest::isReadOnly))
                         .addService(new Keeper())
                         .addService(new LargeResponses())
                         .addService(RequestMarshaller.useIn(new Locker().bindService()))
@@ -171,7 +178,8 @@ final class MemoryLimiterTest {
     @Test
     void aUnaryAnswerLeavesOnlyWithTheEndOfItsCall() {
         var call = new RecordingServerCall();
-        new MemoryLimiter(memory, new GrpcErrors(new PeerDirectory()))
+        new MemoryLimiter(
+                        memory, new GrpcErrors(new PeerDirectory()), MemoryLimiterTest::isReadOnly)
                 .interceptCall(
                         call,
                         NONE,
@@ -193,7 +201,10 @@ final class MemoryLimiterTest {
         var requests =
                 context.call(
                         () ->
-                                new MemoryLimiter(memory, new GrpcErrors(new PeerDirectory()))
+                                new MemoryLimiter(
+                                                memory,
+                                                new GrpcErrors(new PeerDirectory()),
+                                                MemoryLimiterTest::isReadOnly)
                                         .interceptCall(call, NONE, MemoryLimiterTest::refuse));
         tracer.inboundWireSize(2 * BYTES_MAX);
         requests.onHalfClose();
@@ -284,5 +295,11 @@ final class MemoryLimiterTest {
                 .setLease(lease)
                 .setUnknownFields(UnknownFieldSet.newBuilder().addField(99, later.build()).build())
                 .build();
+    }
+
+    private static boolean isReadOnly(MethodDescriptor<?, ?> method) {
+        return method.getFullMethodName().startsWith("quorate.")
+                ? MethodSpecs.isReadOnly(method)
+                : EtcdApi.isReadOnly(method);
     }
 }
