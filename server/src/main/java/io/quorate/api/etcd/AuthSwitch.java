@@ -48,15 +48,12 @@ final class AuthSwitch {
      * requested account change would fail anyway. Completes when that change can be attempted.
      */
     static CompletableFuture<Void> prepare(EtcdCall call, Predicate<Accounts> canSucceed) {
-        return call.caughtUp()
-                .thenCompose(
-                        _ ->
-                                accounts(call).isEnabled() || !canSucceed.test(accounts(call))
-                                        ? completedFuture(null)
-                                        : open(call));
+        return call.caughtUp().thenCompose(_ -> open(call, canSucceed));
     }
 
-    private static CompletableFuture<Void> open(EtcdCall call) {
+    private static CompletableFuture<Void> open(EtcdCall call, Predicate<Accounts> canSucceed) {
+        if (accounts(call).isEnabled() || !canSucceed.test(accounts(call)))
+            return completedFuture(null);
         var request = EnableAuthRequest.newBuilder().setOpen(true).build();
         var opened =
                 EtcdErrors.replace(
@@ -75,6 +72,7 @@ final class AuthSwitch {
                         .setPassword(request.getPassword())
                         .setSliding(true)
                         .build();
+        var response = Etcd.AuthenticateResponse.newBuilder();
         CompletableFuture<Void> current = isOpen(call) ? call.caughtUp() : completedFuture(null);
         return current.thenCompose(
                         _ -> {
@@ -82,10 +80,9 @@ final class AuthSwitch {
                             return call.ask(AuthGrpc.getSignInMethod(), signIn);
                         })
                 .thenApply(
-                        signedIn ->
-                                Etcd.AuthenticateResponse.newBuilder()
-                                        .setHeader(call.node().header())
-                                        .setToken(signedIn.getToken())
+                        done ->
+                                response.setHeader(call.header())
+                                        .setToken(done.getToken())
                                         .build());
     }
 
@@ -94,7 +91,7 @@ final class AuthSwitch {
                 .thenApply(
                         status ->
                                 Etcd.AuthStatusResponse.newBuilder()
-                                        .setHeader(call.node().header())
+                                        .setHeader(call.header())
                                         .setEnabled(status.getEnabled() && !isOpen(call))
                                         .build());
     }
@@ -131,7 +128,7 @@ final class AuthSwitch {
      */
     private static CompletableFuture<Etcd.HeaderResponse> revokeAll(
             EtcdCall call, List<String> roles) {
-        var revoked = completedFuture(EtcdApi.response(call.node().header()));
+        var revoked = completedFuture(call.acknowledge());
         var rootLast = Comparator.<String, Boolean>comparing(AccountEditor.ROOT_ROLE::equals);
         for (String role : roles.stream().sorted(rootLast).toList())
             revoked = revoked.thenCompose(_ -> EtcdAuth.revokeRole(call, User.ANONYMOUS, role));
@@ -139,13 +136,9 @@ final class AuthSwitch {
     }
 
     static CompletableFuture<Etcd.HeaderResponse> disable(EtcdCall call) {
-        return EtcdErrors.recover(
-                        call.ask(
-                                        AuthGrpc.getDisableMethod(),
-                                        DisableAuthRequest.getDefaultInstance())
-                                .thenCompose(done -> call.applied(done.getHeader())),
-                        ErrorReason.USERS_OFF,
-                        call.node()::header)
-                .thenApply(EtcdApi::response);
+        var disabled =
+                call.ask(AuthGrpc.getDisableMethod(), DisableAuthRequest.getDefaultInstance())
+                        .thenCompose(done -> call.acknowledge(done.getHeader()));
+        return EtcdErrors.recover(disabled, ErrorReason.USERS_OFF, call::acknowledge);
     }
 }

@@ -7,6 +7,7 @@ import com.google.protobuf.Message;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
@@ -29,7 +30,6 @@ import io.quorate.core.state.KeyValueMachine;
 import io.quorate.etcd.AuthGrpc;
 import io.quorate.etcd.ClusterGrpc;
 import io.quorate.etcd.ElectionGrpc;
-import io.quorate.etcd.Etcd;
 import io.quorate.etcd.KVGrpc;
 import io.quorate.etcd.LeaseGrpc;
 import io.quorate.etcd.LockGrpc;
@@ -58,7 +58,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The services of etcd's v3 API. Runs on the event loop. */
+/**
+ * The table of the methods of etcd's v3 API, and the class that serves each. Runs on the event
+ * loop.
+ */
 public final class EtcdApi {
 
     private static final Logger LOG = LoggerFactory.getLogger(EtcdApi.class);
@@ -350,46 +353,52 @@ public final class EtcdApi {
                 method,
                 (call, _) ->
                         ServerCalls.asyncUnaryCall(
-                                (request, responses) ->
-                                        whenDone(
-                                                call,
-                                                completedFuture(request)
-                                                        .thenCompose(its -> serve.apply(call, its)),
-                                                responses,
-                                                response -> call.respond(responses, response))));
+                                (request, responses) -> {
+                                    var result =
+                                            completedFuture(request)
+                                                    .thenCompose(its -> serve.apply(call, its));
+                                    whenDone(
+                                            call,
+                                            result,
+                                            responses,
+                                            its -> call.respond(responses, its));
+                                }));
     }
 
     private <Q, A> void add(
             MethodDescriptor<Q, A> method,
             BiFunction<EtcdCall, Metadata, ServerCallHandler<Q, A>> handler) {
-        ServerCallHandler<Q, A> start =
-                (client, headers) -> {
-                    if (node.isEmpty()
-                            || (node.get().availability().turnsAway()
-                                    && !OF_OPERATORS.contains(method.getBareMethodName())))
-                        return Responses.refuse(client, EtcdAvailability.turnedAway());
-                    FirstGroup first = node.get().first();
-                    if (EtcdCall.needsLeader(headers)
-                            && !first.hasLeader()
-                            && !waitsForElection(method, first))
-                        return Responses.refuse(client, EtcdError.NO_LEADER.exception());
-                    var call = new EtcdCall(node.get(), client, headers);
-                    return new SimpleForwardingServerCallListener<>(
-                            handler.apply(call, headers).startCall(client, headers)) {
-                        @Override
-                        public void onCancel() {
-                            call.end();
-                            super.onCancel();
-                        }
-
-                        @Override
-                        public void onComplete() {
-                            call.end();
-                            super.onComplete();
-                        }
-                    };
-                };
+        ServerCallHandler<Q, A> start = (client, headers) -> start(client, headers, handler);
         handlers.put(method.getFullMethodName(), start);
+    }
+
+    private <Q, A> ServerCall.Listener<Q> start(
+            ServerCall<Q, A> client,
+            Metadata headers,
+            BiFunction<EtcdCall, Metadata, ServerCallHandler<Q, A>> handler) {
+        MethodDescriptor<Q, A> method = client.getMethodDescriptor();
+        if (node.isEmpty()
+                || (node.get().availability().turnsAway()
+                        && !OF_OPERATORS.contains(method.getBareMethodName())))
+            return Responses.refuse(client, EtcdAvailability.turnedAway());
+        FirstGroup first = node.get().first();
+        if (EtcdCall.needsLeader(headers) && !first.hasLeader() && !waitsForElection(method, first))
+            return Responses.refuse(client, EtcdError.NO_LEADER.exception());
+        var call = new EtcdCall(node.get(), client, headers);
+        var listener = handler.apply(call, headers).startCall(client, headers);
+        return new SimpleForwardingServerCallListener<>(listener) {
+            @Override
+            public void onCancel() {
+                call.end();
+                super.onCancel();
+            }
+
+            @Override
+            public void onComplete() {
+                call.end();
+                super.onComplete();
+            }
+        };
     }
 
     /** Sets an empty cancel handler, so that gRPC drops a late response instead of throwing. */
@@ -430,9 +439,5 @@ public final class EtcdApi {
         if (call.hasEnded()) return;
         call.end();
         Responses.fail(responses, why);
-    }
-
-    static Etcd.HeaderResponse response(Etcd.ResponseHeader header) {
-        return Etcd.HeaderResponse.newBuilder().setHeader(header).build();
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.api.etcd;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.function.Predicate.not;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 
 import io.grpc.MethodDescriptor;
@@ -65,11 +66,8 @@ final class EtcdAuth {
 
     static CompletableFuture<Etcd.HeaderResponse> deleteUser(
             EtcdCall call, Etcd.NameRequest request) {
-        return change(
-                call,
-                UsersGrpc.getDeleteMethod(),
-                UserRequest.newBuilder().setName(request.getName()).build(),
-                EtcdError.USER_NOT_FOUND);
+        var user = UserRequest.newBuilder().setName(request.getName()).build();
+        return change(call, UsersGrpc.getDeleteMethod(), user, EtcdError.USER_NOT_FOUND);
     }
 
     static CompletableFuture<Etcd.HeaderResponse> setPassword(
@@ -86,40 +84,31 @@ final class EtcdAuth {
             EtcdCall call, Etcd.UserGrantRoleRequest request) {
         var grant =
                 UserRoleRequest.newBuilder().setName(request.getUser()).setRole(request.getRole());
+        var method = UsersGrpc.getGrantRoleMethod();
         return user(call, request.getUser())
-                .thenCompose(
-                        _ ->
-                                change(
-                                        call,
-                                        UsersGrpc.getGrantRoleMethod(),
-                                        grant.build(),
-                                        EtcdError.ROLE_NOT_FOUND));
+                .thenCompose(_ -> change(call, method, grant.build(), EtcdError.ROLE_NOT_FOUND));
     }
 
     static CompletableFuture<Etcd.HeaderResponse> revokeRole(
             EtcdCall call, String user, String role) {
         var revoke = UserRoleRequest.newBuilder().setName(user).setRole(role);
+        var method = UsersGrpc.getRevokeRoleMethod();
         return user(call, user)
                 .thenCompose(
                         found -> {
                             if (!found.getRolesList().contains(role))
                                 throw EtcdError.ROLE_NOT_GRANTED.exception();
-                            return change(
-                                    call,
-                                    UsersGrpc.getRevokeRoleMethod(),
-                                    revoke.build(),
-                                    EtcdError.ROLE_NOT_GRANTED);
+                            return change(call, method, revoke.build(), EtcdError.ROLE_NOT_GRANTED);
                         });
     }
 
     static CompletableFuture<Etcd.RolesResponse> getUser(EtcdCall call, Etcd.NameRequest request) {
         return user(call, request.getName())
-                .thenApply(
-                        user ->
-                                Etcd.RolesResponse.newBuilder()
-                                        .setHeader(call.node().header())
-                                        .addAllRoles(user.getRolesList())
-                                        .build());
+                .thenApply(user -> rolesResponse(call, user.getRolesList()));
+    }
+
+    private static Etcd.RolesResponse rolesResponse(EtcdCall call, List<String> roles) {
+        return Etcd.RolesResponse.newBuilder().setHeader(call.header()).addAllRoles(roles).build();
     }
 
     static CompletableFuture<Etcd.UsersResponse> listUsers(EtcdCall call) {
@@ -129,7 +118,7 @@ final class EtcdAuth {
                 .thenApply(
                         names ->
                                 Etcd.UsersResponse.newBuilder()
-                                        .setHeader(call.node().header())
+                                        .setHeader(call.header())
                                         .addAllUsers(names.toList())
                                         .build());
     }
@@ -138,22 +127,14 @@ final class EtcdAuth {
         return roles(call)
                 .thenApply(roles -> roles.stream().map(RoleDescription::getName))
                 .thenApply(names -> names.filter(not(AccountEditor.UNRESTRICTED_ROLE::equals)))
-                .thenApply(
-                        names ->
-                                Etcd.RolesResponse.newBuilder()
-                                        .setHeader(call.node().header())
-                                        .addAllRoles(names.toList())
-                                        .build());
+                .thenApply(names -> rolesResponse(call, names.toList()));
     }
 
     static CompletableFuture<Etcd.HeaderResponse> addRole(EtcdCall call, Etcd.NameRequest request) {
         if (request.getName().equals(AccountEditor.ROOT_ROLE) && AuthSwitch.isOpen(call))
             return unchanged(call);
-        return change(
-                call,
-                RolesGrpc.getAddMethod(),
-                RoleRequest.newBuilder().setName(request.getName()).build(),
-                EtcdError.ROLE_EXISTS);
+        var role = RoleRequest.newBuilder().setName(request.getName()).build();
+        return change(call, RolesGrpc.getAddMethod(), role, EtcdError.ROLE_EXISTS);
     }
 
     /**
@@ -172,11 +153,8 @@ final class EtcdAuth {
             }
             return revoked;
         }
-        return change(
-                call,
-                RolesGrpc.getDeleteMethod(),
-                RoleRequest.newBuilder().setName(request.getRole()).build(),
-                EtcdError.ROLE_NOT_FOUND);
+        var role = RoleRequest.newBuilder().setName(request.getRole()).build();
+        return change(call, RolesGrpc.getDeleteMethod(), role, EtcdError.ROLE_NOT_FOUND);
     }
 
     static CompletableFuture<Etcd.PermissionsResponse> getRole(
@@ -185,7 +163,7 @@ final class EtcdAuth {
                 .thenApply(
                         grants ->
                                 Etcd.PermissionsResponse.newBuilder()
-                                        .setHeader(call.node().header())
+                                        .setHeader(call.header())
                                         .addAllPerm(Permissions.toEtcd(grants))
                                         .build());
     }
@@ -198,51 +176,32 @@ final class EtcdAuth {
     /** Grants a permission, replacing the one that the role has for the same keys. */
     static CompletableFuture<Etcd.HeaderResponse> grant(
             EtcdCall call, Etcd.RoleGrantPermissionRequest request) {
-        Etcd.Permission permission = request.getPerm();
-        List<RoleGrant> wanted = Permissions.toGrants(permission);
-        if (request.getName().equals(AccountEditor.ROOT_ROLE)) return ofRoleRoot(call);
+        List<RoleGrant> wanted = Permissions.toGrants(request.getPerm());
+        String role = request.getName();
+        if (role.equals(AccountEditor.ROOT_ROLE)) return ofRoleRoot(call);
+        return grants(call, role, request.getPerm().getKey(), request.getPerm().getRangeEnd())
+                .thenCompose(held -> replace(call, role, held, wanted));
+    }
+
+    private static CompletableFuture<Etcd.HeaderResponse> replace(
+            EtcdCall call, String role, List<RoleGrant> held, List<RoleGrant> wanted) {
         List<Right> rights = wanted.stream().map(RoleGrant::getRight).toList();
-        return grants(call, request.getName())
-                .thenCompose(
-                        held -> {
-                            List<RoleGrant> surplus =
-                                    Permissions.onKeys(
-                                                    held,
-                                                    permission.getKey(),
-                                                    permission.getRangeEnd())
-                                            .stream()
-                                            .filter(grant -> !rights.contains(grant.getRight()))
-                                            .toList();
-                            var granted =
-                                    change(
-                                            call,
-                                            RolesGrpc.getGrantMethod(),
-                                            request.getName(),
-                                            wanted);
-                            return surplus.isEmpty()
-                                    ? granted
-                                    : granted.thenCompose(
-                                            _ ->
-                                                    change(
-                                                            call,
-                                                            RolesGrpc.getRevokeMethod(),
-                                                            request.getName(),
-                                                            surplus));
-                        });
+        List<RoleGrant> surplus =
+                held.stream().filter(grant -> !rights.contains(grant.getRight())).toList();
+        var granted = change(call, RolesGrpc.getGrantMethod(), role, wanted);
+        if (surplus.isEmpty()) return granted;
+        return granted.thenCompose(_ -> change(call, RolesGrpc.getRevokeMethod(), role, surplus));
     }
 
     static CompletableFuture<Etcd.HeaderResponse> revoke(
             EtcdCall call, Etcd.RoleRevokePermissionRequest request) {
-        if (request.getRole().equals(AccountEditor.ROOT_ROLE)) return ofRoleRoot(call);
-        return grants(call, request.getRole())
+        String role = request.getRole();
+        if (role.equals(AccountEditor.ROOT_ROLE)) return ofRoleRoot(call);
+        return grants(call, role, request.getKey(), request.getRangeEnd())
                 .thenCompose(
                         held -> {
-                            List<RoleGrant> named =
-                                    Permissions.onKeys(
-                                            held, request.getKey(), request.getRangeEnd());
-                            if (named.isEmpty()) throw EtcdError.PERMISSION_NOT_GRANTED.exception();
-                            return change(
-                                    call, RolesGrpc.getRevokeMethod(), request.getRole(), named);
+                            if (held.isEmpty()) throw EtcdError.PERMISSION_NOT_GRANTED.exception();
+                            return change(call, RolesGrpc.getRevokeMethod(), role, held);
                         });
     }
 
@@ -264,28 +223,26 @@ final class EtcdAuth {
     }
 
     private static CompletableFuture<Etcd.HeaderResponse> unchanged(EtcdCall call) {
-        return completedFuture(EtcdApi.response(call.node().header()));
+        return completedFuture(call.acknowledge());
     }
 
     static CompletableFuture<UserDescription> user(EtcdCall call, String name) {
         return users(call)
-                .thenApply(
-                        users ->
-                                users.stream()
-                                        .filter(its -> its.getName().equals(name))
-                                        .findAny()
-                                        .orElseThrow(EtcdError.USER_NOT_FOUND::exception));
+                .thenApply(all -> all.stream().filter(its -> its.getName().equals(name)).findAny())
+                .thenApply(found -> found.orElseThrow(EtcdError.USER_NOT_FOUND::exception));
     }
 
     private static CompletableFuture<List<RoleGrant>> grants(EtcdCall call, String role) {
         return roles(call)
-                .thenApply(
-                        roles ->
-                                roles.stream()
-                                        .filter(its -> its.getName().equals(role))
-                                        .findAny()
-                                        .orElseThrow(EtcdError.ROLE_NOT_FOUND::exception)
-                                        .getGrantsList());
+                .thenApply(all -> all.stream().filter(its -> its.getName().equals(role)).findAny())
+                .thenApply(found -> found.orElseThrow(EtcdError.ROLE_NOT_FOUND::exception))
+                .thenApply(RoleDescription::getGrantsList);
+    }
+
+    /** A role's grants for exactly these keys. */
+    private static CompletableFuture<List<RoleGrant>> grants(
+            EtcdCall call, String role, ByteString key, ByteString end) {
+        return grants(call, role).thenApply(all -> Permissions.onKeys(all, key, end));
     }
 
     private static CompletableFuture<Etcd.HeaderResponse> change(
@@ -293,11 +250,8 @@ final class EtcdAuth {
             MethodDescriptor<RoleGrantRequest, AccountsResponse> method,
             String role,
             List<RoleGrant> grants) {
-        return change(
-                call,
-                method,
-                RoleGrantRequest.newBuilder().setName(role).addAllGrants(grants).build(),
-                EtcdError.ROLE_NOT_FOUND);
+        var request = RoleGrantRequest.newBuilder().setName(role).addAllGrants(grants).build();
+        return change(call, method, request, EtcdError.ROLE_NOT_FOUND);
     }
 
     /**
@@ -315,6 +269,6 @@ final class EtcdAuth {
                         ErrorReason.ACCOUNT_NOT_FOUND,
                         ErrorReason.USERS_OFF))
             done = EtcdErrors.replace(done, reason, ofName.status());
-        return done.thenCompose(its -> call.applied(its.getHeader())).thenApply(EtcdApi::response);
+        return done.thenCompose(its -> call.acknowledge(its.getHeader()));
     }
 }

@@ -1,6 +1,7 @@
 package io.quorate.api.etcd;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import com.google.protobuf.Message;
 
@@ -48,7 +49,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -64,7 +64,7 @@ final class EtcdCall {
      * How long to retry, as long as etcd itself waits. This covers an election, because etcd's
      * clients do not retry writes.
      */
-    private static final long RETRY_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(7);
+    private static final long RETRY_TIMEOUT_MILLIS = 7_000;
 
     private static final long RETRY_MILLIS = 25;
 
@@ -114,6 +114,27 @@ final class EtcdCall {
 
     EtcdNode node() {
         return node;
+    }
+
+    /** A response header with the revision that this member has applied. */
+    Etcd.ResponseHeader header() {
+        return node.header();
+    }
+
+    /** A response header with the revision of one of Quorate's responses. */
+    Etcd.ResponseHeader header(ResponseHeader own) {
+        return node.header(own.getRevision());
+    }
+
+    /** A response that has only a header. */
+    Etcd.HeaderResponse acknowledge() {
+        return Etcd.HeaderResponse.newBuilder().setHeader(header()).build();
+    }
+
+    /** A response that has only a header, once this member has {@link #applied} the write. */
+    CompletableFuture<Etcd.HeaderResponse> acknowledge(ResponseHeader ofWrite) {
+        var response = Etcd.HeaderResponse.newBuilder();
+        return applied(ofWrite).thenApply(header -> response.setHeader(header).build());
     }
 
     boolean isEncrypted() {
@@ -247,10 +268,7 @@ final class EtcdCall {
                             .map(
                                     millis ->
                                             node.loop()
-                                                    .schedule(
-                                                            this::timeOut,
-                                                            millis,
-                                                            TimeUnit.MILLISECONDS));
+                                                    .schedule(this::timeOut, millis, MILLISECONDS));
             current.get().start(request);
         }
 
@@ -262,11 +280,7 @@ final class EtcdCall {
                         Optional.of(PASSWORD_MILLIS);
                 case LockRequest lock -> Optional.of(lock.getWaitMs() + ATTEMPT_MILLIS);
                 case CampaignRequest campaign -> Optional.of(campaign.getWaitMs() + ATTEMPT_MILLIS);
-                default ->
-                        Optional.of(
-                                isIdempotent()
-                                        ? ATTEMPT_MILLIS
-                                        : TimeUnit.NANOSECONDS.toMillis(RETRY_TIMEOUT_NANOS));
+                default -> Optional.of(isIdempotent() ? ATTEMPT_MILLIS : RETRY_TIMEOUT_MILLIS);
             };
         }
 
@@ -344,12 +358,12 @@ final class EtcdCall {
     boolean mayRetry(long startNanos) {
         return !hasEnded()
                 && !node.first().isFenced().getAsBoolean()
-                && System.nanoTime() - startNanos < RETRY_TIMEOUT_NANOS;
+                && System.nanoTime() - startNanos < MILLISECONDS.toNanos(RETRY_TIMEOUT_MILLIS);
     }
 
     CompletableFuture<Void> pause(long millis) {
         var over = new CompletableFuture<Void>();
-        var _ = node.loop().schedule(() -> over.complete(null), millis, TimeUnit.MILLISECONDS);
+        var _ = node.loop().schedule(() -> over.complete(null), millis, MILLISECONDS);
         return over;
     }
 
@@ -413,20 +427,16 @@ final class EtcdCall {
      */
     private CompletableFuture<Void> hasRevision() {
         if (node.revision() > 0) return completedFuture(null);
+        return caughtUp().thenCompose(_ -> createFirstRevision());
+    }
+
+    private CompletableFuture<Void> createFirstRevision() {
+        if (node.revision() > 0) return completedFuture(null);
         // This changes nothing, because at revision 0 the default keyspace has no key limit.
         var noChange =
-                AlterKeyspaceRequest.newBuilder()
-                        .setName(Keyspaces.DEFAULT_NAME)
-                        .setKeysMax(0)
-                        .build();
-        return caughtUp()
-                .thenCompose(
-                        _ ->
-                                node.revision() > 0
-                                        ? completedFuture(null)
-                                        : ask(KeyspacesGrpc.getAlterMethod(), noChange)
-                                                .thenCompose(
-                                                        altered -> applied(altered.getHeader()))
-                                                .thenAccept(_ -> {}));
+                AlterKeyspaceRequest.newBuilder().setName(Keyspaces.DEFAULT_NAME).setKeysMax(0);
+        return ask(KeyspacesGrpc.getAlterMethod(), noChange.build())
+                .thenCompose(altered -> applied(altered.getHeader()))
+                .thenAccept(_ -> {});
     }
 }

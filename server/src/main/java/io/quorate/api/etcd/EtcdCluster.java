@@ -1,5 +1,7 @@
 package io.quorate.api.etcd;
 
+import static java.util.function.Predicate.not;
+
 import io.quorate.call.EtcdError;
 import io.quorate.etcd.Etcd;
 import io.quorate.v1.ClusterGrpc;
@@ -47,7 +49,7 @@ final class EtcdCluster {
     /** Builds the member list. Clients adopt these URLs, so they have this connection's scheme. */
     private static Etcd.MembersResponse members(EtcdCall call, List<Member> members) {
         String scheme = call.isEncrypted() ? "https://" : "http://";
-        var response = Etcd.MembersResponse.newBuilder().setHeader(call.node().header());
+        var response = Etcd.MembersResponse.newBuilder().setHeader(call.header());
         for (Member member : members) {
             var its =
                     response.addMembersBuilder()
@@ -62,73 +64,63 @@ final class EtcdCluster {
         return response.build();
     }
 
-    private static String name(StatusResponse status, long id, EtcdError ifUnknown) {
+    private static Member member(StatusResponse status, long id, EtcdError ifUnknown) {
         return status.getMembersList().stream()
-                .map(Member::getId)
-                .filter(name -> EtcdNode.memberId(name) == id)
+                .filter(member -> EtcdNode.memberId(member.getId()) == id)
                 .findAny()
                 .orElseThrow(ifUnknown::exception);
     }
 
     static CompletableFuture<Etcd.MembersResponse> remove(
             EtcdCall call, Etcd.MemberRequest request) {
-        return status(call)
-                .thenCompose(
-                        status -> {
-                            String name = name(status, request.getID(), EtcdError.MEMBER_NOT_FOUND);
-                            List<Member> others =
-                                    status.getMembersList().stream()
-                                            .filter(its -> !its.getId().equals(name))
-                                            .toList();
-                            return call.ask(
-                                            ClusterGrpc.getRemoveMembersMethod(),
-                                            RemoveMembersRequest.newBuilder().addIds(name).build())
-                                    .thenApply(_ -> members(call, others));
-                        });
+        return status(call).thenCompose(status -> remove(call, status, request.getID()));
+    }
+
+    private static CompletableFuture<Etcd.MembersResponse> remove(
+            EtcdCall call, StatusResponse status, long id) {
+        Member removed = member(status, id, EtcdError.MEMBER_NOT_FOUND);
+        List<Member> others =
+                status.getMembersList().stream().filter(not(removed::equals)).toList();
+        var request = RemoveMembersRequest.newBuilder().addIds(removed.getId()).build();
+        return call.ask(ClusterGrpc.getRemoveMembersMethod(), request)
+                .thenApply(_ -> members(call, others));
     }
 
     static CompletableFuture<Etcd.MembersResponse> promote(
             EtcdCall call, Etcd.MemberRequest request) {
         return status(call)
-                .thenApply(status -> learner(status, request.getID()))
+                .thenApply(
+                        status ->
+                                promotion(
+                                        member(
+                                                status,
+                                                request.getID(),
+                                                EtcdError.MEMBER_NOT_FOUND)))
                 .thenCompose(
-                        name ->
-                                call.ask(
-                                        ClusterGrpc.getPromoteMembersMethod(),
-                                        PromoteMembersRequest.newBuilder().addIds(name).build()))
+                        promotion -> call.ask(ClusterGrpc.getPromoteMembersMethod(), promotion))
                 .thenCompose(_ -> members(call));
     }
 
-    private static String learner(StatusResponse status, long id) {
-        String name = name(status, id, EtcdError.MEMBER_NOT_FOUND);
-        if (status.getMembersList().stream()
-                .noneMatch(its -> its.getId().equals(name) && its.getLearner()))
-            throw EtcdError.NOT_LEARNER.exception();
-        return name;
+    private static PromoteMembersRequest promotion(Member member) {
+        if (!member.getLearner()) throw EtcdError.NOT_LEARNER.exception();
+        return PromoteMembersRequest.newBuilder().addIds(member.getId()).build();
     }
 
     static CompletableFuture<Etcd.HeaderResponse> moveLeader(
             EtcdCall call, Etcd.MoveLeaderRequest request) {
         var moved =
                 status(call)
-                        .thenCompose(
-                                status -> {
-                                    if (status.getRole() != Role.LEADER)
-                                        throw EtcdError.NOT_LEADER.exception();
-                                    String name =
-                                            name(
-                                                    status,
-                                                    request.getTargetID(),
-                                                    EtcdError.BAD_TRANSFEREE);
-                                    return call.ask(
-                                            ClusterGrpc.getTransferLeadershipMethod(),
-                                            TransferLeadershipRequest.newBuilder()
-                                                    .setTo(name)
-                                                    .build());
-                                });
+                        .thenApply(status -> transfer(status, request.getTargetID()))
+                        .thenCompose(to -> call.ask(ClusterGrpc.getTransferLeadershipMethod(), to));
         return EtcdErrors.replace(
                         moved, ErrorReason.UNFIT_CHANGE, EtcdError.BAD_TRANSFEREE.status())
-                .thenApply(_ -> EtcdApi.response(call.node().header()));
+                .thenApply(_ -> call.acknowledge());
+    }
+
+    private static TransferLeadershipRequest transfer(StatusResponse status, long to) {
+        if (status.getRole() != Role.LEADER) throw EtcdError.NOT_LEADER.exception();
+        String name = member(status, to, EtcdError.BAD_TRANSFEREE).getId();
+        return TransferLeadershipRequest.newBuilder().setTo(name).build();
     }
 
     static CompletableFuture<Etcd.StatusResponse> ofMember(EtcdCall call) {
@@ -138,7 +130,7 @@ final class EtcdCluster {
                             long bytes = Math.max(1, status.getStoreBytes());
                             var response =
                                     Etcd.StatusResponse.newBuilder()
-                                            .setHeader(call.node().header())
+                                            .setHeader(call.header())
                                             .setVersion(call.node().version())
                                             .setDbSize(bytes)
                                             .setDbSizeInUse(bytes)
@@ -161,8 +153,7 @@ final class EtcdCluster {
         return call.ask(GroupsGrpc.getListMethod(), ListGroupsRequest.getDefaultInstance())
                 .thenApply(
                         groups -> {
-                            var response =
-                                    Etcd.AlarmResponse.newBuilder().setHeader(call.node().header());
+                            var response = Etcd.AlarmResponse.newBuilder().setHeader(call.header());
                             if (groups.getCannotWrite()
                                     && request.getAction() == Etcd.AlarmRequest.AlarmAction.GET)
                                 response.addAlarmsBuilder()
@@ -174,7 +165,7 @@ final class EtcdCluster {
 
     /** Does nothing, because RocksDB reclaims space by itself. */
     static CompletableFuture<Etcd.HeaderResponse> defragment(EtcdCall call) {
-        return status(call).thenApply(_ -> EtcdApi.response(call.node().header()));
+        return status(call).thenApply(_ -> call.acknowledge());
     }
 
     /** A checksum of the keys at a revision, equal on all members. Revision 0 means the newest. */
@@ -194,7 +185,7 @@ final class EtcdCluster {
                         _ -> {
                             long compacted = call.node().first().state().compactedRevision();
                             return Etcd.HashKVResponse.newBuilder()
-                                    .setHeader(call.node().header())
+                                    .setHeader(call.header())
                                     .setHash((int) checksum.getValue())
                                     .setHashRevision(revision)
                                     .setCompactRevision(compacted == 0 ? -1 : compacted)

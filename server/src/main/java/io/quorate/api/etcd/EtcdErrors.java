@@ -1,6 +1,7 @@
 package io.quorate.api.etcd;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
@@ -44,19 +45,12 @@ final class EtcdErrors implements ServerInterceptor {
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         CallMeter meter = CallMeter.ofCall();
+        MethodDescriptor<Q, A> method = call.getMethodDescriptor();
         var translated =
                 new SimpleForwardingServerCall<>(call) {
                     @Override
                     public void close(Status status, Metadata trailers) {
-                        Status ofEtcd =
-                                status.isOk()
-                                        ? status
-                                        : translate(
-                                                call.getMethodDescriptor(),
-                                                headers,
-                                                meter,
-                                                status,
-                                                trailers);
+                        Status ofEtcd = translate(method, headers, meter, status, trailers);
                         super.close(ofEtcd, new Metadata());
                     }
                 };
@@ -69,6 +63,7 @@ final class EtcdErrors implements ServerInterceptor {
             CallMeter meter,
             Status status,
             Metadata trailers) {
+        if (status.isOk()) return status;
         ErrorDetail detail = GrpcErrors.detailOf(status.asRuntimeException(trailers));
         String name = method.getBareMethodName();
         // A caller with an expired token may exceed the small budget for unauthenticated calls.
@@ -118,24 +113,26 @@ final class EtcdErrors implements ServerInterceptor {
                 : EtcdError.NO_USER;
     }
 
-    /** Replaces a failure that has this reason with a result. The supplier may throw instead. */
+    static boolean has(Throwable failure, ErrorReason reason) {
+        return GrpcErrors.detailOf(failure).getReason() == reason;
+    }
+
+    /** After a failure that has this reason, goes on with another attempt. */
+    static <T> CompletableFuture<T> fallBack(
+            CompletableFuture<T> attempt, ErrorReason reason, Supplier<CompletableFuture<T>> next) {
+        return attempt.exceptionallyCompose(
+                why -> has(why, reason) ? next.get() : failedFuture(why));
+    }
+
+    /** Replaces a failure that has this reason with a result. */
     static <T> CompletableFuture<T> recover(
             CompletableFuture<T> attempt, ErrorReason reason, Supplier<T> result) {
-        return attempt.exceptionallyCompose(
-                why ->
-                        GrpcErrors.detailOf(why).getReason() == reason
-                                ? completedFuture(result.get())
-                                : CompletableFuture.failedFuture(why));
+        return fallBack(attempt, reason, () -> completedFuture(result.get()));
     }
 
     /** Replaces a failure that has this reason with another status. */
     static <T> CompletableFuture<T> replace(
             CompletableFuture<T> attempt, ErrorReason reason, Status status) {
-        return recover(
-                attempt,
-                reason,
-                () -> {
-                    throw status.asRuntimeException();
-                });
+        return fallBack(attempt, reason, () -> failedFuture(status.asRuntimeException()));
     }
 }

@@ -1,18 +1,23 @@
 package io.quorate.api.etcd;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.quorate.call.EtcdError;
 import io.quorate.etcd.Etcd;
 import io.quorate.v1.CompactRequest;
 import io.quorate.v1.DeleteRequest;
+import io.quorate.v1.ErrorReason;
 import io.quorate.v1.HistoryGrpc;
 import io.quorate.v1.KvGrpc;
 import io.quorate.v1.PutRequest;
 
 import java.util.concurrent.CompletableFuture;
 
-/** The calls of etcd's KV service. Runs on the event loop. */
+/**
+ * The calls of etcd's KV service. Each becomes the matching call of Quorate's API. Runs on the
+ * event loop.
+ */
 final class EtcdKv {
 
     private static final long REMOVAL_POLL_MILLIS = 100;
@@ -30,11 +35,7 @@ final class EtcdKv {
     CompletableFuture<Etcd.PutResponse> put(EtcdCall call, Etcd.PutRequest request) {
         if (TxnParser.checked(request).getIgnoreValue() || request.getIgnoreLease()) {
             return alone(call, Etcd.RequestOp.newBuilder().setRequestPut(request))
-                    .thenApply(
-                            txn ->
-                                    txn.getResponses(0).getResponsePut().toBuilder()
-                                            .setHeader(txn.getHeader())
-                                            .build());
+                    .thenApply(EtcdKv::putResponse);
         }
         var put =
                 PutRequest.newBuilder()
@@ -53,6 +54,10 @@ final class EtcdKv {
                         });
     }
 
+    private static Etcd.PutResponse putResponse(Etcd.TxnResponse txn) {
+        return txn.getResponses(0).getResponsePut().toBuilder().setHeader(txn.getHeader()).build();
+    }
+
     CompletableFuture<Etcd.DeleteRangeResponse> delete(
             EtcdCall call, Etcd.DeleteRangeRequest request) {
         EtcdKeys keys = TxnParser.keys(request);
@@ -64,19 +69,20 @@ final class EtcdKv {
         var delete = DeleteRequest.newBuilder().setReturnPrevious(request.getPrevKv());
         if (keys.isOne()) delete.setKey(keys.start());
         else delete.setRange(keys.range());
-        return call.ask(KvGrpc.getDeleteMethod(), delete.build())
-                .exceptionallyCompose(
-                        why ->
-                                LargeDelete.isTooLarge(why) && !request.getPrevKv() && !keys.isOne()
-                                        ? LargeDelete.run(call, keys.range())
-                                        : CompletableFuture.failedFuture(why))
-                .thenCompose(
-                        done -> {
-                            response.setDeleted(done.getDeleted())
-                                    .addAllPrevKvs(EtcdKeys.toEtcd(done.getPreviousList()));
-                            return call.applied(done.getHeader())
-                                    .thenApply(header -> response.setHeader(header).build());
-                        });
+        var deleted = call.ask(KvGrpc.getDeleteMethod(), delete.build());
+        if (!request.getPrevKv() && !keys.isOne())
+            deleted =
+                    EtcdErrors.fallBack(
+                            deleted,
+                            ErrorReason.TOO_LARGE,
+                            () -> LargeDelete.run(call, keys.range()));
+        return deleted.thenCompose(
+                done -> {
+                    response.setDeleted(done.getDeleted())
+                            .addAllPrevKvs(EtcdKeys.toEtcd(done.getPreviousList()));
+                    return call.applied(done.getHeader())
+                            .thenApply(header -> response.setHeader(header).build());
+                });
     }
 
     private CompletableFuture<Etcd.TxnResponse> alone(
@@ -87,28 +93,21 @@ final class EtcdKv {
     CompletableFuture<Etcd.CompactionResponse> compact(
             EtcdCall call, Etcd.CompactionRequest request) {
         if (request.getRevision() < 1) throw EtcdError.COMPACTED.exception();
-        return call.ask(
-                        HistoryGrpc.getCompactMethod(),
-                        CompactRequest.newBuilder().setRevision(request.getRevision()).build())
+        var compact = CompactRequest.newBuilder().setRevision(request.getRevision()).build();
+        var response = Etcd.CompactionResponse.newBuilder();
+        return call.ask(HistoryGrpc.getCompactMethod(), compact)
                 .thenCompose(_ -> compacted(call, request))
-                .thenApply(
-                        _ ->
-                                Etcd.CompactionResponse.newBuilder()
-                                        .setHeader(call.node().header())
-                                        .build());
+                .thenApply(_ -> response.setHeader(call.header()).build());
     }
 
     /** Completes when this member has applied the compaction and, if physical, removed the rows. */
     private static CompletableFuture<Void> compacted(
             EtcdCall call, Etcd.CompactionRequest request) {
-        return call.caughtUp()
-                .exceptionallyCompose(
-                        _ -> CompletableFuture.failedFuture(EtcdError.TIMED_OUT.exception()))
-                .thenCompose(
-                        _ ->
-                                request.getPhysical()
-                                        ? removed(call, request.getRevision())
-                                        : completedFuture(null));
+        var applied =
+                call.caughtUp()
+                        .exceptionallyCompose(_ -> failedFuture(EtcdError.TIMED_OUT.exception()));
+        if (!request.getPhysical()) return applied;
+        return applied.thenCompose(_ -> removed(call, request.getRevision()));
     }
 
     private static CompletableFuture<Void> removed(EtcdCall call, long revision) {

@@ -1,6 +1,7 @@
 package io.quorate.api.etcd;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -8,8 +9,8 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.netty.channel.EventLoop;
+import io.quorate.api.group.ViewReads;
 import io.quorate.call.EtcdError;
-import io.quorate.call.GrpcErrors;
 import io.quorate.call.Observers;
 import io.quorate.call.RejectionErrors;
 import io.quorate.core.Bytes;
@@ -72,56 +73,47 @@ final class EtcdLeases {
                 .thenApply(
                         granted ->
                                 Etcd.LeaseGrantResponse.newBuilder()
-                                        .setHeader(header(call, granted))
+                                        .setHeader(call.header(granted.getHeader()))
                                         .setID(granted.getLease())
                                         .setTTL(ttl)
                                         .build());
     }
 
-    private static Etcd.ResponseHeader header(EtcdCall call, LeaseResponse response) {
-        return call.node().header(response.getHeader().getRevision());
-    }
-
     /** Makes a lease call, and reports an invalid lease id as an unknown lease, as etcd does. */
     private static <Q extends Message, A> CompletableFuture<A> ask(
             EtcdCall call, MethodDescriptor<Q, A> method, Q request) {
-        return call.ask(method, request)
-                .exceptionallyCompose(
-                        why ->
-                                CompletableFuture.failedFuture(
-                                        GrpcErrors.detailOf(why).getReason() == ErrorReason.INVALID
-                                                ? RejectionErrors.status(
-                                                        new Rejection.UnknownLease(0))
-                                                : why));
+        return EtcdErrors.fallBack(
+                call.ask(method, request),
+                ErrorReason.INVALID,
+                () -> failedFuture(RejectionErrors.status(new Rejection.UnknownLease(0))));
     }
 
     static CompletableFuture<Etcd.HeaderResponse> revoke(
             EtcdCall call, Etcd.LeaseRevokeRequest request) {
-        return ask(
-                        call,
-                        LeasesGrpc.getRevokeMethod(),
-                        RevokeLeaseRequest.newBuilder().setLease(request.getID()).build())
-                .thenCompose(revoked -> call.applied(revoked.getHeader()))
-                .thenApply(EtcdApi::response);
+        var revoke = RevokeLeaseRequest.newBuilder().setLease(request.getID()).build();
+        return ask(call, LeasesGrpc.getRevokeMethod(), revoke)
+                .thenCompose(revoked -> call.acknowledge(revoked.getHeader()));
     }
 
     static CompletableFuture<Etcd.LeaseKeepAliveResponse> keepAlive(
             EtcdCall call, Etcd.LeaseKeepAliveRequest request) {
         var response = Etcd.LeaseKeepAliveResponse.newBuilder().setID(request.getID());
-        return EtcdErrors.recover(
-                ask(
-                                call,
-                                LeasesGrpc.getKeepOnceMethod(),
-                                KeepLeaseRequest.newBuilder().setLease(request.getID()).build())
+        var keep = KeepLeaseRequest.newBuilder().setLease(request.getID()).build();
+        var renewed =
+                ask(call, LeasesGrpc.getKeepOnceMethod(), keep)
                         .thenApply(
                                 kept ->
-                                        response.setHeader(header(call, kept))
-                                                .setTTL(
-                                                        TimeUnit.MILLISECONDS.toSeconds(
-                                                                kept.getTtlMs()))
-                                                .build()),
-                ErrorReason.LEASE_NOT_FOUND,
-                () -> response.setHeader(call.node().header()).build());
+                                        response.setHeader(call.header(kept.getHeader()))
+                                                .setTTL(seconds(kept.getTtlMs())));
+        return EtcdErrors.recover(
+                        renewed,
+                        ErrorReason.LEASE_NOT_FOUND,
+                        () -> response.setHeader(call.header()))
+                .thenApply(_ -> response.build());
+    }
+
+    private static long seconds(long millis) {
+        return TimeUnit.MILLISECONDS.toSeconds(millis);
     }
 
     static CompletableFuture<Etcd.LeaseTimeToLiveResponse> timeToLive(
@@ -130,11 +122,7 @@ final class EtcdLeases {
         var found =
                 ask(call, LeasesGrpc.getTimeToLiveMethod(), query)
                         .thenCompose(lease -> describe(call, request, lease));
-        return found.exceptionallyCompose(
-                        why ->
-                                GrpcErrors.detailOf(why).getReason() == ErrorReason.LEASE_NOT_FOUND
-                                        ? describeUnknown(call)
-                                        : CompletableFuture.failedFuture(why))
+        return EtcdErrors.fallBack(found, ErrorReason.LEASE_NOT_FOUND, () -> describeUnknown(call))
                 .thenApply(response -> response.setID(request.getID()).build());
     }
 
@@ -142,9 +130,9 @@ final class EtcdLeases {
             EtcdCall call, Etcd.LeaseTimeToLiveRequest request, LeaseResponse lease) {
         var response =
                 Etcd.LeaseTimeToLiveResponse.newBuilder()
-                        .setHeader(header(call, lease))
-                        .setTTL(TimeUnit.MILLISECONDS.toSeconds(lease.getLeftMs()))
-                        .setGrantedTTL(TimeUnit.MILLISECONDS.toSeconds(lease.getTtlMs()));
+                        .setHeader(call.header(lease.getHeader()))
+                        .setTTL(seconds(lease.getLeftMs()))
+                        .setGrantedTTL(seconds(lease.getTtlMs()));
         return request.getKeys()
                 ? keys(call, request.getID()).thenApply(response::addAllKeys)
                 : completedFuture(response);
@@ -153,7 +141,7 @@ final class EtcdLeases {
     private static CompletableFuture<Etcd.LeaseTimeToLiveResponse.Builder> describeUnknown(
             EtcdCall call) {
         var response = Etcd.LeaseTimeToLiveResponse.newBuilder().setTTL(-1);
-        return call.caughtUp().thenApply(_ -> response.setHeader(call.node().header()));
+        return call.caughtUp().thenApply(_ -> response.setHeader(call.header()));
     }
 
     /** Lists a lease's keys. The user needs read access to the range from the first to the last. */
@@ -162,17 +150,13 @@ final class EtcdLeases {
         EventLoop loop = call.node().loop();
         var failure =
                 Observers.ofFailure(why -> loop.execute(() -> found.completeExceptionally(why)));
-        call.node()
-                .first()
-                .reads()
-                .query(
-                        Keyspaces.DEFAULT,
-                        (_, _) -> Access.ALLOWED,
-                        failure,
-                        view ->
-                                LeaseRows.keys(
-                                        view, lease, Keyspaces.DEFAULT, Limits.ENTRY_KEY_BYTES_MAX),
-                        (_, keys) -> loop.execute(() -> found.complete(keys)));
+        ViewReads reads = call.node().first().reads();
+        reads.query(
+                Keyspaces.DEFAULT,
+                (_, _) -> Access.ALLOWED,
+                failure,
+                view -> LeaseRows.keys(view, lease, Keyspaces.DEFAULT, Limits.ENTRY_KEY_BYTES_MAX),
+                (_, keys) -> loop.execute(() -> found.complete(keys)));
         return found.thenCompose(
                 all -> {
                     List<ByteString> keys =
@@ -191,19 +175,13 @@ final class EtcdLeases {
     }
 
     static CompletableFuture<Etcd.LeaseLeasesResponse> list(EtcdCall call) {
+        var response = Etcd.LeaseLeasesResponse.newBuilder();
         return call.ask(LeasesGrpc.getListMethod(), ListLeasesRequest.getDefaultInstance())
                 .thenApply(
                         listed -> {
-                            var response =
-                                    Etcd.LeaseLeasesResponse.newBuilder()
-                                            .setHeader(
-                                                    call.node()
-                                                            .header(
-                                                                    listed.getHeader()
-                                                                            .getRevision()));
-                            listed.getLeasesList()
-                                    .forEach(lease -> response.addLeasesBuilder().setID(lease));
-                            return response.build();
+                            for (long id : listed.getLeasesList())
+                                response.addLeasesBuilder().setID(id);
+                            return response.setHeader(call.header(listed.getHeader())).build();
                         });
     }
 }

@@ -12,6 +12,7 @@ import io.quorate.etcd.Etcd;
 import io.quorate.etcd.EtcdElection;
 import io.quorate.etcd.EtcdLock;
 import io.quorate.v1.CampaignRequest;
+import io.quorate.v1.CampaignResponse;
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.ElectionsGrpc;
 import io.quorate.v1.ErrorReason;
@@ -23,6 +24,7 @@ import io.quorate.v1.LeaderResponse;
 import io.quorate.v1.LeaseResponse;
 import io.quorate.v1.LeasesGrpc;
 import io.quorate.v1.LockRequest;
+import io.quorate.v1.LockResponse;
 import io.quorate.v1.LocksGrpc;
 import io.quorate.v1.ProclaimRequest;
 import io.quorate.v1.ResignRequest;
@@ -52,7 +54,17 @@ final class EtcdLocks {
     private static final Status NOT_LEADER = Status.UNKNOWN.withDescription("election: not leader");
     private static final Status NO_LEADER = Status.UNKNOWN.withDescription("election: no leader");
 
-    private record Place(ResponseHeader header, Fence fence, long lease, boolean isFirst) {}
+    /** The caller's entry in the queue of a lock or an election. The first entry holds the lock. */
+    private record Place(ResponseHeader header, Fence fence, long lease, boolean isFirst) {
+
+        static Place of(LockResponse lock, long lease) {
+            return new Place(lock.getHeader(), lock.getFence(), lease, lock.getHeld());
+        }
+
+        static Place of(CampaignResponse won, long lease) {
+            return new Place(won.getHeader(), won.getFence(), lease, won.getElected());
+        }
+    }
 
     /** One attempt to acquire a lock: joins its queue, or resumes waiting at a create revision. */
     private interface Attempt {
@@ -64,52 +76,34 @@ final class EtcdLocks {
 
     static CompletableFuture<EtcdLock.LockResponse> lock(
             EtcdCall call, EtcdLock.LockRequest request) {
+        var lock = LockRequest.newBuilder().setName(request.getName());
         Attempt attempt =
-                (caller, lease, created, millis) ->
-                        caller.ask(
-                                        LocksGrpc.getLockMethod(),
-                                        LockRequest.newBuilder()
-                                                .setName(request.getName())
-                                                .setLease(lease)
-                                                .setCreateRevision(created)
-                                                .setWaitMs(millis)
-                                                .build())
-                                .thenApply(
-                                        its ->
-                                                new Place(
-                                                        its.getHeader(),
-                                                        its.getFence(),
-                                                        lease,
-                                                        its.getHeld()));
+                (caller, lease, created, millis) -> {
+                    lock.setLease(lease).setCreateRevision(created).setWaitMs(millis);
+                    return caller.ask(LocksGrpc.getLockMethod(), lock.build())
+                            .thenApply(its -> Place.of(its, lease));
+                };
         return acquire(call, request.getLease(), attempt)
                 .thenApply(
                         place ->
                                 EtcdLock.LockResponse.newBuilder()
-                                        .setHeader(call.node().header(place.header().getRevision()))
+                                        .setHeader(call.header(place.header()))
                                         .setKey(place.fence().getKey())
                                         .build());
     }
 
     static CompletableFuture<EtcdElection.CampaignResponse> campaign(
             EtcdCall call, EtcdElection.CampaignRequest request) {
+        var campaign =
+                CampaignRequest.newBuilder()
+                        .setName(request.getName())
+                        .setValue(request.getValue());
         Attempt attempt =
-                (caller, lease, created, millis) ->
-                        caller.ask(
-                                        ElectionsGrpc.getCampaignMethod(),
-                                        CampaignRequest.newBuilder()
-                                                .setName(request.getName())
-                                                .setValue(request.getValue())
-                                                .setLease(lease)
-                                                .setCreateRevision(created)
-                                                .setWaitMs(millis)
-                                                .build())
-                                .thenApply(
-                                        its ->
-                                                new Place(
-                                                        its.getHeader(),
-                                                        its.getFence(),
-                                                        lease,
-                                                        its.getElected()));
+                (caller, lease, created, millis) -> {
+                    campaign.setLease(lease).setCreateRevision(created).setWaitMs(millis);
+                    return caller.ask(ElectionsGrpc.getCampaignMethod(), campaign.build())
+                            .thenApply(its -> Place.of(its, lease));
+                };
         return acquire(call, request.getLease(), attempt)
                 .thenApply(
                         place -> {
@@ -120,7 +114,7 @@ final class EtcdLocks {
                                             .setRev(place.fence().getCreateRevision())
                                             .setLease(place.lease());
                             return EtcdElection.CampaignResponse.newBuilder()
-                                    .setHeader(call.node().header(place.header().getRevision()))
+                                    .setHeader(call.header(place.header()))
                                     .setLeader(leader)
                                     .build();
                         });
@@ -133,22 +127,15 @@ final class EtcdLocks {
     private static CompletableFuture<Place> acquire(
             EtcdCall call, long requested, Attempt attempt) {
         EtcdLeases.requirePossible(requested);
+        var grant = GrantLeaseRequest.newBuilder().setTtlMs(OWN_LEASE_MILLIS).build();
         CompletableFuture<Long> lease =
                 requested != 0
                         ? completedFuture(requested)
-                        : call.ask(
-                                        LeasesGrpc.getGrantMethod(),
-                                        GrantLeaseRequest.newBuilder()
-                                                .setTtlMs(OWN_LEASE_MILLIS)
-                                                .build())
+                        : call.ask(LeasesGrpc.getGrantMethod(), grant)
                                 .thenApply(LeaseResponse::getLease);
         var first = new CompletableFuture<Place>();
-        await(
-                call,
-                lease.thenCompose(id -> attempt.make(call.detached(), id, 0, 1)),
-                Optional.empty(),
-                attempt,
-                first);
+        var queued = lease.thenCompose(id -> attempt.make(call.detached(), id, 0, 1));
+        await(call, queued, Optional.empty(), attempt, first);
         return EtcdErrors.replace(
                 EtcdErrors.replace(first, ErrorReason.LEASE_NOT_FOUND, NO_LEASE),
                 ErrorReason.FENCE_STALE,
@@ -174,12 +161,8 @@ final class EtcdLocks {
                             } else if (place.isFirst()) {
                                 announce(call, place, first);
                             } else {
-                                var next =
-                                        attempt.make(
-                                                call,
-                                                place.lease(),
-                                                place.fence().getCreateRevision(),
-                                                WAIT_MILLIS);
+                                long created = place.fence().getCreateRevision();
+                                var next = attempt.make(call, place.lease(), created, WAIT_MILLIS);
                                 await(call, next, Optional.of(place.fence()), attempt, first);
                             }
                         });
@@ -199,10 +182,8 @@ final class EtcdLocks {
     }
 
     private static void leave(EtcdCall call, Fence place) {
-        var _ =
-                call.ask(
-                        LocksGrpc.getUnlockMethod(),
-                        UnlockRequest.newBuilder().setFence(place).build());
+        var unlock = UnlockRequest.newBuilder().setFence(place).build();
+        var _ = call.ask(LocksGrpc.getUnlockMethod(), unlock);
     }
 
     /**
@@ -214,8 +195,7 @@ final class EtcdLocks {
         var delete =
                 DeleteRequest.newBuilder().setKey(EtcdKeys.one(request.getKey()).start()).build();
         return call.ask(KvGrpc.getDeleteMethod(), delete)
-                .thenCompose(done -> call.applied(done.getHeader()))
-                .thenApply(EtcdApi::response);
+                .thenCompose(done -> call.acknowledge(done.getHeader()));
     }
 
     private static Fence fence(EtcdElection.LeaderKey leader) {
@@ -242,24 +222,20 @@ final class EtcdLocks {
         if (request.getValue().size() <= Limits.VALUE_BYTES_MAX)
             done = EtcdErrors.replace(done, ErrorReason.INVALID, NOT_LEADER);
         return EtcdErrors.replace(done, ErrorReason.FENCE_STALE, NOT_LEADER)
-                .thenCompose(its -> call.applied(its.getHeader()))
-                .thenApply(EtcdApi::response);
+                .thenCompose(its -> call.acknowledge(its.getHeader()));
     }
 
     static CompletableFuture<Etcd.HeaderResponse> resign(
             EtcdCall call, EtcdElection.ResignRequest request) {
-        return call.ask(
-                        ElectionsGrpc.getResignMethod(),
-                        ResignRequest.newBuilder().setFence(fence(request.getLeader())).build())
-                .thenCompose(done -> call.applied(done.getHeader()))
-                .thenApply(EtcdApi::response);
+        var resign = ResignRequest.newBuilder().setFence(fence(request.getLeader())).build();
+        return call.ask(ElectionsGrpc.getResignMethod(), resign)
+                .thenCompose(done -> call.acknowledge(done.getHeader()));
     }
 
     static CompletableFuture<EtcdElection.LeaderResponse> leader(
             EtcdCall call, EtcdElection.LeaderRequest request) {
-        return call.ask(
-                        ElectionsGrpc.getLeaderMethod(),
-                        LeaderRequest.newBuilder().setName(request.getName()).build())
+        var query = LeaderRequest.newBuilder().setName(request.getName()).build();
+        return call.ask(ElectionsGrpc.getLeaderMethod(), query)
                 .thenApply(found -> toEtcd(call, found).orElseThrow(NO_LEADER::asRuntimeException));
     }
 
@@ -268,7 +244,7 @@ final class EtcdLocks {
         if (!found.hasLeader()) return Optional.empty();
         return Optional.of(
                 EtcdElection.LeaderResponse.newBuilder()
-                        .setHeader(call.node().header(found.getHeader().getRevision()))
+                        .setHeader(call.header(found.getHeader()))
                         .setKv(EtcdKeys.toEtcd(found.getLeader()))
                         .build());
     }
@@ -290,10 +266,8 @@ final class EtcdLocks {
 
                             @Override
                             public void ended(Optional<StatusRuntimeException> failure) {
-                                EtcdApi.fail(
-                                        call,
-                                        responses,
-                                        failure.orElseGet(EtcdError.NO_LEADER::exception));
+                                var why = failure.orElseGet(EtcdError.NO_LEADER::exception);
+                                EtcdApi.fail(call, responses, why);
                             }
 
                             @Override

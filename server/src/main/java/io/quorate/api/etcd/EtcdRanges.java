@@ -7,7 +7,6 @@ import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnsafeByteOperations;
 
 import io.quorate.call.EtcdError;
-import io.quorate.call.GrpcErrors;
 import io.quorate.call.memory.ResponseBudget;
 import io.quorate.etcd.Etcd;
 import io.quorate.etcd.Mvcc;
@@ -58,8 +57,7 @@ final class EtcdRanges {
                 .exceptionallyCompose(
                         why ->
                                 !query.isOfPast()
-                                                && GrpcErrors.detailOf(why).getReason()
-                                                        == ErrorReason.COMPACTED
+                                                && EtcdErrors.has(why, ErrorReason.COMPACTED)
                                                 && call.mayRetry(startNanos)
                                         ? readUncompacted(call, query, startNanos)
                                         : CompletableFuture.failedFuture(why));

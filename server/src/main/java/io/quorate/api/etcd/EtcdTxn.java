@@ -51,41 +51,44 @@ final class EtcdTxn {
         return read.thenCompose(_ -> commit(steps.map(this::replace), startNanos));
     }
 
+    private TxnStep replace(TxnStep step) {
+        return step instanceof TxnStep.Branch branch
+                ? branch.map(this::replace)
+                : resolved.get(step);
+    }
+
     private List<TxnStep> replace(List<TxnStep> steps) {
-        return steps.stream()
-                .map(
-                        step ->
-                                step instanceof TxnStep.Branch branch
-                                        ? branch.map(this::replace)
-                                        : resolved.get(step))
-                .toList();
+        return steps.stream().map(this::replace).toList();
     }
 
     private CompletableFuture<TxnStep> resolve(TxnStep step) {
-        var nothing = Etcd.ResponseOp.newBuilder();
         return switch (step) {
             case TxnStep.Put put
                     when put.request().getIgnoreValue() || put.request().getIgnoreLease() ->
                     complete(put);
             case TxnStep.Read read when isBeforeHistory(read.query().request().getRevision()) ->
-                    completedFuture(new TxnStep.Failing(EtcdError.COMPACTED.exception()));
+                    completedFuture(failing(EtcdError.COMPACTED));
             case TxnStep.Read read when read.query().isOfPast() -> readPast(read);
             case TxnStep.Read read when read.query().keys().isEmpty() ->
-                    completedFuture(
-                            new TxnStep.Known(
-                                    read.origin(),
-                                    nothing.setResponseRange(
-                                                    Etcd.RangeResponse.getDefaultInstance())
-                                            .build()));
-            case TxnStep.Delete delete when delete.keys().isEmpty() ->
-                    completedFuture(
-                            new TxnStep.Known(
-                                    delete.origin(),
-                                    nothing.setResponseDeleteRange(
-                                                    Etcd.DeleteRangeResponse.getDefaultInstance())
-                                            .build()));
+                    completedFuture(known(read, Etcd.RangeResponse.getDefaultInstance()));
+            case TxnStep.Delete delete when delete.keys().isEmpty() -> {
+                var nothing =
+                        Etcd.ResponseOp.newBuilder()
+                                .setResponseDeleteRange(
+                                        Etcd.DeleteRangeResponse.getDefaultInstance());
+                yield completedFuture(new TxnStep.Known(delete.origin(), nothing.build()));
+            }
             default -> completedFuture(step);
         };
+    }
+
+    private static TxnStep known(TxnStep.Read read, Etcd.RangeResponse found) {
+        var result = Etcd.ResponseOp.newBuilder().setResponseRange(found).build();
+        return new TxnStep.Known(read.origin(), result);
+    }
+
+    private static TxnStep failing(EtcdError why) {
+        return new TxnStep.Failing(why.exception());
     }
 
     /**
@@ -107,8 +110,7 @@ final class EtcdTxn {
                                             .setTarget(Etcd.Compare.CompareTarget.MOD)
                                             .setModRevision(found.getKv().getModRevision())
                                             .build());
-                            if (!found.hasKv())
-                                return new TxnStep.Failing(EtcdError.KEY_NOT_FOUND.exception());
+                            if (!found.hasKv()) return failing(EtcdError.KEY_NOT_FOUND);
                             if (put.getIgnoreValue()) put.setValue(count(found).getKv().getValue());
                             if (put.getIgnoreLease()) put.setLease(found.getKv().getLease());
                             return new TxnStep.Put(step.origin(), put.build());
@@ -117,26 +119,11 @@ final class EtcdTxn {
 
     /** Reads at a past revision. If that is unreadable, only a branch that is taken fails. */
     private CompletableFuture<TxnStep> readPast(TxnStep.Read step) {
-        CompletableFuture<TxnStep> known =
-                ranges.range(
-                                call,
-                                step.query().request().toBuilder().setSerializable(false).build())
-                        .thenApply(
-                                found ->
-                                        new TxnStep.Known(
-                                                step.origin(),
-                                                Etcd.ResponseOp.newBuilder()
-                                                        .setResponseRange(count(found))
-                                                        .build()));
-        known =
-                EtcdErrors.recover(
-                        known,
-                        ErrorReason.COMPACTED,
-                        () -> new TxnStep.Failing(EtcdError.COMPACTED.exception()));
+        var range = step.query().request().toBuilder().setSerializable(false).build();
+        var read = ranges.range(call, range).thenApply(found -> known(step, count(found)));
+        read = EtcdErrors.recover(read, ErrorReason.COMPACTED, () -> failing(EtcdError.COMPACTED));
         return EtcdErrors.recover(
-                known,
-                ErrorReason.FUTURE_REVISION,
-                () -> new TxnStep.Failing(EtcdError.FUTURE_REVISION.exception()));
+                read, ErrorReason.FUTURE_REVISION, () -> failing(EtcdError.FUTURE_REVISION));
     }
 
     /** Charges a preliminary read against the size limit of a transaction's reads. */
@@ -153,22 +140,21 @@ final class EtcdTxn {
                         unchanged.isEmpty()
                                 ? steps
                                 : new TxnStep.Branch(guard, unchanged, List.of(steps), List.of()));
-        return call.ask(
-                        KvGrpc.getTxnMethod(),
-                        TxnRequest.newBuilder().setTxn(plan.toQuorate()).build())
+        var txn = TxnRequest.newBuilder().setTxn(plan.toQuorate()).build();
+        return call.ask(KvGrpc.getTxnMethod(), txn)
                 .thenCompose(
                         done -> {
                             plan.finish(done);
-                            if (unchanged.isEmpty() || plan.hasSucceeded(guard))
-                                return call.applied(done.getHeader())
-                                        .thenApply(
-                                                header ->
-                                                        plan.response(request)
-                                                                .setHeader(header)
-                                                                .build());
-                            if (!call.mayRetry(startNanos))
-                                throw EtcdError.TOO_MANY_REQUESTS.exception();
-                            return new EtcdTxn(call, ranges, request).attempt(startNanos);
+                            if (!unchanged.isEmpty() && !plan.hasSucceeded(guard))
+                                return retry(startNanos);
+                            return call.applied(done.getHeader())
+                                    .thenApply(
+                                            its -> plan.response(request).setHeader(its).build());
                         });
+    }
+
+    private CompletableFuture<Etcd.TxnResponse> retry(long startNanos) {
+        if (!call.mayRetry(startNanos)) throw EtcdError.TOO_MANY_REQUESTS.exception();
+        return new EtcdTxn(call, ranges, request).attempt(startNanos);
     }
 }

@@ -149,7 +149,9 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
         return stream.mayRead(this);
     }
 
-    /** See {@link EtcdWatchStream#nextToSend}. */
+    /**
+     * The watch of this stream that must send next: this one, unless another is sending fragments.
+     */
     EtcdWatch nextToSend() {
         return stream.nextToSend(this);
     }
@@ -164,13 +166,8 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
             boolean isDelete = event.getType() == Event.Type.DELETE;
             if (event.getKv().getModRevision() < request.getStartRevision()
                     || (isDelete && leavesOutDeletes())) continue;
-            var its =
-                    Mvcc.Event.newBuilder()
-                            .setType(
-                                    isDelete
-                                            ? Mvcc.Event.EventType.DELETE
-                                            : Mvcc.Event.EventType.PUT)
-                            .setKv(EtcdKeys.toEtcd(event.getKv()));
+            var type = isDelete ? Mvcc.Event.EventType.DELETE : Mvcc.Event.EventType.PUT;
+            var its = Mvcc.Event.newBuilder().setType(type).setKv(EtcdKeys.toEtcd(event.getKv()));
             if (event.hasPrevious()) its.setPrevKv(EtcdKeys.toEtcd(event.getPrevious()));
             held.add(its.build());
             bytes += size(held.getLast());
@@ -222,7 +219,7 @@ final class EtcdWatch implements LocalCall.Caller<WatchResponse> {
     }
 
     private Etcd.WatchResponse.Builder response(long revision) {
-        return Etcd.WatchResponse.newBuilder().setHeader(node.header(revision)).setWatchId(id);
+        return stream.response(id, revision);
     }
 
     private void confirm() {

@@ -146,13 +146,9 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
         } else if (request.getWatchId() != 0 && watches.containsKey(request.getWatchId())) {
             refuse("mvcc: duplicate watch ID provided on the WatchStream");
         } else {
-            var watch =
-                    new EtcdWatch(
-                            this,
-                            call,
-                            request.getWatchId() == 0 ? freeId() : request.getWatchId(),
-                            request);
-            watches.put(watch.id(), watch);
+            long id = request.getWatchId() == 0 ? freeId() : request.getWatchId();
+            var watch = new EtcdWatch(this, call, id, request);
+            watches.put(id, watch);
             watch.start(keys);
         }
     }
@@ -166,11 +162,7 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
         EtcdWatch watch = watches.get(id);
         if (watch == null) return;
         remove(watch);
-        send(
-                Etcd.WatchResponse.newBuilder()
-                        .setHeader(node.header())
-                        .setWatchId(id)
-                        .setCanceled(true));
+        send(response(id, node.revision()).setCanceled(true));
     }
 
     /**
@@ -187,19 +179,10 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
             return;
         }
         long reached = watches.values().stream().mapToLong(EtcdWatch::through).min().orElseThrow();
-        long needed =
-                Math.max(
-                        progressTarget,
-                        watches.values().stream()
-                                .mapToLong(EtcdWatch::lastSent)
-                                .max()
-                                .orElseThrow());
-        if (reached >= needed) {
+        long sent = watches.values().stream().mapToLong(EtcdWatch::lastSent).max().orElseThrow();
+        if (reached >= Math.max(progressTarget, sent)) {
             progressTarget = 0;
-            send(
-                    Etcd.WatchResponse.newBuilder()
-                            .setHeader(node.header(reached))
-                            .setWatchId(NO_WATCH));
+            send(response(NO_WATCH, reached));
         } else if (asksAtOnce) {
             awaited.addAll(watches.values());
             watches.values().forEach(EtcdWatch::requestProgress);
@@ -246,6 +229,10 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
         return false;
     }
 
+    Etcd.WatchResponse.Builder response(long watchId, long revision) {
+        return Etcd.WatchResponse.newBuilder().setHeader(node.header(revision)).setWatchId(watchId);
+    }
+
     void created(Etcd.WatchResponse.Builder response) {
         send(response.setCreated(true));
         isBusy = false;
@@ -253,12 +240,7 @@ final class EtcdWatchStream implements StreamObserver<Etcd.WatchRequest> {
     }
 
     void refuse(String reason) {
-        created(
-                Etcd.WatchResponse.newBuilder()
-                        .setHeader(node.header())
-                        .setWatchId(NO_WATCH)
-                        .setCanceled(true)
-                        .setCancelReason(reason));
+        created(response(NO_WATCH, node.revision()).setCanceled(true).setCancelReason(reason));
     }
 
     /**

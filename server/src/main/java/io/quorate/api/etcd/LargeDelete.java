@@ -3,7 +3,6 @@ package io.quorate.api.etcd;
 import com.google.protobuf.ByteString;
 
 import io.quorate.call.EtcdError;
-import io.quorate.call.GrpcErrors;
 import io.quorate.core.command.ClusterVersion;
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.DeleteResponse;
@@ -17,6 +16,7 @@ import io.quorate.v1.RangeResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /**
  * Deletes a range that is too large for an ordinary delete. If a bulk delete is also too large, or
@@ -39,10 +39,6 @@ final class LargeDelete {
         this.end = range.getEnd();
     }
 
-    static boolean isTooLarge(Throwable failure) {
-        return GrpcErrors.detailOf(failure).getReason() == ErrorReason.TOO_LARGE;
-    }
-
     static CompletableFuture<DeleteResponse> run(EtcdCall call, KeyRange range) {
         if (call.node().first().state().clusterVersion() < ClusterVersion.WITH_HIGHER_LIMITS)
             return inParts(call, range);
@@ -50,9 +46,8 @@ final class LargeDelete {
         return call.ask(KvGrpc.getDeleteMethod(), bulk)
                 .exceptionallyCompose(
                         why ->
-                                isTooLarge(why)
-                                                || GrpcErrors.detailOf(why).getReason()
-                                                        == ErrorReason.NO_SPACE
+                                EtcdErrors.has(why, ErrorReason.TOO_LARGE)
+                                                || EtcdErrors.has(why, ErrorReason.NO_SPACE)
                                         ? inParts(call, range)
                                         : CompletableFuture.failedFuture(why));
     }
@@ -73,11 +68,9 @@ final class LargeDelete {
         List<RangeResponse> pages = new ArrayList<>();
         // Read at least two keys: the last key read is the exclusive end of the range to delete
         // next, and a single value may fill a page.
+        Predicate<RangeResponse> needsMore = page -> pages.add(page) && keysIn(pages) < 2;
         var _ =
-                call.read(
-                                KvGrpc.getRangeMethod(),
-                                keys.build(),
-                                page -> pages.add(page) && keysIn(pages) < 2)
+                call.read(KvGrpc.getRangeMethod(), keys.build(), needsMore)
                         .thenCompose(_ -> delete(endOfPart(pages)))
                         .exceptionally(this::failed);
     }
@@ -115,7 +108,7 @@ final class LargeDelete {
      * timeout (outcome unknown).
      */
     private Void failed(Throwable why) {
-        if (isTooLarge(why) && partKeys > 1) {
+        if (EtcdErrors.has(why, ErrorReason.TOO_LARGE) && partKeys > 1) {
             partKeys /= 2;
             next();
         } else {

@@ -20,14 +20,10 @@ final class TxnParser {
 
     static TxnStep.Branch parse(Etcd.RequestOp txn) {
         TxnStep.Branch root = new TxnParser().branch(txn, Limits.TXN_LIST_MAX);
-        root.all()
-                .forEach(
-                        step -> {
-                            if (step instanceof TxnStep.Branch branch) {
-                                refuseDuplicates(branch.success());
-                                refuseDuplicates(branch.failure());
-                            }
-                        });
+        for (TxnStep.Branch branch : root.branches().toList()) {
+            refuseDuplicates(branch.success());
+            refuseDuplicates(branch.failure());
+        }
         return root;
     }
 
@@ -91,12 +87,10 @@ final class TxnParser {
         for (TxnStep step : steps) {
             List<TxnStep> writes = step.all().filter(its -> its.written().isPresent()).toList();
             for (TxnStep write : writes) {
+                EtcdKeys keys = write.written().orElseThrow();
                 for (TxnStep other : earlier) {
                     boolean hasPut = write instanceof TxnStep.Put || other instanceof TxnStep.Put;
-                    if (hasPut
-                            && write.written()
-                                    .orElseThrow()
-                                    .overlaps(other.written().orElseThrow()))
+                    if (hasPut && keys.overlaps(other.written().orElseThrow()))
                         throw EtcdError.DUPLICATE_KEY.exception();
                 }
             }

@@ -59,17 +59,16 @@ final class TxnPlan {
             copiesLeft -=
                     Stream.concat(before.stream(), after.stream()).flatMap(TxnStep::all).count();
             if (copiesLeft < 0) throw EtcdError.TOO_MANY_OPERATIONS.exception();
-            return List.of(
-                    branch.map(
-                            own ->
-                                    hoist(
-                                            Stream.of(before, own, after)
-                                                    .flatMap(List::stream)
-                                                    .toList())));
+            return List.of(branch.map(own -> hoist(concat(before, own, after))));
         }
         return steps.stream()
                 .map(step -> step instanceof TxnStep.Branch branch ? branch.map(this::hoist) : step)
                 .toList();
+    }
+
+    private static List<TxnStep> concat(
+            List<TxnStep> before, List<TxnStep> own, List<TxnStep> after) {
+        return Stream.of(before, own, after).flatMap(List::stream).toList();
     }
 
     private static boolean mustPrecede(TxnStep.Branch branch, List<TxnStep> before) {
@@ -79,13 +78,7 @@ final class TxnPlan {
                         .flatMap(step -> step.written().stream())
                         .toList();
         Stream<EtcdKeys> compared =
-                branch.all()
-                        .flatMap(
-                                step ->
-                                        step instanceof TxnStep.Branch inner
-                                                ? inner.compares().stream()
-                                                : Stream.empty())
-                        .map(TxnParser::keys);
+                branch.branches().flatMap(its -> its.compares().stream()).map(TxnParser::keys);
         return branch.all().anyMatch(TxnStep.Failing.class::isInstance)
                 || compared.anyMatch(keys -> written.stream().anyMatch(keys::overlaps));
     }
@@ -230,11 +223,8 @@ final class TxnPlan {
     private void collect(TxnStep.Branch branch, TxnResult result, long made) {
         decisions.put(branch.origin(), result.getSucceeded());
         List<TxnStep> steps = result.getSucceeded() ? branch.success() : branch.failure();
-        failure(steps)
-                .ifPresent(
-                        why -> {
-                            throw why;
-                        });
+        Optional<StatusRuntimeException> failure = failure(steps);
+        if (failure.isPresent()) throw failure.get();
         Iterator<TxnOperationResult> own = result.getResultsList().iterator();
         for (TxnStep step : steps) {
             var response = Etcd.ResponseOp.newBuilder();

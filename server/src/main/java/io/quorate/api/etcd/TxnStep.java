@@ -33,6 +33,11 @@ sealed interface TxnStep {
         Branch map(UnaryOperator<List<TxnStep>> change) {
             return new Branch(origin, compares, change.apply(success), change.apply(failure));
         }
+
+        /** This branch, and all that are nested in it. */
+        Stream<Branch> branches() {
+            return all().filter(Branch.class::isInstance).map(Branch.class::cast);
+        }
     }
 
     /** This step, and all in its branches. */
